@@ -34,9 +34,11 @@ options:
         type: dict
         default: {}
       work:
-        description: What the step does without these modules, one line for each change.
+        description:
+          - What the step does without these modules, one entry for each change.
+          - An entry is a line of text, or a dict with that line as C(change) and C(effects) as in RV(planned[].effects).
         type: list
-        elements: str
+        elements: raw
         default: []
       problems:
         description: Reasons why the step would fail.
@@ -108,26 +110,27 @@ planned:
   sample: [{step: storage, host: pve1, change: create storage backup, kind: change, effects: []}]
 """
 
-import re
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
+from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA
 from ..module_utils.core.masking import Module, secrets
-from ..module_utils.core.wording import changes
+from ..module_utils.core.wording import with_effects
 from ..module_utils.resources import batch
 
 TEXTS = {"type": "list", "elements": "str", "default": []}
 STEP: dict[str, Any] = {
     "step": {"type": "str", "required": True},
     "modules": {"type": "dict", "default": {}},
-    "work": TEXTS,
+    "work": {**TEXTS, "elements": "raw"},
     "problems": TEXTS,
     "unknown": TEXTS,
     "reboots": {"type": "bool", "default": True},
     "new": {"type": "bool", "default": False},
 }
+WORK = {"change": {"type": "str", "required": True}, "effects": {**TEXTS, "choices": list(EFFECTS)}}
 # Modules that work on the node itself, and whether they need no API
 NODE = {
     "apt_repositories": True,
@@ -141,14 +144,6 @@ NODE = {
     "ceph_rgw": True,
     "node_storage": False,
     "pbs_disk": False,
-}
-EFFECTS = {
-    "destroys": re.compile(r"^(delete|remove|recreate|wipe|purge|clean)\b"),
-    "interrupts": re.compile(r"\breboot\b|^change the network"),
-    "moves data": re.compile(
-        r"^(create|complete|remove|configure)\b.*\b(OSD|osd\.\d+)|^update ceph_pool .*: .*\b(size|crush_rule|pg_num)\b"
-        r"|^replace disk\b"
-    ),
 }
 
 
@@ -214,51 +209,60 @@ class View:
         self.params = {name: option.get("default") for name, option in ANY_CONNECTION_SPEC.items()} | dict(options)
 
 
+class Line(NamedTuple):
+    change: str
+    effects: Sequence[str] = ()
+    kind: str = "change"
+
+
 def compare(module: _Module) -> dict[str, Any]:
     stopped = module.params["stopped"]
     planned = []
     with batch.Connections(View(module, {})) as connections:
         for step, given in zip(module.params["steps"], module.given, strict=True):
-            found = [*step["work"], *_changes(module, step["modules"], given, connections)]
-            by_hand = [line for line in found if line.startswith("reboot for ") and not step["reboots"]]
-            lines = [("problem", line) for line in step["problems"]]
-            lines += [("change", line) for line in found if line not in by_hand]
-            lines += [("unknown", f"{line}, by hand") for line in by_hand]
-            lines += [("unknown", line) for line in step["unknown"]]
-            planned += [_item(module, step, kind, line) for kind, line in lines]
+            found = [*map(_work, step["work"]), *_changes(module, step, given, connections)]
+            lines = [Line(text, kind="problem") for text in step["problems"]]
+            lines += sorted(found, key=lambda line: line.kind != "change")
+            lines += [Line(text, kind="unknown") for text in step["unknown"]]
+            planned += [_item(module, step, line) for line in lines]
     if stopped:
-        line = f"what the API manages, because {', '.join(stopped)} does not run"
-        planned.append(_item(module, module.params["steps"][-1], "unknown", line))
+        line = Line(f"what the API manages, because {', '.join(stopped)} does not run", kind="unknown")
+        planned.append(_item(module, module.params["steps"][-1], line))
     return {"changed": False, "planned": planned}
 
 
+def _work(entry: object) -> Line:
+    return Line(**batch.checked("work", entry, WORK)) if isinstance(entry, Mapping) else Line(str(entry))
+
+
 def _changes(
-    module: _Module, modules: Mapping[str, Any], given: Mapping[str, Any], connections: batch.Connections
-) -> Iterator[str]:
+    module: _Module, step: Mapping[str, Any], given: Mapping[str, Any], connections: batch.Connections
+) -> Iterator[Line]:
+    modules = step["modules"]
     own = [name for name in NODE if name in modules]
     for name in own:
         if NODE[name] or not module.params["stopped"]:
-            yield from _on_node(module, name, modules[name])
+            yield from _on_node(module, name, modules[name], reboots=step["reboots"])
     others = {name: options for name, options in modules.items() if name not in own}
     if others and not module.params["stopped"]:
-        yield from changes(batch.Batch(others, given, connections).result())
+        yield from (Line(*one) for one in with_effects(batch.Batch(others, given, connections).result()))
 
 
-def _on_node(module: _Module, name: str, options: Mapping[str, Any]) -> Iterator[str]:
+def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots: bool) -> Iterator[Line]:
     arguments, converge = node_module(name)
     result = converge(View(module, batch.checked(name, options, arguments)))
     if name == "node_network" and result["changed"]:
-        yield "change the network"
+        yield Line("change the network", [INTERRUPTS])
     else:
-        yield from changes({"modules": {name: result}})
-    yield from (f"reboot for {reason}" for reason in result.get("reboot_required") or ())
+        yield from (Line(*one) for one in with_effects({"modules": {name: result}}))
+    for reason in result.get("reboot_required") or ():
+        text = f"reboot for {reason}"
+        yield Line(text, [INTERRUPTS]) if reboots else Line(f"{text}, by hand", kind="unknown")
 
 
-def _item(module: _Module, step: Mapping[str, Any], kind: str, line: str) -> dict[str, Any]:
-    effects = [name for name, pattern in EFFECTS.items() if pattern.search(line)] if kind == "change" else []
-    if step["new"]:
-        effects = [name for name in effects if name != "moves data"]
-    return {"step": step["step"], "host": module.params["host"], "change": line, "kind": kind, "effects": effects}
+def _item(module: _Module, step: Mapping[str, Any], line: Line) -> dict[str, Any]:
+    effects = [name for name in line.effects if not (step["new"] and name == MOVES_DATA)]
+    return {"step": step["step"], "host": module.params["host"], **line._asdict(), "effects": effects}
 
 
 def main() -> None:

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 from ansible.module_utils.common.text.formatters import human_to_bytes
 
 from ..api.certificates import fingerprint, presented_fingerprint, served_file
+from ..core.effects import INTERRUPTS, Declared
 from ..core.errors import InputError, ProxmoxError
 from ..core.wait import Deadline
 from ..node import keepalived
@@ -117,16 +118,18 @@ class Gateway:
         settings += [Setting("gateway", refresh=[keepalived.start(self.unit)], stale=disabled)]
         settings += self._unwatched() if pem else self._watched(frontend.rpartition("=")[2])
         settings += keepalived.settings(self.machine, shared) if shared else self._unshared()
-        configured = Configuration(self.machine, settings).result(check=self.check)
+        configuration = Configuration(self.machine, settings)
+        configured = configuration.result(check=self.check)
         if configured["changed"] and not self.check:
             self._wait(served)
         addresses = [self.address] if shared and not self.check else []
-        return {
+        result = {
             "changed": packages["changed"] or configured["changed"],
             "files": configured["files"],
             "shared": bool(keepalived.shared(self.machine, addresses, self.port, changed=configured["changed"])),
             "diff": [packages["diff"], *configured["diff"]],
         }
+        return Declared(result, [INTERRUPTS] if state == "active" and "radosgw" in configuration.commands else [])
 
     def absent(self) -> dict[str, Any]:
         state, disabled = self.machine.units([self.unit])[self.unit]
@@ -139,12 +142,13 @@ class Gateway:
         if left and not self.check:
             shutil.rmtree(self.machine.path(self.folder))
         certificate = self._keep(PEM, None)
-        return {
+        result = {
             "changed": configured["changed"] or left or certificate,
             "files": configured["files"],
             "shared": False,
             "diff": configured["diff"],
         }
+        return Declared(result, [INTERRUPTS] if state == "active" else [])
 
     # -- the parts
 

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from typing import Any, ClassVar
 from urllib.parse import quote
 
+from .effects import DESTROYS
 from .findings import Finding, Invalid, expected, listed, missing
 from .kinds import STR, Kind, option_name
 
@@ -65,6 +66,7 @@ class Field:
     flag       a boolean that is there or not there, never 0 (write_config in PVE/SectionConfig.pm): false unsets it
     narrow     Proxmox writes it as it is and reads it back as Latin-1, so that other characters come back as something else
     room       how long it may be in Proxmox's file, where it is encoded (PVE::Tools::encode_text); what is longer is lost
+    effects    of changing it on an existing item, for the plan (see effects.py)
     """
 
     name: str
@@ -94,6 +96,7 @@ class Field:
     flag: bool = False
     narrow: bool = False
     room: int | None = None
+    effects: Sequence[str] = ()
 
     def __post_init__(self) -> None:
         if not self.doc:
@@ -473,6 +476,14 @@ class Resource:
     def arrange(self, changes: Sequence[Any], present: Mapping[str, Any]) -> Sequence[Any]:
         """The changes in the order in which they have to be made, where that is more than what C(references) tells."""
         return changes
+
+    def effects(self, change: Any) -> Iterable[str]:
+        """Whether a change destroys, interrupts or moves data."""
+        if change.action in ("delete", "recreate"):
+            yield DESTROYS
+        elif change.action == "update":
+            for name in (*change.to_set, *change.to_unset):
+                yield from self.field(name).effects
 
     def gone(self, values: Item) -> bool:
         """Whether the settings that the user gave say that there should be no such item."""

@@ -17,6 +17,7 @@ from ..api.client import CONNECTION_SPEC, Client, asking
 from ..api.connection import Api, failure_reason
 from . import errors
 from .changes import Change, Present, Wanted, judge, null, outcome, read_present, read_wanted, refuse
+from .effects import Declared
 from .errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
 from .masking import Module
 from .plan import Planner
@@ -227,7 +228,7 @@ class Run:
             "changed": bool(changes),
             "before": self._shown(self.listing(self._own(present))),
             "after": self._shown(self.listing(self._own(after))),
-            "changes": [change.summary() for change in changes],
+            "changes": [Declared(change.summary(), self.resource.effects(change)) for change in changes],
             "diff": self.diff(changes),
             **self.api.results,
             **({"left": len(left)} if unlisted is not None else {}),

@@ -9,20 +9,32 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from .effects import effects_of
+
 
 def changes(result: Mapping[str, Any], module: str = "") -> Iterator[str]:
     """One line for each change in the result of a module, or of M(baremetal.proxmox.resources)."""
-    parts = result.get("modules")
+    return (line for line, _effects in with_effects(result, module))
+
+
+def with_effects(result: Mapping[str, Any], module: str = "") -> Iterator[tuple[str, tuple[str, ...]]]:
+    """The same lines, each with its declared effects."""
+    parts, listed = result.get("modules"), result.get("changes")
     if isinstance(parts, Mapping):
         for name, part in parts.items():
             if isinstance(part, Mapping) and part.get("changed"):
-                yield from list(changes(part, str(name))) or [f"change {str(name).replace('_', ' ')}"]
-        return
-    listed, files, cluster = result.get("changes"), result.get("files"), result.get("cluster")
+                whole = f"change {str(name).replace('_', ' ')}", effects_of(part)
+                yield from list(with_effects(part, str(name))) or [whole]
+    elif isinstance(listed, list):
+        yield from ((_change(one, module), effects_of(one)) for one in listed if isinstance(one, Mapping) and one)
+    else:
+        yield from ((line, effects_of(result)) for line in _without_list(result))
+
+
+def _without_list(result: Mapping[str, Any]) -> Iterator[str]:
+    files, cluster = result.get("files"), result.get("cluster")
     installed, packages = result.get("installed"), result.get("packages")
-    if isinstance(listed, list):
-        yield from (_change(one, module) for one in listed if isinstance(one, Mapping) and one)
-    elif isinstance(files, list):
+    if isinstance(files, list):
         yield from (f"change {path}" for path in files)
     elif isinstance(installed, list):
         if result.get("upgraded"):

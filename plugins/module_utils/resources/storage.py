@@ -15,6 +15,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ..core.effects import INTERRUPTS
 from ..core.findings import Finding, Invalid
 from ..core.kinds import BOOL, BWLIMIT, DIRECTORIES, FINGERPRINT, HOSTS, INT, JSON, PATH, PRUNE, SET, SIZE, SWITCH, TEXT
 from ..core.resource import Field, Item, Reference, Resource, Variant
@@ -502,6 +503,13 @@ class Storage(Resource):
         yield from super().references(item)
         if item.get("base"):
             yield Reference("base", Storage, item["base"].partition(":")[0])
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if change.action == "update":
+            old, new = change.present.values.get("nodes"), change.to_set.get("nodes")
+            if change.to_set.get("disable") or (new and (not old or set(old) - set(new))):
+                yield INTERRUPTS
 
     def precious(self, row: Mapping[str, Any]) -> str | None:
         if row.get("encryption-key"):

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..ceph.osd.disks import Disk, Disks
+from ..core.effects import MOVES_DATA, Declared
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..node.commands import Command
@@ -37,7 +38,8 @@ class Step:
 
     def summary(self) -> dict[str, Any]:
         what = {"action": "replace", "replaces": self.old.disk} if self.old else {"action": "add", "class": self.option}
-        return {"name": self.pool.name, "filesystem": "zfs", "devices": list(self.devices), **what}
+        values = {"name": self.pool.name, "filesystem": "zfs", "devices": list(self.devices), **what}
+        return Declared(values, [MOVES_DATA] if self.old else [])
 
     def run(self, machine: Machine) -> None:
         name = self.pool.name

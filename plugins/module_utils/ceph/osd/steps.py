@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Collection, Sequence
-from typing import Any
+from typing import Any, ClassVar
 
+from ...core.effects import DESTROYS, MOVES_DATA, Declared
 from ..osd_map import Osd
 from .disk_safety import DiskSafety
 from .disks import Disk
@@ -24,6 +25,8 @@ class Step:
     """C(where) names the entry or the OSD in errors."""
 
     where: str
+    # without a default, so that a new kind of step has to declare them
+    effects: ClassVar[tuple[str, ...]]
 
     @property
     def action(self) -> str:
@@ -33,10 +36,8 @@ class Step:
         return {}
 
     def summary(self) -> dict[str, Any]:
-        return {
-            "action": self.action,
-            **{name: one for name, one in self.details().items() if one not in (None, "", {})},
-        }
+        details = {name: one for name, one in self.details().items() if one not in (None, "", {})}
+        return Declared({"action": self.action, **details}, self.effects)
 
     def diff(self) -> tuple[Side, Side]:
         """Before and after."""
@@ -48,6 +49,7 @@ class Purge(Step):
     """Removes a number that was allocated here for an OSD that was never up and has no disk."""
 
     osd: Osd
+    effects = (DESTROYS,)
 
     def details(self) -> dict[str, Any]:
         return {"osd": self.osd.number}
@@ -66,6 +68,7 @@ class Clean(Step):
     osd: Osd | None
     zap: bool
     disks: tuple[Disk, ...]
+    effects = (DESTROYS,)
 
     def details(self) -> dict[str, Any]:
         return {
@@ -84,6 +87,7 @@ class Forget(Step):
     """Removes a volume for a DB or WAL that no OSD ever got."""
 
     volume: str
+    effects = (DESTROYS,)
 
     def details(self) -> dict[str, Any]:
         return {"volume": self.volume}
@@ -97,6 +101,7 @@ class Wipe(Step):
     """Wipes a disk with the consent of the user."""
 
     disk: Disk
+    effects = (DESTROYS,)
 
     def details(self) -> dict[str, Any]:
         return {"device": self.disk.name, "contents": self.disk.description()}
@@ -109,6 +114,7 @@ class Wipe(Step):
 class Create(Step):
     entry: OsdEntry
     disk: Disk
+    effects = (MOVES_DATA,)
 
     def details(self) -> dict[str, Any]:
         entry = self.entry
@@ -138,6 +144,7 @@ class Start(Step):
 
     osd: Osd
     activate: bool
+    effects = ()
 
     def details(self) -> dict[str, Any]:
         return {"osd": self.osd.number}
@@ -154,6 +161,7 @@ class Configure(Step):
     prefix: str
     arguments: tuple[tuple[str, Any], ...]
     change: tuple[str, Any, Any]
+    effects = (MOVES_DATA,)
 
     def details(self) -> dict[str, Any]:
         return {"osd": self.osd.number, "command": self.prefix, "set": {self.change[0]: self.change[2]}}
@@ -177,6 +185,7 @@ class Destroy(Step):
     cleanup: bool = False
     forced: bool = False
     disks: tuple[Disk, ...] = ()
+    effects = (DESTROYS, MOVES_DATA)
 
     def details(self) -> dict[str, Any]:
         return {

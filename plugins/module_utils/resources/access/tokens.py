@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import quote
 
+from ...core.effects import DESTROYS
 from ...core.errors import ConnectionLost, InputError
 from ...core.findings import Finding, Invalid
 from ...core.kinds import BOOL, PATH
@@ -43,6 +44,7 @@ SECRET = (
         " V(always) (on every run). The old secret stops working. Defaults to V(never).",
         once=True,
         choices=["never", "lost", "always"],
+        effects=(DESTROYS,),
     ),
 )
 

@@ -17,6 +17,7 @@ from typing import Any
 
 from ...core import identifiers
 from ...core.changes import outcome, read_present
+from ...core.effects import INTERRUPTS
 from ...core.errors import ApiError
 from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, INT, SET, STR, Kind, split_list
@@ -159,6 +160,11 @@ class HaResource(Resource):
         Field("max_relocate", "Maximum number of other nodes to try if the guest does not start.", INT, **_COUNT),
         Field("comment", "Comment.", narrow=True),
     )
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if change.to_set.get("state") in ("stopped", "disabled"):
+            yield INTERRUPTS
 
     def references(self, item: Item) -> Iterator[Reference]:
         yield from super().references(item)

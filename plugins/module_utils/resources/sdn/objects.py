@@ -16,6 +16,7 @@ import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
+from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, Invalid, expected
 from ...core.kinds import BOOL, INT, LIST, SET, STR, Kind, array, properties, texts
 from ...core.resource import Field, Item, Reference, Resource, Variant
@@ -161,6 +162,12 @@ class SdnObject(Resource):
             "type": "bool",
         },
     }
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        # guests may be connected to it
+        if change.action == "update" and {*change.to_set, *change.to_unset} != {"alias"}:
+            yield INTERRUPTS
 
     def pending(self, api: Any) -> Iterable[Row]:
         """All items, running and staged."""

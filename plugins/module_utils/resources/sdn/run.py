@@ -13,6 +13,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import Client
 from ...core.changes import Change, Present, Wanted, read_wanted, refuse
+from ...core.effects import Declared
 from ...core.errors import ProxmoxError, Refused
 from ...core.findings import Finding, listed, missing
 from ...core.plan import Planner
@@ -268,4 +269,6 @@ def _missing(items: checks.Items) -> Iterator[checks.Problem]:
 
 
 def _summaries(changes: list[tuple[str, Change]]) -> list[dict[str, Any]]:
-    return [{"table": option, **change.summary()} for option, change in changes]
+    return [
+        Declared({"table": option, **change.summary()}, TABLES[option].effects(change)) for option, change in changes
+    ]

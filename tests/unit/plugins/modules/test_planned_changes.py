@@ -60,8 +60,9 @@ def planned(api: StandIn, monkeypatch: Any, *steps: dict[str, Any], **arguments:
 
 def test_all_steps_in_their_order(api: StandIn, monkeypatch: Any) -> None:
     group = {"config": [{"groupid": "ops"}]}
+    reboot = {"change": "reboot into the Proxmox kernel", "effects": ["interrupts"]}
     steps = [
-        {"step": "host", "modules": {"apt_repositories": REPOSITORY}, "work": ["reboot into the Proxmox kernel"]},
+        {"step": "host", "modules": {"apt_repositories": REPOSITORY}, "work": [reboot]},
         {"step": "access", "modules": {"group": group}, "problems": ["no way"], "unknown": ["a mount"]},
         # the same module again, as another role would run it
         {"step": "backup", "modules": {"group": group}},
@@ -87,7 +88,7 @@ def test_what_destroys_is_marked(api: StandIn, monkeypatch: Any) -> None:
 
 @pytest.mark.parametrize(("new", "effects"), [(False, " moves data"), (True, "")])
 def test_new_osds_move_data_in_an_existing_cluster(api: StandIn, monkeypatch: Any, new: bool, effects: str) -> None:
-    step = {"step": "ceph", "work": ["create OSD on /dev/sdb"], "new": new}
+    step = {"step": "ceph", "work": [{"change": "create OSD on /dev/sdb", "effects": ["moves data"]}], "new": new}
     assert planned(api, monkeypatch, step) == [("ceph", "change", f"create OSD on /dev/sdb{effects}")]
 
 
