@@ -66,4 +66,4 @@
         fail_msg: "The plan has {{ __pve_changes | length }} changes."
         quiet: true
       run_once: true
-      when: pve_plan_fail | default(false) | bool
+      when: pve_plan_fail | default(false) | baremetal.proxmox.switch('pve_plan_fail')

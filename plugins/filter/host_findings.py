@@ -69,6 +69,7 @@ from dataclasses import replace
 
 from ..module_utils.core import identifiers
 from ..module_utils.core.findings import Finding
+from .switch import switch
 
 
 def _address_finding(variable: str, address: str, owned: list[str]) -> Finding | None:
@@ -99,7 +100,7 @@ def host_findings(
     installed: bool | None = None,
 ) -> list[str]:
     findings = []
-    installed = node["proxmox"]["installed"] if installed is None else installed
+    installed = node["proxmox"]["installed"] if installed is None else switch(installed, "installed")
     found = node["cluster"]["name"]
     if cluster_name and found and found != cluster_name:
         findings.append(Finding("pve_cluster_name", f"this node is in the cluster '{found}', not '{cluster_name}'"))

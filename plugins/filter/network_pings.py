@@ -60,6 +60,7 @@ from typing import Any
 
 from ..module_utils.network.interfaces import terms
 from ..module_utils.network.interfaces.address_checks import addresses
+from .switch import switch
 
 Interfaces = Sequence[Mapping[str, Any]]
 
@@ -98,6 +99,7 @@ def network_pings(
     gateways: bool = True,
 ) -> list[dict[str, Any]]:
     own, networks = wanted[host], networks or {}
+    one_by_one, gateways = switch(one_by_one, "one_by_one"), switch(gateways, "gateways")
     order = list(wanted)
     pings: dict[tuple[str, str], dict[str, Any]] = {}
     for item in own:

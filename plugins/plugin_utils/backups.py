@@ -15,6 +15,7 @@ from typing import Any
 from ..module_utils.core.findings import Finding
 from ..module_utils.core.kinds import PRUNE, option_name
 from .findings import Place, missing_reference
+from .switches import read_switch
 
 STORAGES = "pve_backup_storages"
 # datastore.rs: only the second role may prune
@@ -126,7 +127,7 @@ class Storage:
 
     @property
     def pinned(self) -> bool:
-        return self.item.get("pin") is not False
+        return read_switch(self.item.get("pin")) is not False
 
 
 def storages(config: Any, servers: Mapping[str, Server], user: str, cluster: str = "") -> list[Storage]:
@@ -158,7 +159,7 @@ def _text(path: str) -> str | None:
 def _covers(job: Mapping[str, Any], datastore: str, namespace: str) -> bool:
     """src/server/prune_job.rs: down to C(max-depth) namespaces below C(ns). Without keep options, a job removes nothing."""
     pairs = {option_name(str(key)): value for key, value in job.items()}
-    if pairs.get("store") != datastore or pairs.get("disable") is True:
+    if pairs.get("store") != datastore or read_switch(pairs.get("disable")):
         return False
     if not any(key.startswith("keep_") and value for key, value in pairs.items()):
         return False

@@ -11,6 +11,7 @@ from typing import Any
 
 from ...module_utils.ceph.osd.disk_safety import possible_leftovers
 from ...module_utils.core.findings import Finding
+from ..switches import read_switch
 from .limits import GIB, Machine, number
 
 # The rest is reserved for firmware, the kernel image and the crash kernel
@@ -130,7 +131,7 @@ def osds(machine: Machine) -> Iterator[Finding]:
             if key == "device" and data.setdefault(disk["device"], name) != name:
                 problem = f"{name} and {data[disk['device']]} are the same disk, {disk['device']}"
                 yield machine.finding("osd_device_unique", problem)
-            consent = key == "device" and osd.get("wipe") and machine.declared.get("ceph_allow_wipe")
+            consent = key == "device" and read_switch(osd.get("wipe")) and machine.declared.get("ceph_allow_wipe")
             if (
                 disk["empty"] is not True
                 and not consent

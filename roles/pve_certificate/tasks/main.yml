@@ -29,7 +29,7 @@
 - name: Return to the certificate of the cluster CA
   baremetal.proxmox.certificate:
     state: absent
-  when: pve_certificate_absent
+  when: pve_certificate_absent | baremetal.proxmox.switch('pve_certificate_absent')
 
 # Plugins and accounts in use cannot be removed, so this comes after the node options
 - name: Remove unlisted ACME accounts and plugins

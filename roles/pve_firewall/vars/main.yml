@@ -16,7 +16,7 @@ __pve_firewall_aliases: "{{ {'config': pve_firewall_aliases | default(omit)} | c
 __pve_firewall_ipsets: "{{ {'config': pve_firewall_ipsets | default(omit)} | combine(__pve_firewall_how) }}"
 __pve_firewall_groups: "{{ {'config': pve_firewall_groups | default(omit)} | combine(__pve_firewall_how) }}"
 # Unlisted items are removed after the rules of the nodes, which may use them
-__pve_firewall_kept: {state: "{{ 'merged' if __pve_firewall_how.state == 'merged' else 'replaced' }}"}
+__pve_firewall_kept: {state: "{{ 'replaced' if __pve_firewall_how.state == 'overridden' else __pve_firewall_how.state }}"}
 # For playbooks/compare.yml: everything that this role configures in the cluster
 __pve_firewall_all:
   firewall_alias: "{{ __pve_firewall_aliases }}"

@@ -17,7 +17,7 @@
   # If a single node cannot be fenced, its guests could run twice
   any_errors_fatal: true
   # Proxmox VE loads the watchdog, but may not be installed yet in check mode
-  when: pve_ha_watchdog_check and not ansible_check_mode
+  when: pve_ha_watchdog_check | baremetal.proxmox.switch('pve_ha_watchdog_check') and not ansible_check_mode
 
 - name: Show watchdog changes that need a reboot
   ansible.builtin.debug:

@@ -16,6 +16,8 @@ __pve_ha_resources:
 # For playbooks/compare.yml: the modules that this role runs
 __pve_ha_steps:
   - step: fencing
-    problems: "{{ __pve_ha_fencing.findings if __pve_ha_wanted and pve_ha_watchdog_check else [] }}"
+    problems: >-
+      {{ __pve_ha_fencing.findings
+         if __pve_ha_wanted and pve_ha_watchdog_check | baremetal.proxmox.switch('pve_ha_watchdog_check') else [] }}
     unknown: "{{ __pve_ha_fencing.notes if __pve_ha_wanted else [] }}"
     modules: "{{ {'node_settings': {'config': {'watchdog': pve_ha_watchdog}}} if __pve_ha_wanted else {} }}"

@@ -13,7 +13,7 @@
       {{ inventory_hostname }} is on, but does not answer on SSH, so it may have an operating system. If it has none, turn it off
       and run the playbook again.
     quiet: true
-  when: not (pve_install_reinstall and pve_allow_reinstall | default(false))
+  when: not __pve_install_again
 
 - name: Show what would be installed
   ansible.builtin.debug:

@@ -16,7 +16,9 @@ __pve_install_names:
   - pve_install_answer
 __pve_install_variables: >-
   {{ dict(__pve_install_names | zip(query('ansible.builtin.vars', *__pve_install_names, default=''))) }}
-__pve_install_again: "{{ pve_install_reinstall | bool and pve_allow_reinstall | default(false) | bool }}"
+__pve_install_again: >-
+  {{ pve_install_reinstall | baremetal.proxmox.switch('pve_install_reinstall')
+     and pve_allow_reinstall | default(false) | baremetal.proxmox.switch('pve_allow_reinstall') }}
 # A node that is off may be unknown to this controller, but not to its cluster
 __pve_install_members: >-
   {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__pve_install_found.members', 'defined')

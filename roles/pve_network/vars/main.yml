@@ -15,7 +15,8 @@ __pve_network_present: >-
      | map(attribute='__pve_network_machine.node.addresses', default=[]))) }}
 __pve_network_pings: >-
   {{ __pve_network_wanted | baremetal.proxmox.network_pings(host=inventory_hostname, present=__pve_network_present,
-     networks=pve_networks | default({}), one_by_one=__pve_network_member, gateways=pve_network_confirm_gateways) }}
+     networks=pve_networks | default({}), one_by_one=__pve_network_member,
+     gateways=pve_network_confirm_gateways | baremetal.proxmox.switch('pve_network_confirm_gateways')) }}
 # For playbooks/compare.yml: the modules that this role runs
 __pve_network_steps:
   - step: network

@@ -8,7 +8,7 @@ __pve_preflight_declared:
   networks: "{{ pve_networks | default({}, true) }}"
   network_interfaces: "{{ pve_network_interfaces | default([], true) | length > 0 }}"
   ceph_osds: "{{ pve_ceph_osds | default([], true) }}"
-  ceph_allow_wipe: "{{ ceph_allow_wipe | default(false) | bool }}"
+  ceph_allow_wipe: "{{ ceph_allow_wipe | default(false) | baremetal.proxmox.switch('ceph_allow_wipe') }}"
   requirements: "{{ pve_preflight_requirements }}"
   overrides: "{{ pve_preflight_overrides }}"
 __pve_preflight_outside: "{{ pve_preflight_rack | difference(pve_preflight_members) }}"

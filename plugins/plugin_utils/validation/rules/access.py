@@ -14,6 +14,7 @@ from ....module_utils.core.kinds import SET
 from ....module_utils.resources.access.common import ROOT
 from ....module_utils.resources.access.users import PRIVILEGES, ROLES
 from ...findings import Place, listed
+from ...switches import read_switch
 from ..inventory import Host, Inventory
 
 
@@ -34,7 +35,7 @@ def directories(inventory: Inventory) -> Iterator[Finding]:
                 yield place.inside("realm").finding(
                     f"expected a realm of type ad or ldap, found `{name}` of type {types[name]}"
                 )
-        first = [str(item.get("realm")) for item in realms if item.get("default") is True]
+        first = [str(item.get("realm")) for item in realms if read_switch(item.get("default"))]
         if len(first) > 1:
             yield host.place("pve_access_realms").finding(f"only one realm can be the default, found {listed(first)}")
 
@@ -77,7 +78,7 @@ def token_permissions(inventory: Inventory) -> Iterator[Finding]:
             str(item.get("userid")): item.get("groups") for _place, item in _items(host, "pve_access_users", "userid")
         }
         separate = {
-            str(item.get("tokenid")): item.get("privsep") is not False
+            str(item.get("tokenid")): read_switch(item.get("privsep")) is not False
             for _place, item in _items(host, "pve_access_tokens", "tokenid")
         }
         entries = list(_items(host, "pve_access_acls", "path"))

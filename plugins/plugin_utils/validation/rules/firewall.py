@@ -13,6 +13,7 @@ from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.resources.firewall.reachability import API, MANAGED, SSH, means
 from ....module_utils.resources.firewall.rules import MACROS, Rule, read_rule
 from ...findings import Place
+from ...switches import read_switch
 from ..inventory import Host, Inventory
 
 STATE = "pve_firewall_state"
@@ -61,7 +62,7 @@ def lockout(inventory: Inventory) -> Iterator[Finding]:
     """An enabled firewall accepts SSH, the API and Ceph."""
     for host in inventory:
         given = host.get(OPTIONS)
-        if not isinstance(given, Mapping) or given.get("enable") is not True or OPTIONS in host.broken:
+        if not isinstance(given, Mapping) or not read_switch(given.get("enable")) or OPTIONS in host.broken:
             continue
         if str(given.get("policy_in") or "DROP") == "ACCEPT":
             continue
@@ -100,7 +101,7 @@ def _managed(host: Host) -> bool:
     for row in _rows(host, "pve_firewall_ipsets"):
         members = row.get("members")
         if row.get("name") == "management" and isinstance(members, list):
-            return any(isinstance(one, Mapping) and not one.get("nomatch") for one in members)
+            return any(isinstance(one, Mapping) and not read_switch(one.get("nomatch")) for one in members)
     return any(str(row.get("name")).lower() == "local_network" for row in _rows(host, "pve_firewall_aliases"))
 
 

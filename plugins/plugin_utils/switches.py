@@ -1,0 +1,17 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Boolean variables, which are text if they come from C(-e), an INI inventory or a survey."""
+
+from __future__ import annotations
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+
+def read_switch(value: object) -> bool | None:
+    """Return the value as a module would read it, or None if it is unset or no boolean."""
+    try:
+        return bool(boolean(value))
+    except TypeError:
+        return None
