@@ -23,6 +23,7 @@ notes:
   - O(state=overridden) keeps the pool C(.mgr) and the pools of CephFS and of the object gateway.
   - Removing a pool destroys its data and also removes the storage definition with the name of the pool. A pool that contains
     images, or that another storage definition uses, is not removed.
+  - O(state=replaced) and O(state=overridden) keep an omitted size or autoscaler mode that a new pool would get, too.
   - Ceph may move data after a change. M(baremetal.proxmox.ceph_health) waits until it has finished.
 options:
   config:
@@ -47,14 +48,16 @@ options:
           - Proxmox defaults to V(2).
         type: int
       pg_num:
-        description: Number of placement groups, V(128) by default. Ignored for an existing pool whose autoscaler is V(on).
+        description: Number of placement groups. A new pool gets V(32), or V(128) if its autoscaler is V(off). Ignored for
+          an existing pool whose autoscaler is V(on).
         type: int
       pg_num_min:
         description: Minimum number of placement groups for the autoscaler.
         type: int
       pg_autoscale_mode:
         description:
-          - Mode of the placement group autoscaler. V(warn) only reports a health warning.
+          - Mode of the placement group autoscaler. V(warn) only reports a health warning. A new pool gets V(on), or V(off)
+            if it has C(pg_num) but no C(pg_num_min), C(target_size) or C(target_size_ratio).
           - Proxmox defaults to V(warn).
         type: str
         choices: ['on', 'off', warn]
@@ -84,6 +87,14 @@ options:
         description: Create a storage definition with the name of the pool, unless the pool has one. V(true) by default
           for an erasure-coded pool. V(false) does not remove an existing definition.
         type: bool
+  default_size:
+    description: C(size) of new pools that do not set it. Defaults to C(osd_pool_default_size) in C(ceph.conf), or else
+      to 3.
+    type: int
+  default_min_size:
+    description: C(min_size) of new pools that do not set it. Defaults to C(osd_pool_default_min_size) in C(ceph.conf),
+      or else to 2.
+    type: int
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

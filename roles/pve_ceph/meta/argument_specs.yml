@@ -72,10 +72,10 @@ argument_specs:
           network.
       pve_ceph_size:
         type: int
-        description: Number of replicas for pools that do not set it. Defaults to 3.
+        description: Number of replicas for new pools that do not set it. Defaults to 3.
       pve_ceph_min_size:
         type: int
-        description: Minimum number of replicas for I/O, for pools that do not set it. Defaults to 2.
+        description: Minimum number of replicas for I/O, for new pools that do not set it. Defaults to 2.
       pve_ceph_osds:
         type: list
         elements: dict

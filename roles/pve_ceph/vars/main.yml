@@ -57,6 +57,8 @@ __pve_ceph_resources:
   ceph_pool:
     config: "{{ pve_ceph_pools }}"
     state: "{{ pve_ceph_pools_state }}"
+    default_size: "{{ pve_ceph_size | default(omit) }}"
+    default_min_size: "{{ pve_ceph_min_size | default(omit) }}"
     allow_remove: "{{ pve_ceph_pools_remove }}"
   ceph_fs: {config: "{{ pve_ceph_filesystems }}"}
   ceph_flags: {config: "{{ pve_ceph_flags | dict2items(key_name='name') if pve_ceph_flags is defined else omit }}"}
@@ -115,9 +117,12 @@ __pve_ceph_step:
        + (['create the monitor'] if inventory_hostname in __pve_ceph_plan.mons else [])
        + (['create the manager'] if inventory_hostname in __pve_ceph_plan.mgrs else [])
        + (['create the metadata server'] if inventory_hostname in __pve_ceph_plan.mds else [])
-       + (['remove the metadata server'] if inventory_hostname in __pve_ceph_plan.remove.mds else [])
-       + (['remove the manager'] if inventory_hostname in __pve_ceph_plan.remove.mgrs else [])
-       + (['remove the monitor'] if inventory_hostname in __pve_ceph_plan.remove.mons else []) }}
+       + ([{'change': 'remove the metadata server', 'effects': ['destroys']}]
+          if inventory_hostname in __pve_ceph_plan.remove.mds else [])
+       + ([{'change': 'remove the manager', 'effects': ['destroys']}]
+          if inventory_hostname in __pve_ceph_plan.remove.mgrs else [])
+       + ([{'change': 'remove the monitor', 'effects': ['destroys']}]
+          if inventory_hostname in __pve_ceph_plan.remove.mons else []) }}
   new: "{{ __pve_ceph_plan.new }}"
   # What the run waits for or mentions
   unknown: >-

@@ -24,6 +24,7 @@ from ...core.kinds import BOOL, INT, SET
 from ...core.resource import Field, Item
 from ...core.wait import Deadline
 from .common import CephResource, name_taken
+from .pool_defaults import completed, default_sizes
 from .pools import CephPool
 
 ACTIVE_SECONDS = 120
@@ -193,8 +194,8 @@ class CephFs(CephResource):
         if existing:
             for pool in (data, metadata):
                 if pool not in existing:
-                    number = settings if pool == data else {"pg_num": 32}
-                    api.post(CephPool.path, name=pool, application="cephfs", **number)
+                    given = {"pg_autoscale_mode": "on", **(settings if pool == data else {})}
+                    api.post(CephPool.path, name=pool, application="cephfs", **completed(given, default_sizes({})))
             # Ceph itself refuses pools that contain data
             api.tell("fs new", fs_name=name, metadata=metadata, data=data)
         else:

@@ -9,7 +9,8 @@ target_size_ratio and pg_num_min if the autoscaler does not answer (no manager, 
 
 - POST for a pool that exists succeeds and resets its size, min_size and autoscaling (PVE/Ceph/Tools.pm, create_pool).
 - An erasure-coded pool NAME consists of two pools: NAME-data, and NAME-metadata, which has 32 placement groups and the
-  given size, min_size and CRUSH rule. Its profile is C(pve_ec_NAME), or an existing one.
+  given size, min_size and CRUSH rule. Its profile is C(pve_ec_NAME), or an existing one. POST gives the hints for the
+  autoscaler to both, although the metadata stays tiny.
 - set_pool sets the size first, upon which Ceph resets min_size, but it skips a min_size that the pool had before. So the
   size has a call of its own.
 - A pool with an RBD storage cannot be removed while the storage contains images. remove_storages also removes all storage
@@ -22,11 +23,13 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ...core.changes import refuse
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import BOOL, INT, NUMBER, STR, Kind, properties
 from ...core.resource import Field, Item
 from .common import CephResource, name_taken
 from .crush_rules import CrushRule
+from .pool_defaults import API_SIZES, AUTOSCALER_HINTS, completed, default_sizes
 
 _REPLICATED, _ERASURE = 1, 3
 # Of an erasure-coded pool, these apply to the metadata
@@ -86,6 +89,7 @@ class CephPool(CephResource):
         "O(state=overridden) keeps the pool C(.mgr) and the pools of CephFS and of the object gateway.",
         "Removing a pool destroys its data and also removes the storage definition with the name of the pool. A pool that"
         " contains images, or that another storage definition uses, is not removed.",
+        "O(state=replaced) and O(state=overridden) keep an omitted size or autoscaler mode that a new pool would get, too.",
         "Ceph may move data after a change. M(baremetal.proxmox.ceph_health) waits until it has finished.",
     )
     examples = """
@@ -148,7 +152,8 @@ class CephPool(CephResource):
         ),
         Field(
             "pg_num",
-            "Number of placement groups, V(128) by default. Ignored for an existing pool whose autoscaler is V(on).",
+            "Number of placement groups. A new pool gets V(32), or V(128) if its autoscaler is V(off). Ignored for an existing"
+            " pool whose autoscaler is V(on).",
             INT,
             generated=True,
             limits=(1, 32768),
@@ -156,7 +161,8 @@ class CephPool(CephResource):
         Field("pg_num_min", "Minimum number of placement groups for the autoscaler.", _COUNT, limits=(1, 32768)),
         Field(
             "pg_autoscale_mode",
-            "Mode of the placement group autoscaler. V(warn) only reports a health warning.",
+            "Mode of the placement group autoscaler. V(warn) only reports a health warning. A new pool gets V(on), or"
+            " V(off) if it has C(pg_num) but no C(pg_num_min), C(target_size) or C(target_size_ratio).",
             default="warn",
             choices=["on", "off", "warn"],
             resets=True,
@@ -201,6 +207,16 @@ class CephPool(CephResource):
     recreatable = False
     overwrites = True
     workers = frozenset({"cephcreatepool", "cephsetpool", "cephdestroypool"})
+    options = {
+        f"default_{name}": {
+            "type": "int",
+            "description": f"C({name}) of new pools that do not set it. Defaults to C(osd_pool_default_{name}) in"
+            f" C(ceph.conf), or else to {value}.",
+        }
+        for name, value in API_SIZES.items()
+    }
+    # Of new pools. Empty while there is no cluster to ask.
+    sizes: Mapping[str, int] = {}
 
     # -- reading
 
@@ -256,6 +272,9 @@ class CephPool(CephResource):
             "target_size_ratio": options.get("target_size_ratio"),
             "application": next((one for one in self.field("application").choices if one in applications), None),
             "pools": names,
+            "metadata_hints": [
+                hint for hint in AUTOSCALER_HINTS if any(map(metadata.get("options", {}).get, (hint, f"{hint}_bytes")))
+            ],
             "storages": found,
             "applications": sorted(applications),
             "half": name not in names and len(pools) == 1,
@@ -287,6 +306,12 @@ class CephPool(CephResource):
 
     # -- planning
 
+    def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        given = {name: api.options[name] for name in self.options if api.options.get(name) is not None}
+        refuse([Finding(name, f"expected 1 to 7, found {size}") for name, size in given.items() if not 1 <= size <= 7])
+        self.sizes = default_sizes(given)
+        return items
+
     def prepare(self, values: Item, present: Item | None) -> Item:
         values = {name: value for name, value in values.items() if value is not None or not self.field(name).generated}
         coding = values.get("erasure_coding")
@@ -297,6 +322,11 @@ class CephPool(CephResource):
             if coding and "profile" not in coding:
                 values["erasure_coding"] = {"failure_domain": "host", **coding}
             return values
+        # otherwise, `replaced` would undo the defaults of a new pool in the next run
+        mode = completed({name: value for name, value in values.items() if value is not None}, {})["pg_autoscale_mode"]
+        for name, value in {**self.sizes, "pg_autoscale_mode": mode}.items():
+            if present.get(name) == value:
+                values.setdefault(name, value)
         if not values.get("add_storages"):
             # existing definitions belong to the module storage
             values.pop("add_storages", None)
@@ -320,8 +350,8 @@ class CephPool(CephResource):
                 yield Finding(f"erasure_coding.{key}", "required, also with a profile")
         # an erasure-coded pool without a metadata pool has no size to set
         if "size" in item or coding is None or "add_storages" in item:
-            size, least = item.get("size", 3), item.get("min_size", 2)
-            if least > size:
+            size, least = (item.get(name, self.sizes.get(name)) for name in API_SIZES)
+            if size and least and least > size:
                 yield Finding("min_size", f"{least} is more than the size of {size}")
         if item.get("add_storages") and not _STORAGE_ID.fullmatch(name):
             yield Finding(
@@ -371,8 +401,13 @@ class CephPool(CephResource):
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         form.pop("add_storages", None)
+        form = completed(form, self.sizes)
+        coded = "erasure-coding" in form
+        hints = {name: form.pop(name) for name in AUTOSCALER_HINTS if coded and name in form}
         # if the storage failed, the task would fail although the pool exists: it has a call of its own
-        super().create(api, change, {**form, **({"add_storages": False} if "erasure-coding" in form else {})})
+        super().create(api, change, {**form, **({"add_storages": False} if coded else {})})
+        if hints:
+            api.put(self.address(f"{change.key}-data"), **hints)
         self._add_storage(api, change)
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
@@ -381,6 +416,9 @@ class CephPool(CephResource):
         pools = change.present.raw["pools"]
         for pool in pools:
             own = {k: v for k, v in form.items() if len(pools) == 1 or (k in _OF_METADATA) == (pool == pools[0])}
+            if pool != pools[-1]:
+                own |= {name: "0" for name in change.present.raw["metadata_hints"] if name in form}
+                own |= {name: value for name, value in form.items() if name == "pg_autoscale_mode"}
             if "size" in own:
                 api.put(self.address(pool), size=own.pop("size"))
                 own.setdefault("min_size", str(change.present.values["min_size"]))

@@ -47,6 +47,7 @@ _DEVICES = ("device", "db_device", "wal_device")
 _HOMES = {"host": "hosts with OSDs", "osd": "OSDs"}
 # Defaults of Proxmox: PVE/Ceph/Tools.pm and PVE/API2/Ceph.pm
 _SIZE = 3
+_MIN_SIZE = 2
 _CRUSH_RULE = "replicated_rule"
 # A health check of Ceph
 _NO_STANDBY = "MDS_INSUFFICIENT_STANDBY"
@@ -235,7 +236,7 @@ def _coded(place: Place, given: Any, homes: Mapping[str, int]) -> Iterator[Findi
 
 def _replicated(place: Place, pool: Mapping[str, Any], host: Host, homes: Mapping[str, int]) -> Iterator[Finding]:
     domain = _domain(pool.get("crush_rule"), host)
-    size, least = pool.get("size", host.get("pve_ceph_size", _SIZE)), pool.get("min_size")
+    size = pool.get("size", host.get("pve_ceph_size", _SIZE))
     if not isinstance(size, int):
         return
     if size == 1:
@@ -243,8 +244,20 @@ def _replicated(place: Place, pool: Mapping[str, Any], host: Host, homes: Mappin
     if domain in homes and size > homes[domain]:
         copies = f"{size} copies{'' if 'size' in pool else ' (the default)'}"
         yield place.inside("size").finding(f"{copies} need {size} {_HOMES[domain]}, found {homes[domain]}")
-    if isinstance(least, int) and least > size:
-        yield place.inside("min_size").finding(f"{least} is more than the pool's size of {size}")
+
+
+def pool_sizes(inventory: Inventory) -> Iterator[Finding]:
+    """A pool's own size or minimum fits the default for the other."""
+    for host in inventory:
+        for place, pool in _named(host, POOLS):
+            size = pool.get("size", host.get("pve_ceph_size", _SIZE))
+            least = pool.get("min_size", host.get("pve_ceph_min_size", _MIN_SIZE))
+            if isinstance(size, int) and isinstance(least, int) and least > size:
+                # the default does not apply to an existing pool
+                warning = "min_size" not in pool and pool.get("size", _SIZE) >= _MIN_SIZE
+                yield place.inside("min_size").finding(
+                    f"{least} is more than the pool's size of {size}", warning=warning
+                )
 
 
 def _domain(rule: Any, host: Host) -> str | None:
@@ -310,4 +323,17 @@ def flags(inventory: Inventory) -> Iterator[Finding]:
                 yield place.wrong("true or false", value)
 
 
-RULES = (mons, daemons, networks, osds, replacements, prerequisites, pools, removed_names, filesystems, gateways, flags)
+RULES = (
+    mons,
+    daemons,
+    networks,
+    osds,
+    replacements,
+    prerequisites,
+    pools,
+    pool_sizes,
+    removed_names,
+    filesystems,
+    gateways,
+    flags,
+)

@@ -120,7 +120,7 @@ def test_the_mds_is_gone_meanwhile(monkeypatch: Any) -> None:
 
 
 def test_what_a_dead_node_left_is_completed(monkeypatch: Any) -> None:
-    post = {"name": "cephfs_metadata", "application": "cephfs", "pg_num": "32"}
+    post = {"name": "cephfs_metadata", "application": "cephfs", "pg_num": "32", "pg_autoscale_mode": "on"}
     new = "fs new data=cephfs_data fs_name=cephfs metadata=cephfs_metadata"
     calls = [NONE, *started("POST", POOLS, post, task("cephcreatepool")), NONE]
     here = world(calls, [], [FS], **{"osd pool ls": ["cephfs_data"], new: None})

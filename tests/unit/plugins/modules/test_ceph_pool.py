@@ -19,6 +19,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_stora
 
 POOLS = "/nodes/pve1/ceph/pool"
 GIB = 2**30
+SCALED = {"pg_autoscale_mode": "on", "pg_num": "32"}
 
 
 def pool(name: str, **more: Any) -> dict[str, Any]:
@@ -137,7 +138,13 @@ MERGED: list[Any] = [
             (
                 "POST",
                 POOLS,
-                {"name": "vm", "pg_autoscale_mode": "on", "target_size": "1536M", "crush_rule": "on_ssd"},
+                {
+                    "name": "vm",
+                    "pg_autoscale_mode": "on",
+                    "target_size": "1536M",
+                    "crush_rule": "on_ssd",
+                    "pg_num": "32",
+                },
                 "cephcreatepool",
             )
         ],
@@ -174,7 +181,7 @@ def test_merged(monkeypatch: Any, before: Any, item: Any, writes: Any, check: bo
 
 
 def test_replaced_goes_back_to_the_defaults(monkeypatch: Any) -> None:
-    before = pool("vm", size=2, min_size=1, pg_autoscale_mode="on", options={"target_size_bytes": GIB})
+    before = pool("vm", size=2, min_size=1, pg_autoscale_mode="off", options={"target_size_bytes": GIB})
     calls = [
         STORAGES,
         *started("PUT", f"{POOLS}/vm", {"size": "3"}, task("cephsetpool", "1")),
@@ -195,7 +202,7 @@ def test_replaced_goes_back_to_the_defaults(monkeypatch: Any) -> None:
 
 
 def test_an_erasure_coded_pool_is_made_with_its_storage(monkeypatch: Any) -> None:
-    post = {"name": "ec", "erasure-coding": "failure-domain=osd,k=2,m=1", "add_storages": "0"}
+    post = {"name": "ec", "erasure-coding": "failure-domain=osd,k=2,m=1", "add_storages": "0", **SCALED}
     storage = {"storage": "ec", "type": "rbd", "content": "images,rootdir", "krbd": "0"}
     calls = [
         STORAGES,
@@ -243,7 +250,7 @@ HALF = {"action": "create", "item": "ec", "set": ["add_storages", "erasure_codin
 
 
 def test_half_a_pair_is_completed(monkeypatch: Any) -> None:
-    post = {"name": "ec", "erasure-coding": "failure-domain=host,k=2,m=1", "add_storages": "0"}
+    post = {"name": "ec", "erasure-coding": "failure-domain=host,k=2,m=1", "add_storages": "0", **SCALED}
     calls = [
         STORAGES,
         ("GET", "/storage", {}, []),
@@ -367,7 +374,7 @@ def test_a_lost_answer_is_awaited_and_not_repeated(monkeypatch: Any) -> None:
     calls = [
         STORAGES,
         STORAGES,
-        ("POST", POOLS, {"name": "vm"}, lost),
+        ("POST", POOLS, {"name": "vm", **SCALED}, lost),
         ("GET", "/nodes/pve1/tasks", {"source": "active"}, [{"type": "cephcreatepool", "upid": running}, other]),
         ("GET", f"/nodes/pve1/tasks/{running}/status", {}, {"status": "stopped", "exitstatus": "OK"}),
         STORAGES,
