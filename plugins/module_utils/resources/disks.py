@@ -155,9 +155,11 @@ def _rows(api: Api, kind: str) -> Any:
 
 def _names(kind: str, answer: Any) -> Iterator[str]:
     for row in answer["children"] if kind == "lvm" else answer:
-        if kind != "lvmthin":
-            # Proxmox VE only tells the path of a file system
-            yield str(row.get("name") or row["path"].rpartition("/")[2])
+        if kind == "directory":
+            # Proxmox VE has no name here, and that of Proxmox Backup Server starts with a slash since 3.3
+            yield str(row["path"]).removeprefix(f"{MOUNTS}/").removeprefix(f"{NODE_MOUNTS}/")
+        elif kind != "lvmthin":
+            yield str(row["name"])
         elif row["lv"] == row["vg"]:
             yield str(row["lv"])
 

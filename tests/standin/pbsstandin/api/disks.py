@@ -19,7 +19,9 @@ def directories(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     return [
         {
             "unitfile": told["unitfile"],
-            "name": told["Where"].removeprefix(f"{MOUNTS}/"),
+            # with its leading slash, since 3.3
+            "name": told["Where"].removeprefix(MOUNTS),
+            "removable": False,
             "path": told["Where"],
             "device": told["What"],
             "filesystem": told.get("Type"),

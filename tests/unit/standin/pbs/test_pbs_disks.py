@@ -36,7 +36,8 @@ def test_mounts_are_read_from_their_units(pbs: Any, units: Any):
     assert pbs.call("GET", DIRECTORY) == [
         {
             "unitfile": "/etc/systemd/system/mnt-datastore-store1.mount",
-            "name": "store1",
+            "name": "/store1",
+            "removable": False,
             "path": "/mnt/datastore/store1",
             "device": "/dev/disk/by-uuid/2440c72a-ad5a-4024-9c26-bb7805ba8fd9",
             "filesystem": "ext4",

@@ -93,7 +93,9 @@ class FakeApi:
             return {"leaf": 0, "children": [{"name": name} for name in self.groups]}
         if path.endswith("/lvmthin"):
             return [{"lv": name, "vg": name} for name in self.groups] + [{"lv": "data", "vg": "pve"}]
-        return [{"name": name} for name in (self.trees if path.endswith("/zfs") else self.directories)]
+        if path.endswith("/zfs"):
+            return [{"name": name} for name in self.trees]
+        return [{"name": f"/{name}", "path": f"/mnt/datastore/{name}"} for name in self.directories]
 
     def post(self, path: str, **params: Any) -> None:
         self.calls.append((path, params))
