@@ -144,6 +144,7 @@ from typing import Any
 
 from ..module_utils.core.findings import Finding
 from ..plugin_utils import ceph_networks
+from .switch import switch
 
 VARIABLES = {"mons": "pve_ceph_mons", "mgrs": "pve_ceph_mgrs", "mds": "pve_ceph_mds", "rgw": "pve_ceph_rgw"}
 # PVE/Ceph/Releases.pm: releases of Ceph by Debian's name
@@ -301,7 +302,7 @@ def ceph_plan(
         )
     if release and repository != "manual":
         findings += _releases(nodes, present, release)
-    if not early:
+    if not switch(early, "early"):
         with_osds = [host for host in present if (osds or {}).get(host)]
         with_daemons = [host for host in present if host in (*mons, *wanted["mds"])]
         findings += _addresses(nodes, list(dict.fromkeys([*with_daemons, *with_osds])), ceph_networks.PUBLIC[0], public)

@@ -60,6 +60,7 @@ options:
       - Additional components for Debian's own repositories, such as V(non-free-firmware).
       - These are the enabled entries with the component C(main) and the suite O(debian_release), its updates or its security
         updates, on any mirror.
+      - Repositories of others are left alone. They are recognized by their C(Release) file, or else by their key and file name.
     type: list
     elements: str
     default: []

@@ -13,7 +13,8 @@ description:
   - Finishes what an interrupted installation left behind. If packages are missing, downloads the package lists and installs them.
   - If another process is installing packages, such as an earlier run, the module waits for it.
   - An installation continues if the run is interrupted, or the connection to the host.
-  - Installed packages are only upgraded with O(upgrade). Modified configuration files are kept.
+  - Installed packages are only upgraded with O(upgrade) or O(ceph). Modified configuration files are kept.
+  - If the packages bring ifupdown2 to a host that uses DHCP, C(isc-dhcp-client) is installed first.
 options:
   name:
     description: Packages to install, as for C(apt-get install).
@@ -52,6 +53,17 @@ options:
     description:
       - Return once the installation has started. The next call waits until it has ended, and repeats it if it failed.
       - Requires O(record).
+    type: bool
+    default: false
+  subscribed:
+    description: With V(false), it is no error if the package lists of Proxmox's enterprise repositories cannot be downloaded.
+    type: bool
+    default: true
+  ceph:
+    description:
+      - O(name) lists the packages of Ceph. Fail if the storage library of Proxmox VE rejects the keys of this Ceph version.
+        Check mode only warns.
+      - On a node without Ceph, also fail if that library has a pending update, and upgrade the installed packages in O(name).
     type: bool
     default: false
   timeout:

@@ -36,6 +36,7 @@ PACKAGES = [
             f"{LIBEXEC}/proxmox-backup-proxy",
         ),
         ("proxmox-backup.service", "proxmox-backup-proxy.service"),
+        {"Recommends": "ifupdown2"},
     ),
     Package("proxmox-backup-docs", "Proxmox Backup Documentation"),
     Package("pbs-i18n", "Internationalization support for Proxmox Backup Server"),

@@ -87,7 +87,7 @@ class NetworkChange:
         )
         files = plan_link_files(renames, self.node.machine.root)
         changed = plan.text != before or bool(files) or bool(moved)
-        missing = self.node.missing_packages(config) if changed else []
+        missing = self.node.missing_packages(config, plan.text) if changed else []
         obstacles = self.node.findings(config) if changed else []
         if missing and not check_mode:
             obstacles.append(Finding("", f"missing packages: {', '.join(missing)}"))

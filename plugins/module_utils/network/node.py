@@ -13,6 +13,7 @@ from typing import Any
 
 from ..core.findings import Finding
 from ..core.wait import Deadline
+from ..node import ifupdown
 from ..node.commands import Command, Output
 from ..node.machine import Machine
 from .guard import BUSY
@@ -39,15 +40,15 @@ class NodeNetwork:
     def interfaces(self) -> str:
         return self.machine.read(INTERFACES) or ""
 
-    def missing_packages(self, config: Sequence[Mapping[str, Any]]) -> list[str]:
-        """Debian packages that this configuration requires."""
+    def missing_packages(self, config: Sequence[Mapping[str, Any]], text: str) -> list[str]:
+        """Debian packages that the new file C(text) requires, and the present one after a rollback."""
         required = {"ifupdown2": "/usr/share/ifupdown2"}
         if any(terms.type_of(item).startswith("OVS") for item in config):
             required["openvswitch-switch"] = "/usr/bin/ovs-vsctl"
-        if any("dhcp" in (item.get("method"), item.get("method6")) for item in config):
-            # the only client that ifupdown2 supports
-            required["isc-dhcp-client"] = "/usr/sbin/dhclient"
-        return [package for package, path in required.items() if not self.machine.path(path).exists()]
+        missing = [package for package, path in required.items() if not self.machine.path(path).exists()]
+        if ifupdown.lacks_dhclient(self.machine, text) or ifupdown.lacks_dhclient(self.machine):
+            missing.append(ifupdown.DHCP_CLIENT)
+        return missing
 
     def findings(self, config: Sequence[Mapping[str, Any]]) -> list[Finding]:
         """Everything that prevents a change."""

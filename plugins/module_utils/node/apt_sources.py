@@ -9,6 +9,8 @@ from __future__ import annotations
 import os
 import re
 
+from . import debian_archive
+
 ONE_LINE = re.compile(r"^\s*deb\s+(?:\[[^]]*\]\s+)?(?P<uri>\S+)\s+(?P<suite>\S+)(?P<components>(?:\s+[^\s#]+)*)")
 
 
@@ -124,10 +126,11 @@ def add_components(sources: Sources, release: str | None, components: list[str])
     """Adds components to Debian's own repositories."""
     suites = {release, f"{release}-updates", f"{release}-security"}
     for path, index, entries in list(sources.entries()):
-        _uri, suite, present = entries[0]
+        uri, suite, present = entries[0]
         missing = [name for name in components if name not in present]
-        if suite in suites and "main" in present and missing:
-            parts = sources.parts[path]
+        parts = sources.parts[path]
+        due = suite in suites and "main" in present and missing
+        if due and debian_archive.offers(path, parts[index], uri, suite, missing):
             parts[index] = with_components(parts[index], missing, path.endswith(".sources"))
             sources.touched.add(path)
 

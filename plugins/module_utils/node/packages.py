@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
+from . import ceph_keys, ifupdown
 from .commands import SYSTEMCTL, Command, Output
 from .files import write
 from .machine import MARKS, Machine, require_root
@@ -28,6 +29,8 @@ ARGUMENTS: dict[str, Any] = {
     "reload": {"type": "list", "elements": "str", "default": []},
     "record": {"type": "str", "choices": ["install", "ceph", "backup_server"]},
     "background": {"type": "bool", "default": False},
+    "subscribed": {"type": "bool", "default": True},
+    "ceph": {"type": "bool", "default": False},
     "timeout": {"type": "int", "default": 1800},
 }
 REQUIRED_IF = [("background", True, ["record"])]
@@ -42,6 +45,7 @@ UPDATE = Command(("apt-get", "update", "-o", "APT::Update::Error-Mode=any"))
 UPGRADE = Command((*_APT, "dist-upgrade"))
 INSTALL = Command((*_APT, "install"), rest="packages")
 INSTALL_ALONE = Command((*_APT, "install", "--no-install-recommends"), rest="packages")
+SIMULATE = Command(("apt-get", "--simulate", "install"), rest="packages")
 ANSWER = Command(("debconf-set-selections",))
 # Otherwise, 'apt autoremove' may remove packages that were installed as dependencies
 KEEP = Command(("apt-mark", "manual"), rest="packages")
@@ -49,6 +53,7 @@ KEEP = Command(("apt-mark", "manual"), rest="packages")
 _LOCKED = re.compile(r"^.*(?: locked by |Could not get lock).*$", re.MULTILINE)
 _PROBLEM = re.compile(r"^E: (.+)$", re.MULTILINE)
 _SOURCE_PROBLEM = re.compile(r"^[EW]: (?!Some index files)(.+)$", re.MULTILINE)
+_ENTERPRISE = "//enterprise.proxmox.com/"
 _COUNTS = re.compile(r"^(\d+) upgraded, (\d+) newly installed,.* (\d+) to remove", re.MULTILINE)
 # An installation is never killed
 _HOURS = 12 * 3600.0
@@ -84,8 +89,11 @@ class Apt:
             self.check("cannot install missing dependencies", FIX)
         return bool(output.stdout.strip())
 
-    def update(self, command: Command = UPDATE) -> None:
+    def update(self, command: Command = UPDATE, *, subscribed: bool = True) -> None:
         output = self.run(command)
+        errors = [line for line in _PROBLEM.findall(output.stdout) if not line.startswith("Some index files")]
+        if not subscribed and errors and all(_ENTERPRISE in line for line in errors):
+            return
         if output.rc:
             reasons = dict.fromkeys(line.strip(" :") for line in _SOURCE_PROBLEM.findall(output.stdout))
             raise ProxmoxError(
@@ -109,7 +117,11 @@ def _failure(problem: str, output: Output) -> ProxmoxError:
 
 def converge(module: Options) -> dict[str, Any]:
     require_root()
-    return ensure(Machine(), module.params, check=module.check_mode)
+    machine = Machine()
+    # no error, because the same run may upgrade the node first
+    if module.check_mode and module.params["ceph"] and (problem := ceph_keys.obstacle(machine, _ceph(machine))):
+        module.warn(f"{problem} If the node has guests or is in a cluster, run the playbook upgrade.yml first.")
+    return ensure(machine, module.params, check=module.check_mode)
 
 
 def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
@@ -128,10 +140,20 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
     finished = apt.finish() or recorded
     missing = _missing(machine, names)
     if missing or params["update"]:
-        apt.update()
+        apt.update(subscribed=params["subscribed"])
     upgraded = bool(missing and params["upgrade"]) and apt.check("cannot upgrade the installed packages", UPGRADE)
+    due = missing
+    if params["ceph"]:
+        ceph = _ceph(machine)
+        if problem := ceph_keys.obstacle(machine, ceph):
+            if record and not recorded:
+                record.unlink()
+            raise ProxmoxError(problem, hint=ceph_keys.HINT)
+        # Proxmox VE comes with Ceph's clients, which are too old for its keys as well
+        due = missing if ceph.installed else names
     if missing:
-        _install(apt, params, names, missing)
+        _keep_network(machine, apt, missing)
+        _install(apt, params, names, due)
     if not params["background"]:
         if params["reload"] and (missing or finished):
             machine.cli.run(SYSTEMCTL, verb="reload", units=params["reload"])
@@ -142,6 +164,16 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
 
 def _missing(machine: Machine, names: Sequence[str]) -> list[str]:
     return [name for name, version in machine.packages(names).items() if version is None]
+
+
+def _ceph(machine: Machine) -> ceph_keys.Versions:
+    return ceph_keys.Versions.read(machine, "ceph-base")
+
+
+def _keep_network(machine: Machine, apt: Apt, missing: Sequence[str]) -> None:
+    """Proxmox's products replace ifupdown with ifupdown2, which has to bring up the network at the next boot."""
+    if ifupdown.lacks_dhclient(machine) and "\nInst ifupdown2 " in apt.run(SIMULATE, packages=missing).stdout:
+        apt.check(f"cannot install {ifupdown.DHCP_CLIENT}", INSTALL, packages=[ifupdown.DHCP_CLIENT])
 
 
 def _install(apt: Apt, params: dict[str, Any], names: Sequence[str], missing: Sequence[str]) -> None:

@@ -90,7 +90,7 @@ def _next_release(module: Options, machine: Machine, apt: Apt) -> Plan | None:
     switch = Switch(machine, RELEASES[begun(machine) or module.params["release"]])
     if not switch.due:
         return None
-    judge(module, switch.findings(module.params["accept"]))
+    judge(module, switch.findings([text for text in module.params["accept"] if text.strip()]))
     try:
         switch.prepare()
         apt.update(TRY_UPDATE)

@@ -41,7 +41,8 @@
 - name: Install Proxmox Backup Server
   baremetal.proxmox.packages:
     name: "{{ __pbs_server_wanted + __pbs_server_packages }}"
-    upgrade: "{{ pbs_server_upgrade and not __pbs_server_node.proxmox.installed }}"
+    upgrade: >-
+      {{ pbs_server_upgrade | baremetal.proxmox.switch('pbs_server_upgrade') and not __pbs_server_node.proxmox.installed }}
     record: backup_server
     background: "{{ __pbs_server_background }}"
   when: __pbs_server_unfinished

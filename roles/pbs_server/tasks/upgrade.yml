@@ -29,4 +29,11 @@
       ansible.builtin.reboot:
         reboot_timeout: 900
         test_command: proxmox-backup-manager versions
-      when: __pbs_server_upgraded.reboot_required | length > 0
+      when: __pbs_server_upgraded.reboot_required | length > 0 and pve_upgrade_reboot | default('auto') == 'auto'
+
+    - name: Show the pending reboot
+      ansible.builtin.debug:
+        msg: >-
+          {{ inventory_hostname }}: pve_upgrade_reboot: reboot this server yourself:
+          {{ __pbs_server_upgraded.reboot_required | join('; ') }}
+      when: __pbs_server_upgraded.reboot_required | length > 0 and pve_upgrade_reboot | default('auto') != 'auto'

@@ -14,5 +14,6 @@
     recommends: false
     reload: [pvedaemon, pveproxy]
     record: ceph
+    ceph: true
     background: "{{ __pve_ceph_background }}"
-  when: __pve_ceph_install or __pve_ceph_repository_result is changed
+  when: __pve_ceph_install or __pve_ceph_repository_result is changed or __pve_ceph_planned.new | default(false)

@@ -41,6 +41,10 @@
   ansible.builtin.include_tasks: settings.yml
   when: __pve_host_settings_named
 
+- name: Upgrade a fresh node before it gets Ceph
+  ansible.builtin.include_tasks: upgrade.yml
+  when: __pve_host_upgrade_due
+
 # A node that this role did not install keeps its kernel, unless pve_host_reboot is always
 - name: Switch to the Proxmox kernel
   ansible.builtin.include_tasks: kernel.yml

@@ -1,4 +1,10 @@
 ---
+- name: Install the Python libraries that setting the subscription key requires
+  baremetal.proxmox.packages:
+    name: "{{ __pve_host_python_packages }}"
+    subscribed: false
+  when: pve_host_subscription_key is defined and __pve_host_key_first and __pve_host_node.python.values() | list is not all
+
 # The enterprise repository requires a subscription
 - name: Set the subscription key before the repositories
   ansible.builtin.include_tasks: subscription.yml

@@ -46,7 +46,8 @@ __pve_host_python_packages: "{{ __pve_host_python | map('regex_replace', '^', 'p
 # pve-docs, firmware-updates.adoc. VMs use the microcode of their host.
 __pve_host_microcodes: {GenuineIntel: intel-microcode, AuthenticAMD: amd64-microcode}
 __pve_host_microcode: >-
-  {{ pve_host_microcode and pve_host_repository != 'none' and __pve_host.node.cpu.vendor in __pve_host_microcodes
+  {{ pve_host_microcode | baremetal.proxmox.switch('pve_host_microcode')
+     and pve_host_repository != 'none' and __pve_host.node.cpu.vendor in __pve_host_microcodes
      and not (__pve_host.node.cpu.virtual or __pve_host.node.container) }}
 # For pve_storage_local. Proxmox VE does not depend on them.
 __pve_host_disk_tools: {btrfs: btrfs-progs, xfs: xfsprogs, zfs: zfsutils-linux}
@@ -100,9 +101,13 @@ __pve_host_missing: >-
       | map('regex_replace', '^', 'python3-') | list)
      + (pve_host_packages | default([]) | union(__pve_host_extra_packages)
         | reject('in', __pve_host.node.packages | dict2items | selectattr('value') | map(attribute='key')) | list) }}
-# Not before the Python libraries are installed, because the module needs them
-__pve_host_key_first: >-
-  {{ pve_host_repository == 'enterprise' and not __pve_host_unfinished and __pve_host.node.python.values() | list is all }}
+__pve_host_key_first: "{{ pve_host_repository == 'enterprise' and not __pve_host_unfinished }}"
+# The packages of the ISO reject the keys of a current Ceph. Only a node that this role has never run on lacks proxmoxer.
+__pve_host_upgrade_due: >-
+  {{ not (__pve_host_unfinished or __pve_host.node.cluster.member) and __pve_host.node.guests == 0
+     and __pve_host.node.packages['ceph-base'] is none
+     and (pve_ceph_mons | default([], true) | length > 0
+          or (pve_ceph_external | default([], true) | length > 0 and not __pve_host.node.python.proxmoxer)) }}
 __pve_host_settings_named: >-
   {{ query('ansible.builtin.varnames', '^pve_host_(timezone|ntp_servers|cmdline|cmdline_absent|modules|module_options'
      ~ '|module_blacklist|sysctl|swappiness|swap|zfs_arc_max|zfs_arc_min|watchdog|unattended_upgrades|iscsi_initiator'
@@ -144,5 +149,9 @@ __pve_host_steps:
          + ([] if __pve_host_unfinished else __pve_host_stopped | map('regex_replace', '^', 'start ') | list)
          + (['remove unattended-upgrades'] if pve_host_unattended_upgrades | default('') == 'absent'
             and __pve_host.node.packages['unattended-upgrades'] is not none else [])
-         + (['reboot into the Proxmox kernel'] if __pve_host_other_kernel and pve_host_reboot != 'never' else []) }}
+         + (['upgrade all packages'] if __pve_host_upgrade_due else [])
+         + ([{'change': 'reboot if the upgrade requires it', 'effects': ['interrupts']}]
+            if __pve_host_upgrade_due and __pve_host_may_reboot and not __pve_host.node.container else [])
+         + ([{'change': 'reboot into the Proxmox kernel', 'effects': ['interrupts']}]
+            if __pve_host_other_kernel and pve_host_reboot != 'never' else []) }}
     reboots: "{{ __pve_host_may_reboot }}"

@@ -5,9 +5,11 @@
   changed_when: true
   when: ansible_check_mode
 
+# A node from the ISO has the enterprise repositories until the role pve_host runs
 - name: Finish interrupted installations and download the package lists
   baremetal.proxmox.packages:
     update: true
+    subscribed: false
   when: not ansible_check_mode
 
 # ifupdown2 replaces ifupdown. Their package scripts must not restart the network.

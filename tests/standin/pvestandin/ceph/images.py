@@ -15,6 +15,8 @@ from ..text import split_list, truth
 from . import conf, rados
 
 _SECONDS = 30
+OLD_LIBRARY = "/usr/share/pve-standin/old-storage-library"
+"""Part of the ISO's libpve-storage-perl. Debian's Ceph has no long keys yet, so its keys play them."""
 
 
 def options(storage: str, section: Section) -> dict[str, str]:
@@ -30,6 +32,8 @@ def options(storage: str, section: Section) -> dict[str, str]:
     if section.get("monhost"):
         found["monhost"] = ",".join(split_list(str(section["monhost"])))
     if paths.at(keyring).exists():
+        if paths.at(OLD_LIBRARY).exists():
+            raise Failure(f"Not a proper {section['type']} authentication file: {keyring}")
         found |= {"keyring": keyring, "auth": "cephx"}
     return found
 

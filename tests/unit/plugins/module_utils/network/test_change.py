@@ -231,6 +231,14 @@ def test_dhcp_needs_its_client(world: World) -> None:
     assert "isc-dhcp-client" in world.findings([{"name": "ens18", "method": "dhcp"}])[0]
 
 
+@pytest.mark.parametrize(
+    "item", [{"name": "vmbr1", "type": "bridge"}, {"name": "ens18", "addresses": ["192.0.2.11/24"]}]
+)
+def test_existing_dhcp_needs_its_client_to_stay_or_to_roll_back(world: World, item: dict[str, Any]) -> None:
+    world.write("etc/network/interfaces", FILE.replace("manual", "dhcp"))
+    assert world.change([item], check_mode=True)["missing_packages"] == ["isc-dhcp-client"]
+
+
 def test_overridden_with_nothing_is_refused(world: World) -> None:
     assert "an empty list would leave this host without network" in world.findings([], state="overridden")[0]
 

@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the storage library of Proxmox VE can read the keys of the Ceph that a node gets.
+
+Since 19.2.6 and 20.2.4, Ceph creates longer keys, which end in one C(=). Up to at least 9.1.7, PVE/CephConfig.pm accepts only
+keys that end in two. Ceph is then healthy, but none of its storages can be used.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from .commands import Command
+from .machine import Machine
+
+POLICY = Command(("apt-cache", "policy"), ("package",))
+LIBRARY = "libpve-storage-perl"
+HINT = "Upgrade the node with the playbook upgrade.yml, then run this again."
+_ADMIN_KEYRING = "/etc/pve/priv/ceph.client.admin.keyring"
+
+
+@dataclass(frozen=True)
+class Versions:
+    """Of a package, by the package lists on the machine. Empty if there is none."""
+
+    installed: str
+    candidate: str
+
+    @classmethod
+    def read(cls, machine: Machine, package: str) -> Versions:
+        text = machine.cli.run(POLICY, package=package).stdout
+        found = dict(re.findall(r"^ +(Installed|Candidate): (\d\S*)", text, re.MULTILINE))
+        return cls(found.get("Installed", ""), found.get("Candidate", ""))
+
+
+def obstacle(machine: Machine, ceph: Versions) -> str | None:
+    """Why the node needs an upgrade first. Before Ceph is installed, any pending update of the library counts."""
+    library = Versions.read(machine, LIBRARY)
+    where, version = f"{machine.hostname}: {LIBRARY} {library.installed}", ceph.installed or ceph.candidate
+    if (9,) <= _numbers(library.installed) <= (9, 1, 7) and _long_keys(machine, _numbers(version)):
+        return f"{where} rejects the keys of Ceph {version}."
+    if not ceph.installed and library.installed and library.candidate not in ("", library.installed):
+        return f"{where} may reject the keys of a current Ceph, and {library.candidate} is available."
+    return None
+
+
+def _long_keys(machine: Machine, ceph: tuple[int, ...]) -> bool:
+    """An existing cluster keeps its keys when it is upgraded."""
+    if key := re.search(r"^\s*key\s*=\s*(\S+)", machine.read(_ADMIN_KEYRING) or "", re.MULTILINE):
+        return not key[1].endswith("==")
+    return (19, 2, 6) <= ceph < (20,) or ceph >= (20, 2, 4)
+
+
+def _numbers(version: str) -> tuple[int, ...]:
+    return tuple(map(int, re.findall(r"\d+", version.rpartition(":")[2])[:3]))
