@@ -14,6 +14,7 @@ description:
   - Also removes it from storages, HA rules and hardware mappings that name it, and deletes its replication jobs, its SSH keys and
     its directory in C(/etc/pve). After that, a machine of the same name can join.
   - SDN zones and controllers that name it are reported in a warning, and not changed.
+  - The directory is never deleted while it has the configuration of a guest.
   - If the module was interrupted, it continues.
 notes:
   - Make sure that the node never starts again with its old installation in this network.
@@ -28,8 +29,10 @@ options:
     required: true
   recover:
     description:
-      - Guests of a dead node to move to this node, by VMID. They are not started.
-      - All their disks must be on shared storages.
+      - Guests of a dead node to keep, by VMID. They are not started.
+      - A guest whose disks are all on shared storages moves to this node.
+      - A replicated guest moves to a node that has replicas of all its local disks, this one if possible. It loses what it wrote
+        after the last replication.
     type: list
     elements: int
     default: []

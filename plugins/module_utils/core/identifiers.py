@@ -8,6 +8,9 @@ from __future__ import annotations
 
 import re
 
+from .errors import Refused
+from .findings import expected
+
 # PVE/JSONSchema.pm, format pve-node; the label length is that of DNS
 NODE = re.compile(r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?")
 # PVE/Corosync.pm and PVE/API2/ClusterConfig.pm: the format of clustername is pve-node, at most 15 characters
@@ -23,3 +26,22 @@ CLUSTER_MEANING = "at most 15 letters, digits and hyphens, not beginning or endi
 # PVE/API2/Subscription.pm: sockets, level, since 9.2 perhaps the architecture, serial number
 SUBSCRIPTION = re.compile(r"pve[1248][cbsp]-(?:arm-)?[0-9a-f]{10}")
 SUBSCRIPTION_MEANING = "a Proxmox VE subscription key such as pve2c-0123456789"
+
+# A host name or an IP address
+HOST = re.compile(r"[A-Za-z0-9:_][A-Za-z0-9:_.%-]*")
+# src/crush/CrushWrapper.cc, is_valid_crush_name; without what ceph-volume or a path would misread
+CRUSH = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
+CRUSH_MEANING = "letters, digits, '_', '.' and '-', not beginning with a dot or a hyphen"
+DEVICE = re.compile(r"(?:/(?!\.\.?(?:/|$))[^/\x00\n]+)+")
+DEVICE_MEANING = "the path of a disk, such as /dev/disk/by-id/…"
+
+
+def has_dot_segment(name: str) -> bool:
+    """Whether a name leads somewhere else once it is part of a path or a URL."""
+    return not {".", ".."}.isdisjoint(name.split("/"))
+
+
+def require(option: str, name: str | None, pattern: re.Pattern[str] | str, meaning: str) -> None:
+    """Refuses a malformed name before it becomes part of a path or a command."""
+    if name is None or not re.fullmatch(pattern, name):
+        raise Refused([expected(meaning, name).finding.inside(option)])

@@ -31,8 +31,11 @@ class Edit:
         return {"action": {"put": "update", "delete": "delete"}[self.method], "item": self.item}
 
 
-def find(api: Api, node: str) -> Iterator[Edit | Finding]:
-    """A finding where only the user knows what should be there instead, such as where nothing would be left."""
+def find(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edit | Finding]:
+    """A finding where only the user knows what should be there instead, such as where nothing would be left.
+
+    C(places): by VMID, the node that each guest will be on.
+    """
     yield from _storages(api, node)
     yield from _placement(api, node)
     yield from _mappings(api, node)
@@ -41,7 +44,9 @@ def find(api: Api, node: str) -> Iterator[Edit | Finding]:
         if job.get("node") == node:
             yield Finding("", f"the backup job {job['id']} only runs on {node}", "Change or remove it first")
     for job in api.get("/cluster/replication"):
-        if node in (job.get("target"), job.get("source")):
+        # a job to a third node goes on: Proxmox corrects its source (PVE/ReplicationState.pm, job_status)
+        pointless = job.get("source") == node and places.get(int(job["guest"])) in (None, job.get("target"))
+        if job.get("target") == node or pointless:
             # the copies on the node are lost with it
             path = f"/cluster/replication/{job['id']}"
             yield Edit(f"replication job {job['id']}", "delete", path, {"force": True})

@@ -21,18 +21,19 @@ from ..ceph.info import settled_health
 from ..ceph.mon import addresses_of
 from ..ceph.osd.removal import inactive
 from ..cluster.membership import Membership, await_quorum, corosync_status
+from ..core import identifiers
 from ..core.changes import judge
-from ..core.errors import InputError
+from ..core.errors import InputError, ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.guests import located
-from ..resources.guests.migration import storages_of
 from . import references
 from .ceph import Daemons
 from .guests import Guests
 from .ha import Ha
+from .recovery import Recovery, config_path
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "required": True},
@@ -49,6 +50,8 @@ class Removal:
         self.local: Membership = await_quorum(machine, 0)
         self.daemons = Daemons(ceph, self.node) if ceph else None
         rows = located.guests(api).values()
+        self.places = {int(row["vmid"]): str(row["node"]) for row in rows}
+        self.recovery = Recovery(api, machine)
         self.guests = [dict(row) for row in rows if row["node"] == self.node]
         self.edits: list[references.Edit] = []
         self.homecoming, self.manager = Guests(api, self.node, {}), Ha(api, machine.cli, self.node)
@@ -76,7 +79,7 @@ class Removal:
         yield from self._quorum()
         yield from self._of_guests()
         yield from self._of_ceph()
-        for one in references.find(self.api, self.node):
+        for one in references.find(self.api, self.node, self.places | self.recovery.homes):
             if isinstance(one, Finding):
                 yield one
             else:
@@ -93,17 +96,22 @@ class Removal:
             yield Finding("", "the cluster has a QDevice", hint, warning=True)
 
     def _of_guests(self) -> Iterator[Finding]:
-        shared = {str(row["storage"]) for row in self.api.get("/storage") if int(row.get("shared") or 0)}
+        known = {config_path(row, self.node) for row in self.guests}
+        for path in sorted(set(self._configs()) - known):
+            yield Finding("", f"{path} is the configuration of a guest", "Move it to another node or out of /etc/pve")
         for row in self.guests:
             title = located.title(row)
             if int(row["vmid"]) not in self.recover:
                 hint = "Migrate it before the node is shut down. If the node is dead, list the guest in recover"
                 yield Finding("", f"{title} is still on {self.node}", hint)
                 continue
-            text = self.machine.read(self._config(row, self.node)) or ""
-            if lost := sorted(storages_of(re.findall(r"^(\w+): (.+)$", text, re.MULTILINE)) - shared):
-                hint = f"Delete {self._config(row, self.node)}, and restore the guest from a backup"
-                yield Finding("recover", f"{title} has disks on {listed(lost)} of {self.node}, which is lost", hint)
+            yield from self.recovery.place(row)
+
+    def _configs(self) -> list[str]:
+        """From the files, because the API may not list every guest."""
+        folder = self.machine.path(self.folder)
+        found = (path for kind in ("qemu-server", "lxc", "openvz") for path in folder.glob(f"{kind}/*.conf"))
+        return sorted(f"{self.folder}/{path.relative_to(folder)}" for path in found)
 
     def _of_ceph(self) -> Iterator[Finding]:
         if self.ceph is None or self.daemons is None or not self.has_daemons:
@@ -136,7 +144,7 @@ class Removal:
         if self.node in self.manager.closed():
             self.manager.ask("disable")
         for row in self.guests:
-            self._take_over(row)
+            self.recovery.move(row)
         if self.ceph and self.daemons:
             self._forget_ceph(self.ceph, self.daemons)
         for edit in self.edits:
@@ -148,17 +156,10 @@ class Removal:
             (_HOSTS, rf"^(?:\S+,)?{re.escape(self.node)}[, ]"),
         ):
             self._strike(path, name)
+        if left := self._configs():
+            raise ProxmoxError(f"{self.folder} was kept, because it now has {listed(left)}.", changed=True)
         if self.machine.lstat(self.folder):
             shutil.rmtree(self.machine.path(self.folder))
-
-    def _config(self, row: dict[str, Any], node: str) -> str:
-        kind = {"qemu": "qemu-server", "lxc": "lxc"}[row["type"]]
-        return f"/etc/pve/nodes/{node}/{kind}/{row['vmid']}.conf"
-
-    def _take_over(self, row: dict[str, Any]) -> None:
-        """As the HA manager does it: the file's place says which node has the guest."""
-        old, new = self._config(row, self.node), self._config(row, self.machine.hostname)
-        self.machine.path(old).rename(self.machine.path(new))
 
     def _forget_ceph(self, ceph: Ceph, daemons: Daemons) -> None:
         """Its daemons, and what they leave behind if they were removed before: a place in the CRUSH map, and keys."""
@@ -189,12 +190,16 @@ class Removal:
 
     def summary(self) -> list[dict[str, Any]]:
         found = [{"action": "recover", "vmid": row["vmid"], "name": row.get("name")} for row in self.guests]
+        for one in found:
+            if (home := self.recovery.homes[int(one["vmid"])]) != self.machine.hostname:
+                one["to"] = home
         osds = self.daemons.osds if self.daemons else []
         found += [{"action": "remove", "osd": number} for number in osds]
         return [*found, *(edit.summary() for edit in self.edits), {"action": "remove", "item": f"node {self.node}"}]
 
 
 def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
+    identifiers.require("name", module.params["name"], identifiers.NODE, f"a node name ({identifiers.NODE_MEANING})")
     if module.params["name"] == machine.hostname:
         raise InputError(f"name: a node cannot remove itself. Run the module on another node than {machine.hostname}.")
     removal = Removal(api, machine, ceph, module.params)

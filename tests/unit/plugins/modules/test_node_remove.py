@@ -37,6 +37,10 @@ PLACES = "ha/rules.cfg", "node-affinity: near\n\tnodes pve1:2,pve3\n\tresources 
 
 @pytest.fixture(autouse=True)
 def _machine(api: StandIn, tmp_path: Path, monkeypatch: Any) -> None:
+    with_dead_node(api, tmp_path, monkeypatch)
+
+
+def with_dead_node(api: StandIn, tmp_path: Path, monkeypatch: Any) -> None:
     machine = Machine(tmp_path / "node")
     machine.hostname = "pve1"
     monkeypatch.setattr(flow, "Machine", lambda: machine)
@@ -51,7 +55,7 @@ def run(api: StandIn, fake: FakeCeph | None = None, **arguments: Any) -> dict[st
     def start(connect: Any) -> None:
         flow.run(removal.ARGUMENTS, removal.converge, connect, lambda _module: fake)
 
-    return api.run(start, name="pve3", **arguments)
+    return api.run(start, **{"name": "pve3", **arguments})
 
 
 def test_nothing_names_it_afterwards(api: StandIn) -> None:
@@ -120,7 +124,9 @@ def test_local_disks_are_lost(api: StandIn) -> None:
     api.write("nodes/pve3/qemu-server/130.conf", "name: shop\nscsi0: tank:vm-130-disk-0,size=8G\n")
     message = run(api, recover=[130])["msg"]
     assert "recover: VM 130 has disks on tank of pve3, which is lost" in message
-    assert "Delete /etc/pve/nodes/pve3/qemu-server/130.conf, and restore the guest from a backup" in message
+    assert (
+        "Move /etc/pve/nodes/pve3/qemu-server/130.conf out of /etc/pve, and restore the guest from a backup" in message
+    )
 
 
 def test_ceph_without_the_node(api: StandIn) -> None:
@@ -163,3 +169,70 @@ def test_ceph_forgets_a_node_whose_daemons_are_gone(api: StandIn) -> None:
     )
     assert run(api, fake, recover=[130])["changed"]
     assert "osd crush rm name=pve3" in fake.calls
+
+
+def replicated(api, monkeypatch, **replicas):
+    """VM 130 has two local disks, and a job to each of these nodes, which have the disks with these numbers."""
+    api.write("storage.cfg", "zfspool: tank\n\tpool tank\n\tcontent images\n")
+    disks = "".join(f"scsi{number}: tank:vm-130-disk-{number},size=8G\n" for number in (0, 1))
+    api.write("nodes/pve3/qemu-server/130.conf", f"name: shop\n{disks}\n[old]\nscsi5: gone:vm-130-disk-5\n")
+    jobs = [f"local: 130-{number}\n\ttarget {node}\n\tsource pve3\n" for number, node in enumerate(replicas)]
+    api.write("replication.cfg", "\n".join(jobs))
+    (api.pve / "nodes/pve2/qemu-server").mkdir(parents=True, exist_ok=True)
+    real = api.send
+
+    def send(method, path, params, timeout):
+        if path.endswith("/storage/tank/content"):
+            return [{"volid": f"tank:vm-130-disk-{number}"} for number in replicas[path.split("/")[2]]]
+        return real(method, path, params, timeout)
+
+    monkeypatch.setattr(api, "send", send)
+
+
+@pytest.mark.parametrize(
+    ("replicas", "home", "job"),
+    [
+        ({"pve1": [0, 1]}, "pve1", 0),
+        ({"pve2": [0, 1]}, "pve2", 0),
+        ({"pve2": [0, 1], "pve1": [0, 1]}, "pve1", 1),
+        ({"pve1": [0], "pve2": [0, 1]}, "pve2", 1),
+    ],
+)
+def test_guest_moves_to_its_replica(api, monkeypatch, replicas, home, job):
+    replicated(api, monkeypatch, **replicas)
+    before = api.read("nodes/pve3/qemu-server/130.conf")
+    result = run(api, recover=[130])
+    assert api.read(f"nodes/{home}/qemu-server/130.conf") == before
+    assert result["changes"][0].get("to", "pve1") == home
+    assert f"continues from its replica on {home}" in result["warnings"][0]
+    assert api.writes == [
+        ("DELETE", f"/cluster/replication/130-{job}", {"force": "1"}),
+        ("DELETE", "/cluster/config/nodes/pve3", {}),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("replicas", "problem"),
+    [
+        ({"pve1": [0]}, "on pve1 lacks scsi1"),
+        ({"pve1": []}, "has disks on tank of pve3, which is lost"),
+        ({"pve4": [0, 1]}, "is replicated to pve4, which is offline"),
+    ],
+)
+def test_unusable_replica_is_refused(api, monkeypatch, replicas, problem):
+    replicated(api, monkeypatch, **replicas)
+    assert problem in run(api, recover=[130])["msg"]
+    assert api.writes == []
+    assert api.read("nodes/pve3/qemu-server/130.conf")
+
+
+def test_guest_that_the_api_does_not_list_is_kept(api, monkeypatch):
+    monkeypatch.setattr(removal.located, "guests", lambda *_arguments: {})
+    assert "/etc/pve/nodes/pve3/qemu-server/130.conf is the configuration of a guest" in run(api)["msg"]
+    assert api.writes == []
+
+
+def test_guest_that_arrives_during_the_removal_is_kept(api, monkeypatch):
+    monkeypatch.setattr(removal.Removal, "_strike", lambda *_arguments: api.write("nodes/pve3/lxc/140.conf", "a: 1"))
+    assert "/etc/pve/nodes/pve3 was kept" in run(api, recover=[130])["msg"]
+    assert api.read("nodes/pve3/lxc/140.conf") == "a: 1"

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Where the guests of a dead node can go on: on this node with shared disks, or on a node with their replicas.
+
+Moving the configuration is all that it takes (pve-docs, pvesr.adoc).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ..api.connection import Api
+from ..core.findings import Finding, listed
+from ..node.machine import Machine
+from ..resources.guests import located
+from ..resources.guests.migration import storages_of
+
+# A row of GET /cluster/resources
+Guest = Mapping[str, Any]
+
+
+def config_path(guest: Guest, node: str) -> str:
+    kind = {"qemu": "qemu-server", "lxc": "lxc"}[guest["type"]]
+    return f"/etc/pve/nodes/{node}/{kind}/{guest['vmid']}.conf"
+
+
+class Recovery:
+    """C(homes): by VMID, the new node of each guest that C(place) found one for."""
+
+    def __init__(self, api: Api, machine: Machine) -> None:
+        self.api, self.machine = api, machine
+        self.homes: dict[int, str] = {}
+
+    def place(self, guest: Guest) -> Iterator[Finding]:
+        vmid, title, path = int(guest["vmid"]), located.title(guest), config_path(guest, guest["node"])
+        volumes = self._local_volumes(path)
+        if not volumes:
+            self.homes[vmid] = self.machine.hostname
+            return
+        jobs = [job for job in self.api.get("/cluster/replication") if int(job["guest"]) == vmid]
+        targets = {str(job["target"]) for job in jobs} - {guest["node"]}
+        online = {str(row["node"]) for row in self.api.get("/nodes") if row["status"] == "online"}
+        lacking = {node: self._lacking(node, vmid, volumes) for node in sorted(targets & online)}
+        best = min(lacking, key=lambda node: (len(lacking[node]), node != self.machine.hostname), default=None)
+        if best and not lacking[best]:
+            self.homes[vmid] = best
+            problem = f"{title} continues from its replica on {best}, without what it wrote after the last replication"
+            yield Finding("recover", problem, warning=True)
+        elif away := sorted(targets - online):
+            yield Finding("recover", f"{title} is replicated to {listed(away)}, which is offline", "Start it first")
+        elif best and len(lacking[best]) < len(volumes):
+            hint = f"To recover the other disks, copy {path} to a safe place, remove these lines from it, and run again"
+            yield Finding("recover", f"the replica of {title} on {best} lacks {listed(lacking[best])}", hint)
+        else:
+            storages = listed(sorted(storages_of(volumes.items())))
+            hint = (
+                f"Keep the disks of {guest['node']}. Move {path} out of /etc/pve, and restore the guest from a backup"
+                " under another VMID, so that its surviving disks are not touched"
+            )
+            yield Finding("recover", f"{title} has disks on {storages} of {guest['node']}, which is lost", hint)
+
+    def move(self, guest: Guest) -> None:
+        """As the HA manager does it: the file's place says which node has the guest."""
+        old, new = config_path(guest, guest["node"]), config_path(guest, self.homes[int(guest["vmid"])])
+        self.machine.path(old).rename(self.machine.path(new))
+
+    def _local_volumes(self, path: str) -> dict[str, str]:
+        """Volume IDs by slot, without those of snapshots."""
+        shared = {str(row["storage"]) for row in self.api.get("/storage") if int(row.get("shared") or 0)}
+        current = (self.machine.read(path) or "").partition("\n[")[0]
+        settings = re.findall(r"^(\w+): *(?:file=|volume=)?(.+)$", current, re.MULTILINE)
+        return {slot: value.partition(",")[0] for slot, value in settings if storages_of([(slot, value)]) - shared}
+
+    def _lacking(self, node: str, vmid: int, volumes: Mapping[str, str]) -> list[str]:
+        """The slots whose volumes a node does not have. A job proves nothing: it may never have run."""
+        enabled = {str(row["storage"]) for row in self.api.get(f"/nodes/{node}/storage", enabled=True)}
+        present = {
+            row["volid"]
+            for storage in sorted(storages_of(volumes.items()) & enabled)
+            for row in self.api.get(f"/nodes/{node}/storage/{storage}/content", vmid=vmid)
+        }
+        return sorted(slot for slot, volume in volumes.items() if volume not in present)
