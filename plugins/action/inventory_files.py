@@ -11,6 +11,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.node.files import write
 from ..plugin_utils import inventory_files as inventory
 from ..plugin_utils import new_inventory
@@ -39,6 +40,8 @@ class ActionModule(ActionBase):
         _result, given = self.validate_argument_spec(SPEC)
         arguments = _data(given)
         hostvars = (task_vars or {})["hostvars"]
+        if not arguments["directory"]:
+            raise AnsibleActionFail("pve_gather_directory: empty. Name the directory for the inventory.")
         directory = Path(arguments["directory"])
         if arguments["new"]:
             groups = {}
@@ -49,6 +52,8 @@ class ActionModule(ActionBase):
                 for group, names in arguments["groups"].items()
             }
             made = inventory.files(groups)
+        if outside := [name for name in made if has_dot_segment(name)]:
+            raise AnsibleActionFail(f"The name of a host or group is not usable in a path: {', '.join(outside)}.")
         present = {name: _read(directory / name) for name in made}
         changed = [name for name, text in made.items() if present[name] != text]
         # a new inventory does not mix with another one

@@ -18,6 +18,7 @@ from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any, Protocol
 
 from ..core.errors import ApiError, AuthError, ConnectionLost, InputError, ProxmoxError, TaskError, Timeout
+from ..core.identifiers import has_dot_segment
 from ..core.kinds import Repeated
 from ..node.machine import Machine
 from . import backup_server, session
@@ -166,6 +167,9 @@ class Client:
 
     def call(self, method: str, path: str, params: Mapping[str, Any] | None = None) -> Any:
         """Returns the C(data) of the answer. Raises ApiError, AuthError, ConnectionLost."""
+        if has_dot_segment(path) or re.search(r"//|./$|[?#]", path):
+            # the HTTP library would shorten it to the path of something else
+            raise InputError(f"{method} {path}: a name in this path is empty or malformed, so the call was not sent.")
         form = {
             name: _form(value, repeats=self.product.repeats)
             for name, value in (params or {}).items()

@@ -58,7 +58,8 @@ def _converge(
 ) -> dict[str, Any]:
     require_root()
     here = connect(module)
-    ident, present = module.params["name"] or here.name, module.params["state"] == "present"
+    ident, present = module.params["name"], module.params["state"] == "present"
+    ident = here.name if ident is None else ident
     if not IDENT.fullmatch(ident):
         raise InputError(f"name: expected letters, digits and inner hyphens, found '{ident}'.")
     if missing := _missing(here, title):

@@ -90,7 +90,7 @@ def converge(module: Options) -> dict[str, Any]:
 class Gateway:
     def __init__(self, machine: Machine, params: Mapping[str, Any], *, check: bool) -> None:
         self.machine, self.params, self.check = machine, params, check
-        name = params["name"] or machine.hostname
+        name = machine.hostname if params["name"] is None else params["name"]
         if not IDENT.fullmatch(name):
             raise InputError(f"name: expected letters, digits and inner hyphens, found '{name}'.")
         self.entity = f"client.rgw.{name}"

@@ -86,6 +86,14 @@ def _wanted(params: dict[str, Any]) -> ClusterSettings:
     problems = []
     if not identifiers.CLUSTER.fullmatch(params["name"]):
         problems.append(f"name: expected {identifiers.CLUSTER_MEANING}")
+    addresses = [("links.address", link.address) for link in links.values()]
+    if params["peer"] and params["peer"]["address"]:
+        addresses.append(("peer.address", params["peer"]["address"]))
+    problems += [
+        f"{option}: expected an IP address or a host name, found '{address}'"
+        for option, address in addresses
+        if not identifiers.HOST.fullmatch(address)
+    ]
     if len(links) != len(params["links"]):
         problems.append("links: duplicate number")
     problems += [

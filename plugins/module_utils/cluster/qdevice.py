@@ -39,8 +39,8 @@ def converge(module: Options) -> dict[str, Any]:
     machine, params = Machine(), module.params
     local = await_quorum(machine, 30)
     wanted = params["address"] if params["state"] == "present" else None
-    if wanted:
-        _require_ip(wanted)
+    if params["state"] == "present":
+        _require_ip(wanted or "")
     if local.conf is None:
         if wanted and not module.check_mode:
             raise InputError(f"{machine.hostname} is not in a cluster.")

@@ -12,6 +12,7 @@ from typing import Any
 
 from .errors import Refused
 from .findings import Finding, Invalid
+from .identifiers import has_dot_segment
 from .kinds import option_name
 from .resource import Field, Item, Resource
 
@@ -154,6 +155,11 @@ def read_wanted(
         heads = [] if resource.single else [*resource.scope, resource.key]
         problems, head = _read(heads, params, where)
         findings += problems
+        findings += [
+            Finding(name, f"'{value}' is not a usable name, because '.' and '..' change a path").inside(where)
+            for name, value in head.items()
+            if has_dot_segment(str(value))
+        ]
         # a name that is no good does not hide what else is wrong
         *scopes, key = [head.get(one.option, params[one.option]) for one in heads] or [""]
         identity = resource.identity(label, str(key), scopes)

@@ -140,6 +140,8 @@ def module_options(options: Mapping[str, str], blacklist: Sequence[str], on: Con
 
 
 def sysctl(values: Mapping[str, Any], on: Context, loading: Sequence[str] = ()) -> Iterable[Setting]:
+    if wrong := [name for name in values if not re.fullmatch(r"\w+(?:[./][^\s./=]+)+", str(name))]:
+        raise InputError(f"sysctl: not valid as names of settings: {', '.join(map(repr, wrong))}.")
     wanted = {name: _sysctl_text(value) for name, value in sorted(values.items())}
     text = HEADER + "".join(f"{name} = {value}\n" for name, value in wanted.items())
     runtime = []

@@ -14,6 +14,7 @@ import socket
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from ..core import identifiers
 from ..core.errors import InputError, ProxmoxError
 from .boot import KernelParameters
 from .commands import Command
@@ -48,6 +49,10 @@ WWID = re.compile(r"[A-Za-z0-9][\w.:+-]*")
 
 def host_name(fqdn: str, address: str, on: Context) -> Iterable[Setting]:
     """PVE/INotify.pm and pmxcfs: a node's name must resolve to an address that the other nodes can reach."""
+    if not re.fullmatch(rf"{identifiers.NODE.pattern}(?:\.[\w-]+)*\.?", fqdn):
+        raise InputError(f"fqdn: expected a host name such as pve1.example.org, found '{fqdn}'.")
+    if not identifiers.HOST.fullmatch(address):
+        raise InputError(f"address: expected an IP address, found '{address}'.")
     name, old = fqdn.partition(".")[0], on.machine.hostname
     files: dict[str, str | Symlink | None] = {
         "/etc/hostname": f"{name}\n",
@@ -120,6 +125,8 @@ def time_zone(name: str, on: Context) -> Iterable[Setting]:
 
 def ntp_servers(servers: Sequence[str], on: Context) -> Iterable[Setting]:
     """pve-docs, system-timesync.adoc. Comments out the default sources of the chrony package."""
+    if wrong := [server for server in servers if not re.fullmatch(r"[\w:][^\n/]*", server.strip())]:
+        raise InputError(f"ntp_servers: not valid as servers: {', '.join(map(repr, wrong))}.")
     lines = [server if server.split()[0] in ("server", "pool", "peer") else f"server {server}" for server in servers]
     lines = [line if len(line.split()) > 2 else f"{line} iburst" for line in lines]
     files: dict[str, str | Symlink | None] = {CHRONY_SOURCES: HEADER + "".join(f"{line}\n" for line in lines)}

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
@@ -129,6 +130,8 @@ def check(wanted: Sequence[FileSystem]) -> Iterator[Finding]:
     names: set[str] = set()
     devices: set[str] = set()
     for one in wanted:
+        if not re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9_.:+-]*", one.name):
+            yield one.finding("name", f"expected letters, digits and inner '.', '_' or '-', found '{one.name}'")
         if one.name in names:
             yield one.finding("", "listed twice")
         names.add(one.name)

@@ -10,7 +10,8 @@ import dataclasses
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ...core.findings import Finding
+from ...core import identifiers
+from ...core.findings import Finding, expected
 
 GIB = 1 << 30
 # as in PVE/API2/Ceph/OSD.pm
@@ -99,6 +100,13 @@ def entries(config: Sequence[Mapping[str, Any]]) -> list[OsdEntry]:
 
 def problems(entry: OsdEntry) -> Iterator[Finding]:
     """What is wrong with an entry by itself."""
+    for option in ("device", "db_device", "wal_device"):
+        if (path := getattr(entry, option)) is not None and not identifiers.DEVICE.fullmatch(path):
+            yield expected(identifiers.DEVICE_MEANING, path).finding.inside(option)
+    buckets = {f"crush_location.{kind}": name for kind, name in (entry.crush_location or {}).items()}
+    for option, name in {"device_class": entry.device_class, **buckets}.items():
+        if name is not None and not identifiers.CRUSH.fullmatch(name):
+            yield expected(identifiers.CRUSH_MEANING, name).finding.inside(option)
     for kind in ("db", "wal"):
         size, device = getattr(entry, f"{kind}_size"), getattr(entry, f"{kind}_device")
         if size is not None and not device:
