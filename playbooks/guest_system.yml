@@ -44,6 +44,7 @@
         guest_system_timezone: "{{ (pve_host_timezone | default('') if item.timezone == 'host' else item.timezone) or omit }}"
         guest_system_pairs: "{{ item.pairs }}"
         guest_system_template: "{{ item.template }}"
+        __pve_guest_vmid: "{{ item.vmid }}"
       loop: "{{ __pve_guest_items.hosts | selectattr('vmid', 'in', __pve_guest_host_keys) }}"
       loop_control:
         label: "{{ item.name }}"

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.core.errors import ProxmoxError
 from ..module_utils.core.findings import Invalid
-from ..plugin_utils.guest_items import Site, reserved, used
+from ..plugin_utils.guest_items import Site, absent, reserved, used
 from ..plugin_utils.netbox import NetBox
 from ..plugin_utils.reservations import Reservations
 from ..plugin_utils.validation.inventory import plain
@@ -75,23 +75,26 @@ def converge(options: Mapping[str, Any], nodes: Mapping[str, Any], check_mode: b
         if not check_mode:
             reservations.release(gone)
         return _result("release", gone, before=gone)
-    names = [str(guest.get("name")) for guest in options["guests"]]
-    unused = list(_unused(options["state"], options["allow_remove"], names, known))
+    names = {str(guest.get("name")) for guest in options["guests"]}
+    staying = {str(one.get("name")) for one in options["guests"] if options["state"] != "deleted" and not absent(one)}
+    leaving = (known.keys() if options["state"] == "overridden" else names & known.keys()) - staying
+    unused = list(_unused(options["allow_remove"], leaving))
+    # the VMID of a guest to remove may depend on its address
+    addresses = {str(one.get("name")): known.get(str(one.get("name"))) for one in options["guests"] if absent(one)}
     if options["state"] == "deleted":
-        return {**_result("reserve", {}), "addresses": {name: known.get(name) for name in wanted}, "unused": unused}
+        addresses |= {name: known.get(name) for name in wanted}
+        return {**_result("reserve", {}), "addresses": addresses, "unused": unused}
     others = {str(address): f"the address of {name}" for name, address in nodes.items()}
     new = reservations.reserve(wanted, others | used(options["guests"], site), dry=check_mode)
-    addresses = {name: new.get(name) or reservations.address(name, network) for name, network in wanted.items()}
+    addresses |= {name: new.get(name) or reservations.address(name, network) for name, network in wanted.items()}
     return {**_result("reserve", new, after=new), "addresses": addresses, "unused": unused}
 
 
-def _unused(
-    state: str, allow_remove: Sequence[str], names: Sequence[str], known: Mapping[str, str]
-) -> Iterator[dict[str, Any]]:
+def _unused(allow_remove: Sequence[str], leaving: Collection[str]) -> Iterator[dict[str, Any]]:
     """The guests that a run removes, as far as their addresses are reserved."""
-    for entry in allow_remove if state in ("overridden", "deleted") else ():
+    for entry in allow_remove:
         vmid, _space, name = entry.partition(" ")
-        if vmid.isdigit() and name in known and (name in names) is (state == "deleted"):
+        if vmid.isdigit() and name in leaving:
             yield {"vmid": vmid, "name": name}
 
 

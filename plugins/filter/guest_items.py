@@ -49,6 +49,20 @@ options:
       - With V(none), these guests get no address, and a VMID that no guest has if it depends on the address.
     type: dict
     default: {}
+  state:
+    description: As in C(pve_guest_state). With V(deleted), no guest waits for packages.
+    type: str
+    default: merged
+  created:
+    description: VMIDs of the guests that this run has created. Only they get the default time zone. All by default.
+    type: list
+    elements: int
+  ready:
+    description:
+      - VMIDs of the templates that are known to have their packages, or V(all).
+      - C(late) neither converts the others nor creates their clones, and the filter warns of them.
+    type: raw
+    default: all
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -62,7 +76,7 @@ containers: >-
 RETURN = r"""
 _value:
   description:
-    - The items by module, C(vm) and C(container).
+    - The items by module, C(vm) and C(container). Their option C(create_only) names the built-in defaults.
     - C(late) has the items, again by module, of templates with packages and of their clones. Apply them when the packages are
       installed.
     - C(hosts) lists the guests that have packages or belong to a pair, with C(vmid), C(name), C(address), C(user), C(packages),
@@ -75,6 +89,7 @@ from types import MappingProxyType
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
+from ansible.utils.display import Display
 
 from ..plugin_utils.guest_items import Site, describe
 
@@ -88,13 +103,24 @@ def guest_items(
     storages: Mapping[str, Sequence[str]] | None = None,
     pairs: Sequence[Any] = (),
     addresses: Mapping[str, str | None] | None = MappingProxyType({}),
+    state: str = "merged",
+    created: Sequence[int] | None = None,
+    ready: Sequence[int | str] = "all",
 ) -> dict[str, Any]:
     site = Site(networks or {}, images, defaults or {}, numbers, storages or {}, pairs, addresses)
     found = describe(guests, site)
     if errors := [one for one in found.findings if not one.warning]:
         raise AnsibleFilterError("; ".join(map(str, errors)))
-    first, late = found.phases()
-    return {**first, "late": late, "hosts": found.hosts()}
+    if state == "deleted":
+        found.systems.clear()
+    templates = found.templates()
+    proven = templates.golden if ready == "all" else set(map(int, ready))
+    for vmid in sorted(templates.golden - proven):
+        Display().warning(
+            f"pve_guests[{found.names[str(vmid)]}]: not converted to a template or cloned, because this run has not installed"
+            " its packages. Run guest.yml again, without --limit."
+        )
+    return {**templates.first(), "late": templates.late(proven), "hosts": found.hosts(created)}
 
 
 class FilterModule:

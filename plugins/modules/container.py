@@ -14,7 +14,8 @@ version_added: 0.1.0
 description:
   - Creates, changes and removes the containers of a Proxmox VE cluster.
   - A container is identified by its VMID, on whatever node it runs. A container that was moved stays where it is.
-  - Only the options that you set are managed. This also applies to each network interface, mount point and device.
+  - Only the options that you set are managed. This also applies to each network interface, mount point and device, and
+    to the keys of O(config[].features) and O(config[].startup). No state resets the omitted options of a clone.
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 extends_documentation_fragment:
@@ -62,6 +63,15 @@ options:
         description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for linked
           clones.
         type: str
+      unique_name:
+        description: Refuse to create the guest if another one of its kind has the same name and is not listed.
+        type: bool
+      create_only:
+        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). No state
+          changes or resets them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device
+          is added.
+        type: list
+        elements: str
       ostemplate:
         description: Archive to create the container from, such as V(local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst).
           Required for a new container that is not a clone.
@@ -164,6 +174,16 @@ options:
           - Write debug messages to the log at start.
           - Proxmox defaults to V(false).
         type: bool
+      state:
+        description: V(absent) removes this guest with its data, if it is also in O(allow_remove).
+        type: str
+        choices: [present, absent]
+      adapt:
+        description: Slots that stand for the first disk, CD drive or network interface of an existing guest, in whatever
+          slot it is. Such an interface loses a VLAN tag that is not given when its address leaves the subnet. With V(ipconfig)
+          and V(sshkeys), these options are skipped for a VM without a cloud-init drive.
+        type: list
+        elements: str
       template:
         description:
           - Convert the guest to a template for clones. Its volumes become read-only, which cannot be undone.
@@ -199,7 +219,7 @@ options:
         type: dict
       protection:
         description:
-          - Protect the guest and its volumes from removal.
+          - Protect the guest and its volumes from removal. Never reset if omitted.
           - Proxmox defaults to V(false).
         type: bool
       description:
@@ -318,6 +338,13 @@ pending:
   sample:
     '120':
       - memory
+created:
+  description: VMIDs of the guests whose creation this run has completed.
+  returned: if there are any
+  type: list
+  elements: int
+  sample:
+    - 120
 """
 
 from ..module_utils.resources.guests.common import GuestModule

@@ -14,7 +14,9 @@ version_added: 0.1.0
 description:
   - Creates, changes and removes the virtual machines of a Proxmox VE cluster.
   - A VM is identified by its VMID, on whatever node it runs. A VM that was moved stays where it is.
-  - Only the options that you set are managed. This also applies to each disk, network interface and device.
+  - Only the options that you set are managed. This also applies to each disk, network interface and device, and to the
+    keys of O(config[].agent) and O(config[].startup).
+  - No state resets the omitted options of a clone or an imported VM.
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 extends_documentation_fragment:
@@ -62,6 +64,15 @@ options:
         description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for linked
           clones.
         type: str
+      unique_name:
+        description: Refuse to create the guest if another one of its kind has the same name and is not listed.
+        type: bool
+      create_only:
+        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). No state
+          changes or resets them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device
+          is added.
+        type: list
+        elements: str
       source:
         description:
           - 'VM of another hypervisor to import: a C(volume) with an OVA or OVF file, or on a storage of type V(esxi). Its
@@ -159,7 +170,7 @@ options:
       agent:
         description:
           - QEMU guest agent.
-          - Keys are C(enabled), C(fstrim_cloned_disks), C(freeze_fs), C(freeze_fs_on_backup) and C(type).
+          - Keys are C(enabled), C(fstrim_cloned_disks), C(freeze_fs), C(freeze_fs_on_backup), C(guest_fsfreeze) and C(type).
         type: dict
       vga:
         description: Display, such as V(virtio) or V(serial0).
@@ -231,6 +242,16 @@ options:
         description: 'Cloud-init: DNS search domains.'
         type: list
         elements: str
+      state:
+        description: V(absent) removes this guest with its data, if it is also in O(allow_remove).
+        type: str
+        choices: [present, absent]
+      adapt:
+        description: Slots that stand for the first disk, CD drive or network interface of an existing guest, in whatever
+          slot it is. Such an interface loses a VLAN tag that is not given when its address leaves the subnet. With V(ipconfig)
+          and V(sshkeys), these options are skipped for a VM without a cloud-init drive.
+        type: list
+        elements: str
       template:
         description:
           - Convert the guest to a template for clones. Its volumes become read-only, which cannot be undone.
@@ -266,7 +287,7 @@ options:
         type: dict
       protection:
         description:
-          - Protect the guest and its volumes from removal.
+          - Protect the guest and its volumes from removal. Never reset if omitted.
           - Proxmox defaults to V(false).
         type: bool
       description:
@@ -399,6 +420,13 @@ pending:
   sample:
     '120':
       - memory
+created:
+  description: VMIDs of the guests whose creation this run has completed.
+  returned: if there are any
+  type: list
+  elements: int
+  sample:
+    - 120
 """
 
 from ..module_utils.resources.guests.common import GuestModule

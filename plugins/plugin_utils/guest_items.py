@@ -6,21 +6,24 @@
 
 from __future__ import annotations
 
-import itertools
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 from ..module_utils.core.findings import Finding, Invalid, did_you_mean, expected, listed, missing
-from ..module_utils.core.kinds import LIST, TAGS, option_name
+from ..module_utils.core.kinds import BOOL, LIST, TAGS, option_name
 from ..module_utils.resources.guests.common import ManagedGuest
 from ..module_utils.resources.guests.container import Container
 from ..module_utils.resources.guests.images import content_type
 from ..module_utils.resources.guests.slots import number_of_bytes
 from ..module_utils.resources.guests.vm import VirtualMachine
 from . import ip
+from .guest_devices import NETWORK, Devices
 from .guest_systems import System, join
+from .guest_templates import Templates
+from .switches import read_switch
 
 VARIABLE = "pve_guests"
 # The key in C(pve_guest_storages) for guests with any tag or none
@@ -29,7 +32,7 @@ KINDS: dict[str, type[ManagedGuest]] = {"container": Container, "vm": VirtualMac
 _MIB = 2**20
 Item = dict[str, Any]
 
-# Below what C(pve_guest_defaults) and the guest itself say
+# For new guests, below what C(pve_guest_defaults) and the guest itself say
 DEFAULTS: Item = {"bridge": "vmbr0", "storage": "local-lvm", "memory": "2G", "onboot": True, "running": True}
 PRESETS: dict[str, dict[str, Item]] = {
     "container": {
@@ -55,8 +58,6 @@ PRESETS: dict[str, dict[str, Item]] = {
 NETBOX = "netbox"
 # VMIDs of guests whose number depends on an address that is not reserved yet, counted downwards: no guest has them
 UNKNOWN = 999_999_999
-# Windows lacks VirtIO drivers. Its setup finds them on a second drive.
-DRIVERS = {"windows-11": "virtio-win"}
 
 
 def vlan_octet(address: Any, vlan: int | None) -> int:
@@ -131,36 +132,22 @@ class Described:
     pairs: dict[str, Any] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
 
-    def hosts(self) -> list[Item]:
-        """The guests that have something to configure inside them."""
-        return [one.host() for one in self.systems if one.packages or one.pairs]
+    def hosts(self, created: Collection[int] | None = None) -> list[Item]:
+        """The guests that have something to configure inside them. C(created): the new ones, None for all."""
+        return [one.host(created) for one in self.systems if one.packages or one.pairs]
 
-    def phases(self) -> tuple[dict[str, list[Item]], dict[str, list[Item]]]:
-        """Templates with packages are guests first. They are converted, and their clones created, after the installation."""
-        golden = {int(one.item["vmid"]) for one in self.systems if one.template}
-        late = set(golden)
-        while more := {int(one["vmid"]) for one in self._all() if one.get("clone") in late} - late:
-            late |= more
-        first = {
-            kind: [
-                _guest(one) if int(one["vmid"]) in golden else one
-                for one in items
-                if int(one["vmid"]) not in late - golden
-            ]
-            for kind, items in self.items.items()
-        }
-        return first, {kind: [one for one in items if int(one["vmid"]) in late] for kind, items in self.items.items()}
-
-    def _all(self) -> Iterator[Item]:
-        return itertools.chain.from_iterable(self.items.values())
-
-
-def _guest(template: Item) -> Item:
-    return {**{name: value for name, value in template.items() if name != "template"}, "running": True}
+    def templates(self) -> Templates:
+        return Templates(self.items, [int(one.item["vmid"]) for one in self.systems if one.template])
 
 
 def describe(guests: Sequence[Any], site: Site) -> Described:
     result = Described()
+    try:
+        site = replace(site, defaults=_with_booleans(site.defaults))
+        if absent(site.defaults):
+            raise Invalid("absent is only valid for a single guest", path="state")
+    except Invalid as error:
+        return Described(findings=[error.inside("pve_guest_defaults").finding])
     addresses: dict[Any, str] = {}
     for index, guest in enumerate(guests):
         name = str(guest.get("name") or index) if isinstance(guest, Mapping) else str(index)
@@ -170,7 +157,7 @@ def describe(guests: Sequence[Any], site: Site) -> Described:
             strange = list(_unknown(guest))
             result.findings += [one.inside(f"{VARIABLE}[{name}]") for one in strange]
             known = {key: value for key, value in guest.items() if key not in {one.path for one in strange}}
-            kind, system, address = _item(known, site, index)
+            kind, system, address = _item(_with_booleans(known), site, index)
             vmid = str(system.item["vmid"])
             for others, value, what in ((result.names, vmid, "vmid"), (addresses, address, "address")):
                 if value is not None and value in others:
@@ -179,13 +166,30 @@ def describe(guests: Sequence[Any], site: Site) -> Described:
             result.findings.append(error.inside(f"{VARIABLE}[{name}]").finding)
             continue
         result.items[kind].append(system.item)
-        result.systems.append(system)
+        result.systems += [] if absent(guest) else [system]
         result.names[vmid] = name
         if address is not None:
             addresses[address] = name
     result.pairs, findings = join(site.pairs, result.systems, addresses)
     result.findings += findings
     _find_sources(result)
+    return result
+
+
+def absent(guest: Mapping[str, Any]) -> bool:
+    """Raises C(Invalid) for a state that does not exist."""
+    if guest.get("state", "present") not in ("present", "absent"):
+        raise expected("present or absent", guest["state"]).inside("state")
+    return guest.get("state") == "absent"
+
+
+def _with_booleans(values: Mapping[str, Any]) -> Item:
+    """INI inventories, -e and quotes make texts of them. Raises C(Invalid)."""
+    result = dict(values)
+    for name in (one for one in values if one in _BOOLEANS and values[one] is not None):
+        result[name] = read_switch(values[name])
+        if result[name] is None:
+            raise expected("true or false", values[name]).inside(name)
     return result
 
 
@@ -198,7 +202,8 @@ def reserved(guests: Sequence[Mapping[str, Any]], site: Site) -> dict[str, Any]:
             try:
                 if not guest.get("name"):
                     raise Invalid("required", path="name")
-                found[str(guest["name"])] = _pool(values, site)
+                if not absent(guest):
+                    found[str(guest["name"])] = _pool(values, site)
             except Invalid as error:
                 raise error.inside(f"{VARIABLE}[{guest.get('name', index)}]") from None
     return found
@@ -219,7 +224,9 @@ def _find_sources(result: Described) -> None:
         source = str(item["clone"])
         if source in numbers:
             item["clone"] = numbers[source]
-        elif not source.isdigit():
+        elif source.isdecimal():
+            item["clone"] = int(source)
+        else:
             problem = missing("guest", source, numbers)
             result.findings.append(Finding(f"{VARIABLE}[{result.names[str(item['vmid'])]}].clone", problem))
             del item["clone"]
@@ -258,7 +265,7 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
         options -= {"packages"}
     common = {key: value for key, value in site.defaults.items() if key in options}
     chosen = {} if as_it_is else PRESETS[kind][preset]
-    idle = {"onboot": False, "running": False} if guest.get("template") else {}
+    idle = {"onboot": False, "running": False} if guest.get("template", common.get("template")) else {}
     values = {**chosen, **DEFAULTS, **common, **idle, **guest, "preset": preset}
     storage = guest.get("storage") or site.storage(values.get("tags")) or common.get("storage")
     values["storage"] = storage or DEFAULTS["storage"]
@@ -278,6 +285,8 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
     if "memory" in values:
         values["memory"] = _memory(values["memory"])
     if "vmid" not in values:
+        # another address makes another VMID
+        values.setdefault("unique_name", True)
         if site.numbers not in NUMBERS:
             raise Invalid("required", "Or choose a rule with pve_guest_vmid", "vmid")
         if pool is None or net:
@@ -290,16 +299,28 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
             values["vmid"] = UNKNOWN - index
     if not str(values["vmid"]).isdecimal():
         raise expected(KINDS[kind].key.meaning, values["vmid"]).inside("vmid")
-    item = (_container if kind == "container" else _vm)(values, site, interface, addressing)
+    if absent(guest):
+        item = {key: values[key] for key in ("vmid", "name", "state")}
+        return kind, System(str(guest["name"]), item, None, None, [], None), None
+    devices = Devices(values, guest.keys(), {*common, *guest}, partial(_image, site))
+    (devices.container if kind == "container" else devices.vm)(interface, addressing)
+    item = {**{key: value for key, value in values.items() if key not in own}, **devices.item}
     if "clone" in values and storage:
         item["storage"] = storage
-    item.update({key: value for key, value in values.items() if key not in own})
+    # a VM does not boot with another firmware than it was installed with
+    implied = {*DEFAULTS, *chosen, *(["bios"] if kind == "vm" else [])} - {*common, *guest}
+    implied -= {*(chosen if "preset" in guest else ()), *(["running"] if idle else [])}
+    for option, paths in (("create_only", (implied - own) | devices.create_only), ("adapt", devices.adapt)):
+        if paths:
+            item[option] = sorted(paths.union(LIST.read(item.get(option) or []) or ()))
     packages = values.get("packages") or []
     if not isinstance(packages, list) or not all(isinstance(one, str) for one in packages):
         raise expected("a list of packages", packages).inside("packages")
     timezone = values.get("timezone") if kind == "vm" else None
     golden = bool(packages and values.get("template"))
-    system = System(str(guest["name"]), item, net, _user(kind, values), packages, timezone, golden)
+    system = System(
+        str(guest["name"]), item, net, _user(kind, values), packages, timezone, golden, "timezone" in implied
+    )
     return kind, system, net.ip if net else pool and f"the reservation for {guest['name']}"
 
 
@@ -312,8 +333,8 @@ def _user(kind: str, values: Mapping[str, Any]) -> str | None:
 
 
 # What this module translates. Everything else is an option of the module.
-_NETWORK = {"network", "vlan", "address", "gateway", "bridge"}
-_OWN = {"kind", "preset", "ssh_keys", "image", "disk", "storage"} | _NETWORK
+_OWN = {"kind", "preset", "ssh_keys", "image", "disk", "storage"} | NETWORK
+_BOOLEANS = {one.option for kind in KINDS.values() for one in kind.fields if one.kind is BOOL}
 _VOLUMES = {"container": {"mounts"}, "vm": {"iso", "disks", "efidisk", "tpmstate", "source"}}
 _TABLES = {
     "disks": "volumes by slot, such as {scsi1: 100G}",
@@ -352,13 +373,17 @@ def _network(values: Mapping[str, Any], site: Site) -> tuple[Any, Item, Item]:
     vlan = values.get("vlan", home.get("vlan"))
     if vlan and not (str(vlan).isdecimal() and int(vlan) in range(1, 4095)):
         raise expected("a number from 1 to 4094", vlan).inside("vlan")
-    interface = {"bridge": values["bridge"], **({"tag": int(vlan)} if vlan else {})}
+    interface = {"bridge": values["bridge"]}
+    if home or "vlan" in values:
+        interface["tag"] = int(vlan) if vlan else None
     if not text:
         return None, interface, {}
     # a network of its own has no gateway
     gateway = values.get("gateway", home.get("gateway") if net and _within(net, home) else None)
     option, via = ("ip6", "gw6") if net and net.version == 6 else ("ip", "gw")
-    return net, interface, {option: text, **({via: str(gateway)} if gateway and net else {})}
+    if gateway and net:
+        return net, interface, {option: text, via: str(gateway)}
+    return net, interface, {option: text, **({via: None} if net and "gateway" in values else {})}
 
 
 def _home(values: Mapping[str, Any], site: Site) -> Mapping[str, Any]:
@@ -387,61 +412,8 @@ def _within(net: Any, home: Mapping[str, Any]) -> bool:
     return bool(home) and net.ip in ip.network(home["cidr"])
 
 
-# -- kinds
-
-
-def _container(values: Mapping[str, Any], site: Site, interface: Item, addressing: Item) -> Item:
-    rootfs = {"size": values["disk"]} if "disk" in values else {}
-    if "clone" not in values:
-        rootfs["storage"] = values["storage"]
-    item: Item = {"rootfs": rootfs, "networks": {"net0": {"name": "eth0", **interface, **addressing}}}
-    if "mounts" in values:
-        item["mounts"] = {slot: _volume(one, values) for slot, one in values["mounts"].items()}
-    if "image" in values:
-        item["ostemplate"] = _image(values, site, "image", "vztmpl")
-    if values.get("ssh_keys"):
-        item["ssh_public_keys"] = values["ssh_keys"]
-    return item
-
-
-def _vm(values: Mapping[str, Any], site: Site, interface: Item, addressing: Item) -> Item:
-    storage = {"storage": values["storage"]}
-    first = {"size": values["disk"]} if "disk" in values else {}
-    copied = bool({"source", "clone"} & values.keys())
-    given = {**({"scsi0": first} if first or not copied else {}), **values.get("disks", {})}
-    disks = {slot: _volume(one, values, discard="on", iothread=True) for slot, one in given.items()}
-    item: Item = {"disks": disks, "networks": {"net0": interface}}
-    if "source" in values:
-        item["source"] = {"volume": values["source"], **storage, "bridge": values["bridge"]}
-    if "image" in values:
-        disks["scsi0"]["import_from"] = _image(values, site, "image", "import")
-        if values["preset"] == "linux":
-            disks["ide2"] = {**storage, "media": "cloudinit"}
-            addressing = addressing or {"ip": "dhcp"}
-    if values["preset"] == "linux" and {"image", "clone"} & values.keys():
-        item.update({"ipconfig": {"ipconfig0": addressing}} if addressing else {})
-        item.update({"sshkeys": values["ssh_keys"]} if values.get("ssh_keys") else {})
-    if "iso" in values:
-        disks["ide0"] = {"media": "cdrom", "file": _image(values, site, "iso", "iso")}
-        if values["preset"] in DRIVERS:
-            drivers = {**values, "iso": DRIVERS[values["preset"]]}
-            disks["ide1"] = {"media": "cdrom", "file": _image(drivers, site, "iso", "iso")}
-    for name in ("efidisk", "tpmstate"):
-        if name in values:
-            item[name] = {**storage, **values[name]}
-    return item
-
-
-def _volume(value: Any, values: Mapping[str, Any], **options: Any) -> Any:
-    """A disk or mount point on the storage of the guest. A size alone is enough."""
-    given = value if isinstance(value, Mapping) or value is None else {"size": value}
-    if given is None or {"media", "source"} & given.keys():
-        return given
-    return {"storage": values["storage"], **options, **given}
-
-
-def _image(values: Mapping[str, Any], site: Site, option: str, content: str) -> str:
+def _image(site: Site, name: str, option: str, content: str) -> str:
     try:
-        return site.image(str(values[option]), content)
+        return site.image(str(name), content)
     except Invalid as error:
         raise error.inside(option) from None

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -19,7 +19,8 @@ VARIABLE = "pve_guest_pairs"
 @dataclass
 class System:
     """A guest. C(item): that of the module; C(net): its address with its network, if fixed; C(user): who has the SSH keys;
-    C(template): whether it becomes one after the installation of its packages."""
+    C(template): whether it becomes one after the installation of its packages; C(implied_timezone): whether nobody has
+    asked for the time zone."""
 
     name: str
     item: dict[str, Any]
@@ -28,11 +29,14 @@ class System:
     packages: list[str]
     timezone: str | None
     template: bool = False
+    implied_timezone: bool = False
     pairs: list[dict[str, Any]] = field(default_factory=list)
 
-    def host(self) -> dict[str, Any]:
+    def host(self, created: Collection[int] | None) -> dict[str, Any]:
         """Without a fixed address, its name has to resolve."""
         values = {name: getattr(self, name) for name in ("name", "user", "packages", "timezone", "template", "pairs")}
+        if self.implied_timezone and created is not None and int(self.item["vmid"]) not in created:
+            values["timezone"] = None
         return {"vmid": int(self.item["vmid"]), "address": str(self.net.ip) if self.net else self.name, **values}
 
 

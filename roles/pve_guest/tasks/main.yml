@@ -7,6 +7,7 @@
   baremetal.proxmox.resources:
     config: "{{ __pve_guest_resources }}"
   run_once: true
+  register: __pve_guest_result
 
 - name: Release the addresses of removed guests
   ansible.builtin.include_tasks: release.yml

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from copy import deepcopy
 from dataclasses import replace
 from functools import partial
 from typing import Any, ClassVar
@@ -30,6 +31,7 @@ from ..cluster import KINDS, Guest, Node
 from ..mappings import HardwareMapping
 from ..sdn.objects import Vnet
 from ..storage import Storage
+from . import addresses, creation, hardware, impact
 from .fields import CREATION, Part
 from .images import GuestImage, volume_id
 from .located import HOME_TAG, offline
@@ -44,6 +46,7 @@ class GuestModule(ResourceModule):
     """Warns of settings that wait for a restart."""
 
     def result(self, module: Any, api: Any, wanted: Any, **limits: Any) -> dict[str, Any]:
+        self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
         found = super().result(module, api, wanted, **limits)
         for vmid, names in sorted(found.get("pending", {}).items()):
             module.warn(f"{self.resource.name} {vmid}: {', '.join(names)} will only take effect after a restart.")
@@ -82,8 +85,21 @@ class ManagedGuest(Guest):
             "returned": "if there are any",
             "type": "dict",
             "sample": {"120": ["memory"]},
-        }
+        },
+        "created": {
+            "description": "VMIDs of the guests whose creation this run has completed.",
+            "returned": "if there are any",
+            "type": "list",
+            "elements": "int",
+            "sample": [120],
+        },
     }
+
+    def __init__(self) -> None:
+        self.resets_omitted = False
+        # the items of this run as they were given, and the guests that it removes
+        self._given: dict[str, Any] = {}
+        self._removed: set[str] = set()
 
     # -- what the subclasses know
 
@@ -97,6 +113,10 @@ class ManagedGuest(Guest):
 
     def files(self, values: Item) -> Iterator[tuple[str, str]]:
         """What a new guest needs on its node: where it is named, and its volume ID."""
+        yield from ()
+
+    def advice(self, item: Item) -> Iterator[Finding]:
+        """Warnings about a whole item."""
         yield from ()
 
     # -- reading
@@ -153,13 +173,16 @@ class ManagedGuest(Guest):
                 settings[row["key"]] = row.get("pending", row.get("value"))
         if waiting:
             api.results.setdefault("pending", {})[vmid] = sorted(waiting)
-        result = {**settings, "texts": {}, "unknown": {}}
+        result = {**settings, "texts": {}, "unknown": {}, "waiting": waiting}
         for part in self.parts:
             known = {option_name(key) for key in part.entry.keys}
             entries = {}
             for slot in (slot for slot in settings if re.fullmatch(part.slot, slot)):
                 result["texts"][slot] = text = str(settings[slot])
                 entry = self.described(part, text)
+                if part.volume and "source" in entry:
+                    # Proxmox notes the size of a physical disk
+                    entry.pop("size", None)
                 if str(entry.get("size", "")).isdigit():
                     # bytes, where they are no whole number of KiB (format_size in PVE/JSONSchema.pm)
                     entry["size"] = f"{int(entry['size']) // 1024}K"
@@ -187,6 +210,11 @@ class ManagedGuest(Guest):
     # -- planning
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        self._given = {item.key: item for item in self._with_stored_tags(api, items)}
+        return list(self._given.values())
+
+    @staticmethod
+    def _with_stored_tags(api: Any, items: Sequence[Any]) -> Sequence[Any]:
         """Proxmox stores tags in lower case, unless the datacenter options say otherwise."""
         if not any(tag != tag.lower() for item in items for tag in item.values.get("tags") or ()):
             return items
@@ -199,7 +227,54 @@ class ManagedGuest(Guest):
             for item, tags in zip(items, lower, strict=True)
         ]
 
+    def gone(self, values: Item) -> bool:
+        return values.get("state") == "absent"
+
     def prepare(self, values: Item, present: Item | None) -> Item:
+        values = deepcopy(values)
+        for name in ("running", "template"):
+            if values.get(name) is None:
+                values.pop(name, None)
+        if present is not None or not self.copied(values):
+            hardware.drop_unused_cloud_init(values, present or {})
+        if present is None:
+            return self.combine(values, None)
+        self._for_existing(values, present)
+        values = self.combine(values, present)
+        if not self.resets_omitted:
+            return values
+        kept = present if self.copied(values) else values.get("create_only") or ()
+        return {**{name: present[name] for name in kept if name in present and name != "running"}, **values}
+
+    def _for_existing(self, values: Item, present: Item) -> None:
+        """Leaves out what only applies to a new guest, and moves devices to the slots that this one uses."""
+        paths, loose = set(values.get("create_only") or ()), values.get("adapt") or ()
+        unfinished = self._unfinished(values, present)
+        if not unfinished:
+            creation.drop_options(values, paths, self.parts)
+        elif not self.copied(values):
+            # the first call has set all the rest
+            creation.drop_options(values, paths - {"running"}, self.parts)
+        if unfinished:
+            values.setdefault("description", creation.unmarked(present["description"]))
+        actual = hardware.actual_slots(values, present)
+        for part in (one for one in self.parts if values.get(one.option)):
+            now, devices = part.by_slot(present.get(part.option)), {}
+            for slot, entry in part.by_slot(values[part.option]).items():
+                found = actual.get(slot, slot)
+                devices[found] = entry and creation.device(entry, now.get(found), part.place(slot), paths)
+            values[part.option] = devices[part.slot] if part.single else devices
+        # a new clone stays in the VLAN of its source
+        addresses.drop_stale(values, present, () if unfinished else [actual.get(slot, slot) for slot in loose])
+        values.pop("adapt", None)
+
+    def _unfinished(self, values: Item, present: Item) -> bool:
+        return bool(values.get("create_only")) and creation.is_marked(
+            present.get("description"), values.get(self.title)
+        )
+
+    def combine(self, values: Item, present: Item | None) -> Item:
+        """Adds the devices and keys that stay as they are. Raises C(Invalid)."""
         if present and present.get("template") and values.get("template") is False:
             raise Invalid("a template cannot be converted back", "Clone it", "template")
         if present and present.get("template"):
@@ -214,13 +289,19 @@ class ManagedGuest(Guest):
         if present is None and self.copied(values):
             # what its source has is only known when it is there, see complete
             return values
+        for name in (one for one in ("agent", "features", "startup") if values.get(one) is not None):
+            keys = {} if self.resets_omitted and not self.copied(values) else (present or {}).get(name) or {}
+            if isinstance(keys, str):
+                raise Invalid(
+                    f"'{keys}' has a key that this collection does not know, and that would be lost", path=name
+                )
+            values[name] = merged(values[name], keys)
         for part in (one for one in self.parts if values.get(one.option) is not None):
             values[part.option] = merged(values[part.option], (present or {}).get(part.option) or {})
             if part.volume:
                 now = part.by_slot((present or {}).get(part.option))
                 for slot, entry in part.by_slot(values[part.option]).items():
-                    place = part.option if part.single else f"{part.option}.{slot}"
-                    self.prepare_volume(place, entry, now.get(slot))
+                    self.prepare_volume(part.place(slot), entry, now.get(slot))
         return values
 
     def prepare_volume(self, place: str, entry: Entry, old: Entry | None) -> None:
@@ -254,12 +335,15 @@ class ManagedGuest(Guest):
             yield from (Finding(f"{place}.{name}", "cannot be combined with source") for name in wrong)
         if item.get("template") and item.get("running"):
             yield Finding("running", "a template cannot run")
+        yield from creation.unknown_paths(
+            item.get("create_only") or (), [one.option for one in self.fields], self.parts
+        )
 
     def volumes(self, item: Item) -> Iterator[tuple[str, Entry]]:
         """All volumes, and where they are listed."""
         for part in (one for one in self.parts if one.volume):
             for slot, entry in given(part.by_slot(item.get(part.option))).items():
-                yield part.option if part.single else f"{part.option}.{slot}", entry
+                yield part.place(slot), entry
 
     def storages(self, item: Item) -> Iterator[tuple[str, str]]:
         """Those for its new volumes, and the options that name them."""
@@ -285,6 +369,12 @@ class ManagedGuest(Guest):
     def arrange(self, changes: Sequence[Any], present: Mapping[str, Any]) -> Sequence[Any]:
         """A template can only be removed after its linked clones, whose volumes are named after it."""
         gone = [change for change in changes if change.action == "delete"]
+        self._removed = {change.key for change in gone}
+        # an update may be planned again, and the combined devices no longer say what null takes away
+        changes = [
+            replace(one, wanted=self._given.get(one.key, one.wanted)) if one.action == "update" else one
+            for one in changes
+        ]
         ordered: list[Any] = []
 
         def add(change: Any) -> None:
@@ -297,6 +387,9 @@ class ManagedGuest(Guest):
         for change in gone:
             add(change)
         return [change for change in changes if change.action != "delete"] + ordered
+
+    def effects(self, change: Any) -> Iterable[str]:
+        return impact.of_change(change, self.type, self.parts)
 
     def held(self, row: Mapping[str, Any]) -> str | None:
         return "it is protected. Set protection: false first" if read_bool(row.get("protection", 0)) else None
@@ -311,11 +404,19 @@ class ManagedGuest(Guest):
             if name and not change.goal.values.get("rename"):
                 problem = f"already used by the {self.name} {name} on {change.present.raw['location']}"
                 yield change.finding("vmid", problem, f"To rename that {self.name}, set rename: true")
+        for change in (one for one in changes if one.action == "delete" and one.wanted):
+            name = change.present.raw.get(self.title)
+            if name and change.goal.values.get(self.title) not in (None, name):
+                yield change.finding("vmid", f"belongs to the {self.name} {name}", "Correct the VMID or the name")
+        for change in (one for one in changes if one.action != "delete"):
+            item = {**(change.present.values if change.present else {}), **change.to_set}
+            yield from (one.inside(change.where) for one in self.advice(item))
         new = [change for change in changes if change.action == "create"]
         if not new:
             return
         rows = api.get("/cluster/resources")
         guests = {str(row["vmid"]): row for row in rows if row["type"] in KINDS}
+        yield from self._namesakes(api, [one for one in new if one.goal.values.get("unique_name")], guests)
         files = Files(api, {volume_id(one) for one in api.expected(GuestImage)})
         yield from self._place(api, new, Placement(rows), files)
         own = {vmid for vmid, row in guests.items() if row["type"] == self.type} | {change.key for change in new}
@@ -332,6 +433,23 @@ class ManagedGuest(Guest):
                 volumes = files.beside(node, volume)
                 if volume not in volumes:
                     yield change.finding(place, f"{missing('volume', volume, volumes)} on {node}", pending=True)
+
+    def _namesakes(self, api: Any, new: Sequence[Any], guests: Mapping[str, Any]) -> Iterator[Finding]:
+        """Guests that were probably meant by an item whose VMID has changed."""
+        known = {*self._given, *self._removed, *(api.options.get("keep") or ())}
+        others = [row for vmid, row in guests.items() if new and row["type"] == self.type and vmid not in known]
+        away = offline(api, others)
+        for row in others:
+            name = row.get("name")
+            if name is None and row in away:
+                yield Finding("", f"{_on_offline_node(self, row)}, so a new one may have the same name", warning=True)
+                continue
+            # the list has the name of a new guest only after some seconds
+            name = name or api.get(f"/nodes/{row['node']}/{self.type}/{row['vmid']}/config").get(self.title)
+            for change in (one for one in new if name and one.goal.values.get(self.title) == name):
+                problem = f"the {self.name} {name} already exists with the VMID {row['vmid']}"
+                hint = f"Set vmid: {row['vmid']} to change it, or unique_name: false to create a second one"
+                yield change.finding("vmid", problem, hint)
 
     def _place(self, api: Any, new: Sequence[Any], placement: Placement, files: Files) -> Iterator[Finding]:
         """Fills in the nodes that the user has left open. Finds guests that are not apart, or for which no memory is left."""
@@ -380,6 +498,8 @@ class ManagedGuest(Guest):
             *(part.option for part in self.parts),
             *(one.name for one in CREATION),
             "running",
+            "state",
+            "adapt",
             "rename",
             "restart",
             "template",
@@ -394,6 +514,21 @@ class ManagedGuest(Guest):
             for slot, entry in part.by_slot(change.to_set.get(part.option)).items()
         }
 
+    def write(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        super().write(api, change, form)
+        finished = change.action == "update" and self._unfinished(change.goal.values, change.present.values)
+        if finished or change.action == "create":
+            api.results.setdefault("created", []).append(int(change.key))
+
+    def mark(self, values: Item, notes: str | None) -> dict[str, str]:
+        """The parameter that marks a new guest as unfinished, if later calls apply options of C(create_only)."""
+        paths = values.get("create_only") or ()
+        later = paths and (self.copied(values) or ("running" in paths and values.get("running")))
+        return {"description": creation.marked(notes, values.get(self.title))} if later else {}
+
+    def _unmark(self, api: Any, path: str, notes: str | None) -> None:
+        api.put(f"{path}/config", **({"description": notes} if notes else self.unset(["description"])))
+
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         if change.goal.values.get("clone"):
             self._clone(api, change)
@@ -401,9 +536,12 @@ class ManagedGuest(Guest):
             return
         path = f"/nodes/{self._node(api, change)}/{self.type}"
         plain = {name: form[name] for name in self.plain(form)}
-        api.post(path, vmid=change.key, **plain, **self.new_devices(change))
+        mark = self.mark(change.goal.values, form.get("description"))
+        api.post(path, vmid=change.key, **(plain | mark), **self.new_devices(change))
         if change.to_set.get("running"):
             self.switch(api, f"{path}/{change.key}", True)
+            if mark:
+                self._unmark(api, f"{path}/{change.key}", form.get("description"))
         if change.to_set.get("template"):
             self.convert(api, f"{path}/{change.key}")
 
@@ -411,13 +549,15 @@ class ManagedGuest(Guest):
         values = change.goal.values
         source = next(row for row in self._listed(api) if str(row["vmid"]) == str(values["clone"]))
         path = f"/nodes/{source['node']}/{self.type}/{values['clone']}"
+        settings = api.get(f"{path}/config")
         # a linked clone is where its template is. The list says only after some seconds what is one
-        linked = not values.get("full") and read_bool(api.get(f"{path}/config").get("template", 0))
+        linked = not values.get("full") and read_bool(settings.get("template", 0))
         options = {
             self.title: change.to_set.get(self.title),
             "full": values.get("full"),
             "storage": None if linked else values.get("storage"),
             "target": values.get("node"),
+            **self.mark(values, settings.get("description")),
         }
         api.post(f"{path}/clone", newid=change.key, **options)
 
@@ -434,8 +574,10 @@ class ManagedGuest(Guest):
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         path = self._path(change)
         devices, gone, grown = self._differences(change)
-        plain = {name: form[name] for name in self.plain(form)}
-        gone += self.plain(change.to_unset)
+        # the mark of an unfinished guest goes last
+        last = ["description"] if self._unfinished(change.goal.values, change.present.values) else []
+        plain = {name: form[name] for name in self.plain(form) if name not in last}
+        gone += [name for name in self.plain(change.to_unset) if name not in last]
         digest = change.digest
         # first, because a change that waits for a restart has the size that the volume has now
         for slot, size in grown.items():
@@ -451,6 +593,8 @@ class ManagedGuest(Guest):
             api.post(f"{path}/status/reboot")
             # the task of a VM ends when it is off, before qmeventd starts it again
             self._await(api, path, True)
+        if last:
+            self._unmark(api, path, form.get("description"))
         if change.to_set.get("template"):
             self.convert(api, path)
 

@@ -32,7 +32,7 @@ from ...core.kinds import (
 from ...core.resource import Field, Item
 from .common import ManagedGuest
 from .fields import CREATION, FIELDS, Part
-from .slots import GIB, Entry, device, given, number_of_bytes, read_size, slots
+from .slots import GIB, Entry, device, given, keyed, number_of_bytes, read_size, slots
 
 _OPTIONS = ("discard", "lazytime", "noatime", "nodev", "noexec", "nosuid")
 _VLAN = within(1, 4094)
@@ -122,7 +122,8 @@ class Container(ManagedGuest):
     description = (
         "Creates, changes and removes the containers of a Proxmox VE cluster.",
         "A container is identified by its VMID, on whatever node it runs. A container that was moved stays where it is.",
-        "Only the options that you set are managed. This also applies to each network interface, mount point and device.",
+        "Only the options that you set are managed. This also applies to each network interface, mount point and device,"
+        " and to the keys of O(config[].features) and O(config[].startup). No state resets the omitted options of a clone.",
     )
     notes = (
         "Volumes only grow. Removing a mount point keeps its volume as an unused disk of the container.",
@@ -254,7 +255,11 @@ class Container(ManagedGuest):
             fixed=True,
             generated=True,
         ),
-        Field("features", "Features that containers lack by default. C(nesting) and C(keyctl) allow Docker.", FEATURES),
+        Field(
+            "features",
+            "Features that containers lack by default. C(nesting) and C(keyctl) allow Docker.",
+            keyed(FEATURES),
+        ),
         Field(
             "nameserver", "DNS servers. Those of the node if neither this nor O(config[].searchdomain) is set.", SERVERS
         ),
@@ -295,11 +300,11 @@ class Container(ManagedGuest):
         rest = {key: value for key, value in entry.items() if key not in _PLACE}
         return ",".join(filter(None, [volume or entry.get("source") or new, super().written(part, rest), size]))
 
-    def prepare(self, values: Item, present: Item | None) -> Item:
+    def combine(self, values: Item, present: Item | None) -> Item:
         """Before Proxmox VE 9, new containers are privileged by default."""
         if present is None and not self.copied(values) and values.get("unprivileged") is None:
             values["unprivileged"] = True
-        return super().prepare(values, present)
+        return super().combine(values, present)
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)

@@ -9,19 +9,22 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ...core.kinds import BOOL, INT, NOTES, NUMBER, TAGS, VMIDS, Kind, properties
+from ...core.identifiers import NODE
+from ...core.kinds import BOOL, INT, NOTES, NUMBER, SET, TAGS, VMIDS, Kind, properties
 from ...core.resource import Field
-from .slots import Entry
+from .slots import Entry, keyed
 
 # What is above is stored as the most that there is (clamp_cpu_shares in PVE/CGroup.pm)
 WEIGHT = replace(INT, read=lambda value: min(INT.read(value), 10000))
-STARTUP = properties("startup", {"order": INT.read, "up": INT.read, "down": INT.read}, short="order")
+STARTUP = keyed(properties("startup", {"order": INT.read, "up": INT.read, "down": INT.read}, short="order"), "order")
 
 CREATION = (
     Field(
         "node",
         "Node to create the guest on. Defaults to the one that has promised the smallest part of its memory to guests, of all"
         " that have the storages and images. A clone is created on the node of its source.",
+        pattern=NODE.pattern,
+        meaning="a node name without its domain",
         transient=True,
     ),
     Field(
@@ -37,7 +40,13 @@ CREATION = (
         VMIDS,
         transient=True,
     ),
-    Field("clone", "VMID of a template or guest to create this one from. Only used at creation.", INT, transient=True),
+    Field(
+        "clone",
+        "VMID of a template or guest to create this one from. Only used at creation.",
+        INT,
+        limits=(100, 999_999_999),
+        transient=True,
+    ),
     Field(
         "full",
         "Make a full clone of a template instead of a linked one. Only used at creation.",
@@ -49,8 +58,37 @@ CREATION = (
         "Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for linked clones.",
         transient=True,
     ),
+    Field(
+        "unique_name",
+        "Refuse to create the guest if another one of its kind has the same name and is not listed.",
+        BOOL,
+        transient=True,
+    ),
+    Field(
+        "create_only",
+        "Options that only apply when the guest is created, such as V(memory) or V(networks.net0). No state changes or resets"
+        " them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device is added.",
+        SET,
+        transient=True,
+    ),
 )
 FIELDS = (
+    Field(
+        "state",
+        "V(absent) removes this guest with its data, if it is also in O(allow_remove).",
+        choices=["present", "absent"],
+        transient=True,
+    ),
+    Field(
+        "adapt",
+        "Slots that stand for the first disk, CD drive or network interface of an existing guest, in whatever slot it is. Such"
+        " an interface loses a VLAN tag that is not given when its address leaves the subnet. With V(ipconfig) and V(sshkeys),"
+        " these options are skipped for a VM without a cloud-init drive.",
+        SET,
+        pattern="(ide|sata|scsi|virtio|net)[0-9]+|ipconfig|sshkeys",
+        meaning="the slot of a disk or network interface, ipconfig or sshkeys",
+        transient=True,
+    ),
     Field(
         "template",
         "Convert the guest to a template for clones. Its volumes become read-only, which cannot be undone.",
@@ -76,7 +114,13 @@ FIELDS = (
     ),
     Field("onboot", "Start the guest when its node boots.", BOOL, default=False),
     Field("startup", "Order and delays in seconds for starting and stopping with the node.", STARTUP),
-    Field("protection", "Protect the guest and its volumes from removal.", BOOL, default=False),
+    Field(
+        "protection",
+        "Protect the guest and its volumes from removal. Never reset if omitted.",
+        BOOL,
+        default=False,
+        generated=True,
+    ),
     Field("description", "Notes.", NOTES),
     Field(
         "tags",
@@ -102,6 +146,9 @@ class Part:
     volume: bool = False
     single: bool = False
     short: str | None = None
+
+    def place(self, slot: str) -> str:
+        return self.option if self.single else f"{self.option}.{slot}"
 
     def by_slot(self, value: Any) -> dict[str, Entry]:
         return ({self.slot: value} if self.single else value) if value else {}

@@ -10,13 +10,16 @@ Each disk is an object with C(volid) and maybe C(size), and efidisk0 just true: 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ...core.errors import ApiError
-from ...core.findings import Finding
+from ...core.findings import Finding, Invalid, expected
 from ...core.kinds import STR, properties
 from ...core.resource import Item
+from ..storage import Storage
+from .hardware import media
 from .slots import given
 
 SOURCE = properties("source", dict.fromkeys(("volume", "storage", "bridge", "working-storage"), STR.read))
@@ -24,6 +27,17 @@ _NOTES = {
     "efi-state-lost": "EFI settings are not imported. If the VM does not boot, select its boot loader in the firmware once",
     "nvme-unsupported": "NVMe disks become SCSI disks, which may have other names in the VM",
 }
+
+
+def malformed(source: Mapping[str, str]) -> Iterator[Finding]:
+    """The storage of the volume becomes part of an API path."""
+    if "volume" in source and not re.fullmatch(rf"(?:{Storage.key.pattern}):.+", source["volume"]):
+        yield expected("a volume such as local:import/erp.ova", source["volume"]).inside("source.volume").finding
+    for name in (one for one in ("storage", "working_storage") if one in source):
+        try:
+            Storage.key.read(source[name])
+        except Invalid as error:
+            yield error.inside(f"source.{name}").finding
 
 
 def described(api: Any, node: str, volume: str) -> Item:
@@ -51,7 +65,8 @@ def devices(
     found: Item, source: Mapping[str, Any], wanted: Mapping[str, Any]
 ) -> tuple[dict[str, Item], dict[str, Item]]:
     """(disks, network interfaces) by slot, with what the user has given for them."""
-    disks, own = {}, given(wanted.get("disks"))
+    # a CD drive never takes the place of a disk
+    disks, own = {}, {slot: one for slot, one in given(wanted.get("disks")).items() if media(one) == "disk"}
     interfaces = given(wanted.get("networks"))
     for slot, one in (found.get("disks") or {}).items():
         if isinstance(one, (Mapping, str)):

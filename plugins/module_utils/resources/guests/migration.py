@@ -19,6 +19,7 @@ from typing import Any
 
 from ...api.connection import Api
 from ...core.changes import judge
+from ...core.effects import INTERRUPTS, MOVES_DATA, Declared
 from ...core.errors import ApiError, InputError, TaskError, Timeout
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import parse_property_string, read_bool
@@ -60,7 +61,8 @@ class Move:
 
     def summary(self) -> dict[str, Any]:
         row = self.guest.row
-        return {"vmid": row["vmid"], "name": row.get("name"), "from": row["node"], "to": self.target}
+        effects = [MOVES_DATA, *([INTERRUPTS] if self.options.get("restart") else [])]
+        return Declared({"vmid": row["vmid"], "name": row.get("name"), "from": row["node"], "to": self.target}, effects)
 
     def carry_out(self, api: Api, seconds: float) -> None:
         deadline, vmid, guest = Deadline(seconds), str(self.guest.vmid), self.guest
@@ -93,7 +95,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     seconds, source, cluster = module.params["timeout"], module.params["all_of"], Cluster(api)
     common = {"storage": None, "restart": module.params["restart"]}
     items = [{**common, **item} for item in module.params["guests"]]
-    if source:
+    if source is not None:
         items += cluster.spread(source, {item["vmid"] for item in items}, common, seconds)
     found, findings = named(api, items)
     if [guest for guest in _away(found) if finished(api, guest, seconds)]:
@@ -197,7 +199,7 @@ class Cluster:
             # next_state_error in PVE/HA/Manager.pm
             problem = f"{guest.title} is in the HA state error, in which the HA manager does not move it"
             return [guest.finding("", problem, "See 'Error Recovery' in the manual of the HA manager")], {}
-        findings = list(self._of_storage(guest)) if storage else []
+        findings = list(self._of_storage(guest)) if storage is not None else []
         if guest.managed and storage:
             findings.append(guest.finding("storage", "the HA manager cannot change the storage of a guest"))
         if guest.row["type"] == "lxc":

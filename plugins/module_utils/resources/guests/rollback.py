@@ -16,6 +16,7 @@ from typing import Any
 
 from ...api.connection import Api
 from ...core.changes import judge
+from ...core.effects import DESTROYS, INTERRUPTS, Declared
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import read_bool
 from .actions import Named, each, named
@@ -51,7 +52,10 @@ class Rollback:
 
     def summary(self) -> dict[str, Any]:
         row = self.guest.row
-        return {"vmid": row["vmid"], "name": row.get("name"), "snapshot": self.guest.item["snapshot"]}
+        effects = [DESTROYS, *([INTERRUPTS] if self.guest.running else [])]
+        return Declared(
+            {"vmid": row["vmid"], "name": row.get("name"), "snapshot": self.guest.item["snapshot"]}, effects
+        )
 
     def carry_out(self, api: Api) -> None:
         api.post(f"{self.guest.path}/snapshot/{self.guest.item['snapshot']}/rollback", start=self.start or None)

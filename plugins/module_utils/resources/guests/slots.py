@@ -49,6 +49,11 @@ def device(name: str, entry: Kind, short: str | None = None) -> Kind:
     return Kind(name, read, str, {"type": "dict"}, entry.keys)
 
 
+def keyed(entry: Kind, short: str | None = None) -> Kind:
+    """A kind of dict for a setting with several keys. Null takes away a key."""
+    return replace(entry, read=device(entry.name, entry, short).read)
+
+
 def slots(name: str, pattern: str, entry: Kind, short: str | None = None) -> Kind:
     """A kind of dict whose keys are slots. Null takes away a slot, or a key of one."""
     one = device(name, entry, short)

@@ -16,7 +16,7 @@ from dataclasses import replace
 from typing import Any
 from urllib.parse import quote, unquote
 
-from ...core.findings import Finding
+from ...core.findings import Finding, Invalid
 from ...core.identifiers import GUEST, GUEST_MEANING
 from ...core.kinds import (
     BOOL,
@@ -35,7 +35,8 @@ from . import foreign
 from .common import ManagedGuest
 from .container import SERVERS
 from .fields import CREATION, FIELDS, Part
-from .slots import GIB, Entry, device, given, number_of_bytes, read_size, slots
+from .hardware import media
+from .slots import GIB, Entry, device, given, keyed, number_of_bytes, read_size, slots
 
 MODELS = (
     "e1000", "e1000-82540em", "e1000-82544gc", "e1000-82545em", "e1000e", "i82551", "i82557b", "i82559er", "ne2k_isa",
@@ -52,7 +53,7 @@ _LIMITS = [
 
 def _read_discard(value: Any) -> str:
     """YAML takes C(on) for true."""
-    return "on" if str(value).lower() in ("on", "true", "1") else "ignore"
+    return "on" if value != "ignore" and read_bool(value) else "ignore"
 
 
 DRIVE = properties(
@@ -104,7 +105,9 @@ USB = properties("USB device", {"host": STR.read, "mapping": STR.read, "usb3": r
 AGENT = properties(
     "guest agent",
     {
-        **dict.fromkeys(("enabled", "fstrim_cloned_disks", "freeze-fs", "freeze-fs-on-backup"), read_bool),
+        **dict.fromkeys(
+            ("enabled", "fstrim_cloned_disks", "freeze-fs", "freeze-fs-on-backup", "guest-fsfreeze"), read_bool
+        ),
         "type": STR.read,
     },
     short="enabled",
@@ -139,6 +142,10 @@ _SLOTS = {part.option: part.slot for part in PARTS}
 _NEW = {"ostype": "l26", "scsihw": "virtio-scsi-single", "cpu": "x86-64-v2-AES"}
 # Windows VMs get one when they are created (check_and_pin_machine_string of PVE/QemuServer/Machine.pm): pc-q35-10.0+pve1
 _VERSION = re.compile(r"^(?:pc-)?(q35|pc)(?:-i440fx)?-\d[^,]*")
+# drive_is_cloudinit in PVE/QemuServer/Drive.pm
+_CLOUD_INIT = re.compile(r"[:/](vm-\d+-)?cloudinit(\.(raw|qcow2?|vmdk))?$")
+# One setting of the agent, which Proxmox takes under only one of its names (PVE/QemuServer/Agent.pm)
+_FREEZE = {"freeze_fs", "freeze_fs_on_backup", "guest_fsfreeze"}
 
 
 def _imports(disks: Mapping[str, Entry] | None) -> bool:
@@ -160,7 +167,9 @@ class VirtualMachine(ManagedGuest):
     description = (
         "Creates, changes and removes the virtual machines of a Proxmox VE cluster.",
         "A VM is identified by its VMID, on whatever node it runs. A VM that was moved stays where it is.",
-        "Only the options that you set are managed. This also applies to each disk, network interface and device.",
+        "Only the options that you set are managed. This also applies to each disk, network interface and device,"
+        " and to the keys of O(config[].agent) and O(config[].startup).",
+        "No state resets the omitted options of a clone or an imported VM.",
     )
     notes = (
         "Disks only grow. Removing a disk keeps its volume as an unused disk of the VM.",
@@ -318,7 +327,7 @@ class VirtualMachine(ManagedGuest):
             generated=True,
         ),
         Field("scsihw", "SCSI controller.", generated=True),
-        Field("agent", "QEMU guest agent.", AGENT),
+        Field("agent", "QEMU guest agent.", keyed(AGENT, "enabled")),
         Field("vga", "Display, such as V(virtio) or V(serial0)."),
         Field("serial0", "First serial port, such as V(socket)."),
         Field("boot", "Devices to boot from, in their order.", BOOT, generated=True),
@@ -356,7 +365,7 @@ class VirtualMachine(ManagedGuest):
         if values.get("media") == "cdrom":
             return (
                 {"media": "cloudinit", "storage": storage}
-                if "cloudinit" in volume
+                if _CLOUD_INIT.search(volume)
                 else {"media": "cdrom", "file": volume or "none"}
             )
         return {**values, **({"source": volume} if volume.startswith("/") else {"storage": storage})}
@@ -371,29 +380,32 @@ class VirtualMachine(ManagedGuest):
             return f"{entry.get('file', 'none')},media=cdrom"
         size = number_of_bytes(entry["size"]) / GIB if entry.get("size") and part.option == "disks" else 1
         new = f"{entry.get('storage')}:{0 if entry.get('import_from') else size:.17g}"
-        once = [
-            f"{key.replace('_', '-')}={entry[key]}" for key in ("import_from", "format") if key in entry and not volume
-        ]
+        once = [f"{key.replace('_', '-')}={entry[key]}" for key in ("import_from", "format") if key in entry]
         size_now = f"size={entry['size']}" if volume and entry.get("size") else ""
         return ",".join(filter(None, [volume or entry.get("source") or new, *once, rest, size_now]))
 
-    def prepare(self, values: Item, present: Item | None) -> Item:
+    def combine(self, values: Item, present: Item | None) -> Item:
         if present is not None or not self.copied(values):
             known = (present or {}).get("networks") or {}
             for slot, entry in (values.get("networks") or {}).items():
-                if entry and slot not in known:
+                if entry and slot not in known and any(value is not None for value in entry.values()):
                     entry.setdefault("model", "virtio")
         if present is None and not self.copied(values):
             values = {**_NEW, **values}
         now = str((present or {}).get("machine"))
         if str((present or {}).get("ostype")).startswith("w") and values.get("machine") == _VERSION.sub(r"\1", now):
             values["machine"] = now
-        return super().prepare(values, present)
+        if _FREEZE.intersection(values.get("agent") or ()):
+            values["agent"] = {**dict.fromkeys(_FREEZE), **values["agent"]}
+        return super().combine(values, present)
 
     def prepare_volume(self, place: str, entry: Entry, old: Entry | None) -> None:
         if old is not None:
+            if media(old) == "disk" != media(entry):
+                raise Invalid("the VM has a disk in this slot", "Choose a free slot, or remove the disk first", place)
             for name in ("import_from", "format"):
                 entry.pop(name, None)
+            entry.update({"format": old["format"]} if "format" in old else {})
         if old is not None or entry.get("media") != "cdrom":
             super().prepare_volume(place, entry, old)
 
@@ -408,6 +420,7 @@ class VirtualMachine(ManagedGuest):
         for name in ("volume", "storage"):
             if name not in item.get("source", {name: ""}):
                 yield Finding(f"source.{name}", "required")
+        yield from foreign.malformed(item.get("source") or {})
         for slot, disk in given(item.get("disks")).items():
             if disk.get("media", "cdrom") not in ("cdrom", "cloudinit", "disk"):
                 yield Finding(f"disks.{slot}.media", "expected cdrom or cloudinit")
@@ -424,6 +437,8 @@ class VirtualMachine(ManagedGuest):
             yield Finding(
                 "cpu", f"expected a CPU type such as host, found '{cpu}'", "For the number of CPUs, use cores"
             )
+
+    def advice(self, item: Item) -> Iterator[Finding]:
         if item.get("bios") == "ovmf" and "efidisk" not in item and not self.copied(item):
             yield Finding("efidisk", "missing, so EFI settings are lost at every start", warning=True)
 
@@ -458,10 +473,14 @@ class VirtualMachine(ManagedGuest):
         self.complete(api, change)
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
-        super().update(api, change, form)
         disks = change.to_set.get("disks")
-        if _imports(disks) or (_media(disks) and "boot" in change.goal.values):
-            self.complete(api, change)
+        if not (_imports(disks) or (_media(disks) and "boot" in change.goal.values)):
+            super().update(api, change, form)
+            return
+        # the disks of a template cannot grow
+        settings = {name: value for name, value in change.to_set.items() if name != "template"}
+        super().update(api, replace(change, to_set=settings), form)
+        self.complete(api, change)
 
     def _import(self, api: Any, change: Any) -> None:
         values, node = change.goal.values, self._node(api, change)
@@ -476,4 +495,5 @@ class VirtualMachine(ManagedGuest):
         form["import-working-storage"] = values["source"].get("working_storage")
         if values.get("name"):
             form["name"] = values["name"]
+        form |= self.mark(values, foreign.settings(found, ()).get("description"))
         api.post(f"/nodes/{node}/qemu", vmid=change.key, **foreign.settings(found, form), **form)

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -81,9 +81,11 @@ def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
         one = resource()
         yield from _misplaced(host, one, site)
         yield from _connections(inventory, host, one, nodes)
+        yield from _advice(host, one, described.templates().golden)
         short = replace(host, values={**host.values, one.variable: described.items[kind]})
         for finding in (
             *judge(inventory, short, one, "merged"),
+            *_advice(short, one, ()),
             *_misplaced(short, one, site),
             *_connections(inventory, short, one, nodes),
         ):
@@ -91,6 +93,16 @@ def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
         for item in host.get(one.variable, []):
             if (vmid := str(item.get("vmid"))) in described.names:
                 yield Finding(f"{VARIABLE}[{described.names[vmid]}].vmid", f"{vmid} is also in {one.variable}")
+
+
+def _advice(host: Host, resource: ManagedGuest, golden: Collection[int]) -> Iterator[Finding]:
+    """C(golden): templates for whose packages these guests do not wait."""
+    for vmid, item in readable(host, resource).items():
+        where = f"{resource.variable}[{vmid}]"
+        yield from (one.inside(where) for one in resource.advice(item))
+        if item.get("clone") in golden:
+            problem = "may be cloned before the template has its packages"
+            yield Finding(f"{where}.clone", problem, f"List the clone in {VARIABLE}", warning=True)
 
 
 def _misplaced(host: Host, resource: ManagedGuest, site: Site) -> Iterator[Finding]:

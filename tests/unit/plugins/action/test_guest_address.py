@@ -232,3 +232,10 @@ def test_a_server_that_redirects(netbox: NetBox) -> None:
     netbox.moved = f"{netbox.url}/elsewhere"
     assert "(HTTP 302). Set pve_guest_netbox.url to the address that NetBox redirects to." in refused(netbox, DNS)
     assert len(netbox.calls) == 1
+
+
+def test_absent_guest_gives_up_its_address_and_gets_no_new_one(netbox: NetBox) -> None:
+    netbox.add_address("192.168.30.3/24", f"{MARK}dns")
+    result = run(netbox, {**DNS, "state": "absent"}, {**WEB, "state": "absent"}, allow_remove=["30003 dns"])
+    assert result["addresses"] == {"dns": "192.168.30.3", "web": None}
+    assert (result["changed"], result["unused"]) == (False, [{"vmid": "30003", "name": "dns"}])

@@ -213,3 +213,9 @@ def test_a_guest_with_another_lock_is_refused(api: StandIn) -> None:
     api.call("PUT", "/nodes/pve1/qemu/110/config", lock="backup")
     result = migrate(api, {"vmid": 110, "node": "pve2"})
     assert "guests[110]: VM 110 web is locked (backup). Wait until its task has ended." in result["msg"]
+
+
+def test_empty_names_are_refused(api: StandIn) -> None:
+    assert "all_of: no node" in migrate(api, all_of="")["msg"]
+    assert "storage: no storage" in migrate(api, {"vmid": 110, "node": "pve2", "storage": ""})["msg"]
+    assert api.writes == []

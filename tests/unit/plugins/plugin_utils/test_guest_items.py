@@ -55,6 +55,17 @@ def test_a_container() -> None:
         "container": [
             {
                 "vmid": 30066,
+                "unique_name": True,
+                "adapt": ["net0"],
+                "create_only": [
+                    "features",
+                    "networks.net0.bridge",
+                    "networks.net0.name",
+                    "onboot",
+                    "rootfs.storage",
+                    "running",
+                    "timezone",
+                ],
                 "name": "semaphore",
                 "ostemplate": "local:vztmpl/debian-13-standard_13.10-1_amd64.tar.zst",
                 "rootfs": {"storage": "tank"},
@@ -95,6 +106,24 @@ def test_a_vm_from_a_cloud_image() -> None:
     assert found == {
         "vmid": 140,
         "name": "build1",
+        "adapt": ["net0"],
+        "create_only": [
+            "agent",
+            "bios",
+            "disks.ide2",
+            "disks.scsi0.discard",
+            "disks.scsi0.import_from",
+            "disks.scsi0.iothread",
+            "disks.scsi0.storage",
+            "disks.scsi1.discard",
+            "disks.scsi1.iothread",
+            "ipconfig.ipconfig0",
+            "networks.net0.bridge",
+            "onboot",
+            "ostype",
+            "running",
+            "serial0",
+        ],
         "node": "pve2",
         "disks": {
             "scsi0": {
@@ -133,6 +162,8 @@ def test_a_vm_of_another_hypervisor_keeps_its_settings() -> None:
     (found,) = items({"name": "erp", "kind": "vm", "vmid": 113, "vlan": 30, "source": volume})["vm"]
     assert found == {
         "vmid": 113,
+        "adapt": ["net0"],
+        "create_only": ["bios", "memory", "networks.net0.bridge", "onboot", "running"],
         "name": "erp",
         "source": {"volume": volume, "storage": "local-lvm", "bridge": "vmbr0"},
         "disks": {},
@@ -162,6 +193,8 @@ def test_a_template_and_its_clone() -> None:
     assert [(one["onboot"], one["running"]) for one in found] == [(False, False), (True, True)]
     assert found[1] == {
         "vmid": 122,
+        "adapt": ["net0"],
+        "create_only": ["networks.net0.bridge", "networks.net0.name", "onboot", "running"],
         "name": "web",
         "clone": 900,
         "rootfs": {},

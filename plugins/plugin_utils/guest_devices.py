@@ -1,0 +1,163 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The disks and network interfaces of an entry of C(pve_guests), and which of their settings nobody has asked for."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ..module_utils.core.kinds import parse_property_string
+from ..module_utils.resources.guests.hardware import free_drive
+
+Item = dict[str, Any]
+# The keys of an entry that describe its first network interface
+NETWORK = {"network", "vlan", "address", "gateway", "bridge"}
+# Windows lacks VirtIO drivers. Its setup finds them on a second drive.
+DRIVERS = {"windows-11": "virtio-win"}
+
+
+@dataclass
+class Devices:
+    """Builds C(item), with the module options C(create_only) and C(adapt).
+
+    C(values): the entry with all defaults. C(entry): its own keys. C(stated): those and the keys of C(pve_guest_defaults).
+    C(image): returns the volume for (name, key of the entry, content type).
+    """
+
+    values: Mapping[str, Any]
+    entry: Collection[str]
+    stated: Collection[str]
+    image: Callable[[str, str, str], str]
+    item: Item = field(default_factory=dict)
+    create_only: set[str] = field(default_factory=set)
+    adapt: set[str] = field(default_factory=set)
+
+    @property
+    def _copied(self) -> bool:
+        return "clone" in self.values or "source" in self.values
+
+    @property
+    def _from_image(self) -> bool:
+        return self.values.get("image") is not None and not self._copied
+
+    @property
+    def _storage(self) -> Item:
+        return {"storage": self.values["storage"]}
+
+    @property
+    def _size(self) -> Item:
+        return {"size": self.values["disk"]} if "disk" in self.values else {}
+
+    def container(self, interface: Item, addressing: Item) -> None:
+        values = self.values
+        rootfs = values.get("rootfs", {})
+        if isinstance(rootfs, Mapping) and not {"volume", "source"} & rootfs.keys():
+            rootfs = self._device("rootfs", {} if self._copied else self._storage, {**self._size, **rootfs})
+        self.item["rootfs"] = rootfs
+        self._interface({"name": "eth0"}, {**interface, **addressing})
+        if "mounts" in values:
+            self.item["mounts"] = {slot: self._volume(f"mounts.{slot}", one) for slot, one in values["mounts"].items()}
+        if self._from_image:
+            self.item["ostemplate"] = self.image(values["image"], "image", "vztmpl")
+        if values.get("ssh_keys"):
+            self.item["ssh_public_keys"] = values.get("ssh_public_keys", values["ssh_keys"])
+
+    def vm(self, interface: Item, addressing: Item) -> None:
+        values = self.values
+        self._disks()
+        self._interface({}, interface)
+        if "source" in values:
+            self.item["source"] = {"volume": values["source"], **self._storage, "bridge": values["bridge"]}
+        if values["preset"] == "linux":
+            self._cloud_init(addressing)
+        if values.get("iso") is not None:
+            self._insert("ide0", values["iso"])
+            if values["preset"] in DRIVERS:
+                self._insert("ide1", DRIVERS[values["preset"]])
+        for name in (one for one in ("efidisk", "tpmstate") if one in values):
+            # the format of an existing volume does not change with a preset
+            stated = values[name] if name in self.stated else {}
+            self.item[name] = self._device(name, {**self._storage, **values[name]}, stated)
+
+    def _device(self, place: str, implied: Item, stated: Mapping[str, Any]) -> Item:
+        self.create_only |= {f"{place}.{key}" for key in implied if key not in stated}
+        return {**implied, **stated}
+
+    def _volume(self, place: str, value: object, **implied: object) -> Mapping[str, Any] | None:
+        """A disk or mount point on the storage of the guest. A size alone is enough."""
+        stated = value if isinstance(value, Mapping) or value is None else {"size": value}
+        if stated is None or {"media", "source"} & stated.keys():
+            return stated
+        return self._device(place, {**self._storage, **implied}, stated)
+
+    def _disks(self) -> None:
+        listed = dict(self.values.get("disks", {}))
+        first = listed.get("scsi0")
+        if "scsi0" not in listed and self._size:
+            listed["scsi0"] = self._size
+            self.adapt.add("scsi0")
+        elif "scsi0" not in listed and not self._copied:
+            listed["scsi0"] = {}
+            self.create_only.add("disks.scsi0")
+        elif isinstance(first, Mapping) and "disk" in self.entry and not {"media", "source"} & first.keys():
+            listed["scsi0"] = {**self._size, **first}
+        disks = self.item["disks"] = {}
+        for slot, one in listed.items():
+            implied: Item = {"discard": "on"}
+            # Proxmox rejects it on the other buses (PVE/QemuServer/Drive.pm)
+            if str(slot).startswith(("scsi", "virtio")):
+                implied["iothread"] = True
+            if slot == "scsi0" and self._from_image:
+                implied["import_from"] = self.image(self.values["image"], "image", "import")
+            disks[slot] = self._volume(f"disks.{slot}", one, **implied)
+
+    def _insert(self, preferred: str, iso: str) -> None:
+        slot = free_drive(preferred, self.item["disks"])
+        self.item["disks"][slot] = {"media": "cdrom", "file": self.image(iso, "iso", "iso")}
+        self.adapt.add(slot)
+
+    def _cloud_init(self, addressing: Item) -> None:
+        disks = self.item["disks"]
+        if self._from_image and not any(one and one.get("media") == "cloudinit" for one in disks.values()):
+            slot = free_drive("ide2", disks)
+            disks[slot] = {**self._storage, "media": "cloudinit"}
+            self.create_only.add(f"disks.{slot}")
+        # any other VM may have cloud-init, which only the module can see
+        expected = self._from_image or "clone" in self.values
+        if self._from_image or (addressing and (expected or "address" in self.entry)):
+            self._first("ipconfig", "ipconfig0", {}, addressing, fallback={"ip": "dhcp"})
+            self.adapt |= set() if expected or "ipconfig" in self.values else {"ipconfig"}
+        if self.values.get("ssh_keys") and (expected or "ssh_keys" in self.entry):
+            self.item["sshkeys"] = self.values.get("sshkeys", self.values["ssh_keys"])
+            self.adapt |= set() if expected else {"sshkeys"}
+
+    def _interface(self, implied: Item, settings: Item) -> None:
+        stated = {key: value for key, value in settings.items() if key != "bridge" or key in self.stated}
+        self._first("networks", "net0", {**implied, "bridge": settings["bridge"]}, stated, fallback={})
+        table = self.values.get("networks", {})
+        if isinstance(table, Mapping) and "net0" not in table and (self._copied or NETWORK & set(self.stated)):
+            self.adapt.add("net0")
+
+    def _first(self, option: str, slot: str, implied: Item, stated: Item, fallback: Item) -> None:
+        """Adds the first slot to the table that the entry may have. C(fallback): for a new guest that states nothing."""
+        place, table = f"{option}.{slot}", self.values.get(option, {})
+        if option in self.values and not (table and isinstance(table, Mapping)):
+            self.item[option] = table
+            return
+        own = table.get(slot, {})
+        own = parse_property_string(own, "model") if isinstance(own, str) else own
+        if not isinstance(own, Mapping):
+            self.item[option] = table
+            return
+        short = NETWORK.intersection(self.entry)
+        if not short and {"bridge", "ip", "ip6"} & own.keys():
+            # it is complete, and may be in another network than the default one
+            stated = {}
+        stated = {**own, **stated} if short and option not in self.entry else {**stated, **own}
+        if not stated and slot not in table:
+            self.create_only.add(place)
+        self.item[option] = {**table, slot: self._device(place, implied, stated or fallback)}

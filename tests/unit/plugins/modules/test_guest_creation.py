@@ -1,0 +1,98 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""New guests get the built-in defaults, also if their creation is interrupted."""
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import ISO, TEMPLATE
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import ERP, IMAGE, WEB, Node
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_vm import FOREIGN, from_esxi
+
+NEW = {"name": "new", "kind": "vm", "vmid": 400, "storage": "tank"}
+
+
+@pytest.fixture
+def node(tmp_path, monkeypatch):
+    return Node(tmp_path, monkeypatch)
+
+
+class Killed(BaseException):
+    pass
+
+
+CREATIONS = {
+    "container": ({"kind": "container", "image": TEMPLATE}, ["lxc", "start", "config"], ""),
+    "image": ({"image": IMAGE, "disk": "40G", "description": "Mine"}, ["qemu", "resize", "start", "config"], "Mine"),
+    "clone": ({"clone": 200}, ["clone", "config", "start", "config"], "Ask accounting"),
+    "import": ({"source": "esxi:ha-datacenter/datastore1/erp/erp.vmx"}, ["qemu", "config", "start", "config"], ""),
+}
+
+
+@pytest.mark.parametrize(
+    ("name", "done"), [(name, n + 1) for name, one in CREATIONS.items() for n in range(len(one[1]))]
+)
+def test_next_run_finishes_a_killed_creation(node, monkeypatch, name, done):
+    more, calls, notes = CREATIONS[name]
+    from_esxi(node, monkeypatch, FOREIGN)
+    entry, send = NEW | more, node.send
+
+    def until_killed(*call):
+        if len(node.writes) == done:
+            raise Killed
+        return send(*call)
+
+    node.send = until_killed
+    with pytest.raises(Killed):
+        node.attempt(entry)
+    node.send = send
+    assert [path.rpartition("/")[2] for _method, path, _form in node.writes] == calls[:done]
+    assert [call for call, _form in node.apply(entry)] == calls[done:]
+    settings = node.of(entry, "config")
+    assert (settings["onboot"], settings.get("description", "")) == (1, notes)
+    node.of(entry, "status/stop", "POST")
+    assert node.apply(entry) == []
+
+
+def test_clone_keeps_the_devices_of_its_source(node):
+    assert node.apply(NEW | {"clone": 200}, defaults={"image": IMAGE})[1] == ("config", {"onboot": "1"})
+    node.of(WEB, "config", "PUT", delete="scsi1")
+    writes = node.apply(NEW | {"vmid": 401, "clone": 201, "address": "dhcp"})
+    assert writes[1] == ("config", {"onboot": "1", "ipconfig0": "ip=dhcp"})
+
+
+def test_listed_devices_add_to_the_implied_ones(node):
+    devices = {
+        "disks": {"ide0": "1G", "ide2": "2G"},
+        "networks": {"net1": {"bridge": "vmbr1"}},
+        "ipconfig": {"ipconfig1": {"ip": "dhcp"}},
+    }
+    form = node.apply(NEW | devices | {"image": IMAGE, "iso": ISO, "address": "192.168.30.7"})[0][1]
+    assert {key: value for key, value in form.items() if key.startswith(("ide", "net", "ipconfig"))} == {
+        "ide0": "tank:1,discard=on",
+        "ide1": "tank:cloudinit",
+        "ide2": "tank:2,discard=on",
+        "ide3": f"{ISO},media=cdrom",
+        "net0": "bridge=vmbr0,model=virtio,tag=30",
+        "net1": "bridge=vmbr1,model=virtio",
+        "ipconfig0": "gw=192.168.30.1,ip=192.168.30.7/24",
+        "ipconfig1": "ip=dhcp",
+    }
+
+
+def test_only_new_vms_get_the_default_time_zone(node):
+    created = node.attempt(NEW, ERP | {"cores": 2})["created"]
+    found = guest_items([NEW, ERP, WEB | {"timezone": "UTC"}], defaults={"packages": ["vim"]}, created=created)
+    assert [one["timezone"] for one in found["hosts"]] == ["host", None, "UTC"]
+
+
+def test_imported_disk_grows_before_the_conversion(node):
+    entry = ERP | {"template": True, "storage": "tank", "disks": {"scsi1": {"import_from": IMAGE, "size": "40G"}}}
+    assert [call for call, _form in node.apply(entry)] == ["config", "resize", "template"]
+
+
+@pytest.mark.parametrize("key", ["node", "storage", "source"])
+def test_malformed_names_create_nothing(node, key):
+    for name in (" ", ".", "..", "a/b", "-a", "..:a"):
+        assert key in node.refusal(NEW | {key: name})
