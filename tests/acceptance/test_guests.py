@@ -138,3 +138,24 @@ def test_ten_runs_that_were_killed(made: Site):
     ):
         found = {int(name) for node in made.nodes for name in made.run(node, ["ls", folder]).split()}
         assert {vmid for vmid in found if vmid >= 1000} == expected
+
+
+def test_template_waits_for_its_packages(made: Site):
+    common = {"kind": "container", "storage": "guests", "node": "pve1"}
+    golden = {**common, "name": "base", "vmid": 950, "image": TEMPLATE, "address": "10.99.0.150", "template": True}
+    clone = {**common, "name": "copy", "vmid": 951, "clone": "base", "full": True, "address": "10.99.0.151"}
+
+    def state() -> tuple[bool, bool]:
+        converted = "template: 1" in made.run("pve1", ["cat", "/etc/pve/lxc/950.conf"])
+        return converted, "951.conf" in made.run("pve1", ["ls", "/etc/pve/lxc/"])
+
+    wanted = _variables([{**golden, "packages": ["tree"]}, clone])
+    assert "not converted" in made.converge("-e", wanted, "--limit", "pve1", playbook="guest.yml").output
+    assert state() == (False, False)
+    # a guest that succeeds keeps the run going
+    other = {**golden, "name": "other", "vmid": 952, "address": "10.99.0.152", "template": False, "packages": ["tree"]}
+    failed = made.play("-e", _variables([{**golden, "packages": ["no-such"]}, clone, other]), playbook="guest.yml")
+    assert (failed.code, "not converted" in failed.output, state()) == (2, True, (False, False)), failed.output
+    made.converge("-e", wanted, playbook="guest.yml")
+    assert state() == (True, True)
+    assert set(made.converge("-e", wanted, playbook="guest.yml").changed.values()) == {0}

@@ -2551,6 +2551,8 @@
       pve1, pve2, pve3: pve_guests[db].cores: expected an integer, found 'many'
     - >-
       pve1, pve2, pve3: pve_guests[mail].node: no node `pve4` (did you mean `pve3`?)
+    - >-
+      pve1, pve2, pve3: pve_guests[mail].address: 203.0.113.12 belongs to pve2
   warnings:
     - >-
       pve1, pve2, pve3: pve_guests[dns].rootfs.storage: no storage `local-lvm`. pve_storage_definitions does not list it,

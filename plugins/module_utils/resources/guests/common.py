@@ -335,9 +335,7 @@ class ManagedGuest(Guest):
             yield from (Finding(f"{place}.{name}", "cannot be combined with source") for name in wrong)
         if item.get("template") and item.get("running"):
             yield Finding("running", "a template cannot run")
-        yield from creation.unknown_paths(
-            item.get("create_only") or (), [one.option for one in self.fields], self.parts
-        )
+        yield from creation.unknown_paths(item, [one.option for one in self.fields], self.parts)
 
     def volumes(self, item: Item) -> Iterator[tuple[str, Entry]]:
         """All volumes, and where they are listed."""

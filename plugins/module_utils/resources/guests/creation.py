@@ -52,13 +52,14 @@ def device(entry: Entry, old: Entry | None, place: str, paths: Collection[str]) 
     return {key: value for key, value in entry.items() if key in stated or key != "import_from"}
 
 
-def unknown_paths(paths: Sequence[str], options: Collection[str], parts: Sequence[Part]) -> Iterator[Finding]:
+def unknown_paths(item: Item, options: Collection[str], parts: Sequence[Part]) -> Iterator[Finding]:
     """A mistyped path would leave its option enforced."""
     patterns = [
         (one.option if one.single else rf"{one.option}\.{one.slot}")
         + rf"(\.({'|'.join(map(option_name, one.entry.keys))}))?"
         for one in parts
     ]
-    for path in paths:
+    unused = set(options) - item.keys()
+    for path in (one for one in item.get("create_only") or () if one.partition(".")[0] not in unused):
         if path not in options and not any(re.fullmatch(one, path) for one in patterns):
             yield Finding("create_only", missing("option", path, options))
