@@ -39,6 +39,7 @@ FINDINGS: Mapping[str, str] = {
     "disk_writable": FAIL,
     "disk_health": FAIL,
     "disk_wear": WARN,
+    "disk_unique": FAIL,
     # Ceph
     "ceph_nodes": FAIL,
     "ceph_memory": FAIL,

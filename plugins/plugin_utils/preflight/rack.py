@@ -12,8 +12,10 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
+from .. import disk_claims
 from . import network
 from .limits import Machine, number
+from .machine import find
 
 Check = Callable[[Sequence[Machine]], Iterator[Finding]]
 RESOLVING = "Check /etc/hosts and DNS"
@@ -209,4 +211,17 @@ def ceph(machines: Sequence[Machine]) -> Iterator[Finding]:
             yield machine.finding("ceph_nodes", f"expected at least {number(wanted)} hosts with OSDs, found {found}")
 
 
-CHECKS: tuple[Check, ...] = (clones, skew, clocks, names, ceph)
+def shared_disks(machines: Sequence[Machine]) -> Iterator[Finding]:
+    """One LUN that several hosts take for their own, under any name."""
+    yield from _shared(machines, "disk_unique", "disk (WWN)", _claimed, disk_claims.HINT)
+
+
+def _claimed(machine: Machine) -> set[str]:
+    """Cheap disks and USB adapters repeat their WWNs, and cannot be shared anyway."""
+    variables = {"pve_ceph_osds": machine.osds, **machine.declared.get("disks", {})}
+    disks = [find(machine, device) for _place, device in disk_claims.claims(variables)]
+    names = [disk.get("wwn") or "" for disk in disks if disk and disk["transport"] not in ("sata", "nvme", "usb")]
+    return set(filter(None, map(disk_claims.wwn, names)))
+
+
+CHECKS: tuple[Check, ...] = (clones, skew, clocks, names, ceph, shared_disks)

@@ -8,6 +8,9 @@ __pve_preflight_declared:
   networks: "{{ pve_networks | default({}, true) }}"
   network_interfaces: "{{ pve_network_interfaces | default([], true) | length > 0 }}"
   ceph_osds: "{{ pve_ceph_osds | default([], true) }}"
+  disks:
+    pve_storage_local: "{{ pve_storage_local | default([], true) }}"
+    pbs_server_disks: "{{ pbs_server_disks | default([], true) }}"
   ceph_allow_wipe: "{{ ceph_allow_wipe | default(false) | baremetal.proxmox.switch('ceph_allow_wipe') }}"
   requirements: "{{ pve_preflight_requirements }}"
   overrides: "{{ pve_preflight_overrides }}"

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.resources.file_systems import CLASSES, FileSystem, check
+from ... import disk_claims
 from ...findings import Place
 from ..inventory import Host, Inventory
 
@@ -36,4 +37,16 @@ def local_storages(inventory: Inventory) -> Iterator[Finding]:
         yield from checked(host, "pve_storage_local")[1]
 
 
-RULES = (local_storages,)
+def shared_disks(inventory: Inventory) -> Iterator[Finding]:
+    """Hosts that each take one LUN for their own would overwrite each other's data. Preflight resolves the other names."""
+    owners: dict[str, Place] = {}
+    for host in inventory.all():
+        for path, device in disk_claims.claims(host.values):
+            place, wwn = Place(host.name, path), disk_claims.wwn(device)
+            identity = wwn or disk_claims.san_path(device)
+            if identity and (other := owners.setdefault(identity, place)).host != host.name:
+                problem = f"{device} {'is' if wwn else 'may be'} the same disk as in {other.path} on {other.host}"
+                yield place.finding(problem, disk_claims.HINT, warning=not wwn)
+
+
+RULES = (local_storages, shared_disks)
