@@ -20,5 +20,5 @@ all:
       hosts:
         backup.home.example.org:
           ansible_host: 192.168.10.20
-          pbs_server_datastores: [{name: store1, path: /srv/store1}]
+          pbs_server_datastores: [{name: store1, path: /srv/store1, gc_schedule: daily}]
           pbs_server_prune_jobs: [{id: retention, store: store1, schedule: daily, keep_daily: 7, keep_weekly: 4, keep_monthly: 6}]

@@ -32,5 +32,5 @@ all:
     #     pbs1.example.org:
     #       ansible_host: 192.0.2.31
     #       ansible_user: root
-    #       pbs_server_datastores: [{name: store1, path: /srv/store1}]
+    #       pbs_server_datastores: [{name: store1, path: /srv/store1, gc_schedule: daily}]
     #       pbs_server_prune_jobs: [{id: retention, store: store1, schedule: daily, keep_daily: 7, keep_weekly: 4}]

@@ -21,6 +21,7 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - A token never has more permissions than its user. Grant the role to both.
+  - V(NoAccess) replaces the other roles of a user or token on a path, and any other role replaces V(NoAccess).
   - Entries of the user and the token in O(api_token_id) or O(api_user) cannot be removed.
 options:
   config:

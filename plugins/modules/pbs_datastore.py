@@ -21,7 +21,9 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - Removing a datastore keeps its backups on disk. Its jobs and ACL entries are removed.
+  - Removing a datastore keeps its backups on disk. Its jobs, including tape jobs, and ACL entries are removed.
+    A datastore that is in use is not removed.
+  - Removable datastores cannot be created. To change one, omit O(config[].path).
   - The file system for O(config[].path) has to be mounted. M(baremetal.proxmox.pbs_disk) can create it.
   - M(baremetal.proxmox.pbs_prune_job) sets how long backups are kept.
 options:
@@ -48,14 +50,21 @@ options:
         type: dict
       reuse_datastore:
         description:
-          - Use the datastore that already exists in O(config[].path).
+          - Use the datastore that already exists in O(config[].path), or in the S3 bucket. For S3, the server erases
+            the chunks in O(config[].path).
           - Only used at creation. Requires Proxmox Backup Server 3.3 or later.
+        type: bool
+      overwrite_in_use:
+        description:
+          - Take over an S3 datastore that another server has marked as in use. Only set this if that server is
+            gone.
+          - Only used at creation. Requires Proxmox Backup Server 4.0 or later.
         type: bool
       comment:
         description: Description.
         type: str
       gc_schedule:
-        description: Calendar event for garbage collection, such as V(02:00).
+        description: Calendar event for garbage collection, such as V(02:00). Without it, no space is ever freed.
         type: str
       verify_new:
         description:
@@ -102,6 +111,7 @@ EXAMPLES = r"""
     config:
       - name: cold
         path: /var/cache/cold
+        gc_schedule: daily
         backend: {type: s3, client: cloud, bucket: backups}
 
 - name: Remove a datastore, but keep its backups on disk

@@ -61,7 +61,7 @@ options:
       use_node_proxy:
         description:
           - Connect through the HTTP proxy of this server.
-          - Proxmox defaults to V(false). Requires Proxmox Backup Server 4.0 or later.
+          - Proxmox defaults to V(false). Requires Proxmox Backup Server 4.1.6 or later.
         type: bool
       update_password:
         description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)

@@ -21,7 +21,7 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - The module does not connect to the endpoint.
-  - An endpoint that a datastore uses cannot be removed.
+  - An endpoint that a datastore uses cannot be removed or recreated.
   - Requires Proxmox Backup Server 4.0 or later.
 options:
   config:
@@ -65,24 +65,41 @@ options:
           - Proxmox defaults to V(false).
         type: bool
       put_rate_limit:
-        description: Maximum number of PUT requests per second.
+        description:
+          - Maximum number of PUT requests per second.
+          - Cannot be changed after creation.
         type: int
       provider_quirks:
-        description: 'Workarounds for the provider: V(skip-if-none-match-header) and V(delete-objects-via-delete-object).'
+        description:
+          - 'Workarounds for the provider: V(skip-if-none-match-header) and V(delete-objects-via-delete-object).'
+          - Requires Proxmox Backup Server 4.0.10 or later.
         type: list
         elements: str
       rate_in:
-        description: Limit for incoming traffic per second, such as V(50 MB).
+        description:
+          - Limit for incoming traffic per second, such as V(50 MB).
+          - Requires Proxmox Backup Server 4.0.21 or later.
         type: str
       rate_out:
-        description: Limit for outgoing traffic per second.
+        description:
+          - Limit for outgoing traffic per second.
+          - Requires Proxmox Backup Server 4.0.21 or later.
         type: str
       burst_in:
-        description: Limit for short bursts of incoming traffic.
+        description:
+          - Limit for short bursts of incoming traffic.
+          - Requires Proxmox Backup Server 4.0.21 or later.
         type: str
       burst_out:
-        description: Limit for short bursts of outgoing traffic.
+        description:
+          - Limit for short bursts of outgoing traffic.
+          - Requires Proxmox Backup Server 4.0.21 or later.
         type: str
+      recreate:
+        description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
+          such a difference is an error. Secrets have to be given again.
+        type: bool
+        default: false
       update_password:
         description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
           writes them on every run, which is always reported as a change.

@@ -63,12 +63,14 @@ options:
         choices: [pull, push]
       remove_vanished:
         description:
-          - Remove backups that no longer exist in the source.
+          - Remove backups that no longer exist in the source. A pull job also removes each namespace below C(ns) that the
+            source lacks, with the backups of all owners, so give it a namespace of its own.
           - Proxmox defaults to V(false).
         type: bool
       max_depth:
         description:
-          - Levels of namespaces below the namespace to include.
+          - Levels of namespaces below the namespace to include. If C(ns) or C(remote_ns) is set, omit this to include all
+            levels.
           - Proxmox defaults to V(7).
         type: int
       comment:
@@ -121,12 +123,12 @@ options:
       unmount_on_done:
         description:
           - Unmount a removable datastore after the job.
-          - Proxmox defaults to V(false). Requires Proxmox Backup Server 4.0 or later.
+          - Proxmox defaults to V(false). Requires Proxmox Backup Server 4.0.20 or later.
         type: bool
       worker_threads:
         description:
           - Number of groups to copy in parallel.
-          - Proxmox defaults to V(1). Requires Proxmox Backup Server 4.0 or later.
+          - Proxmox defaults to V(1). Requires Proxmox Backup Server 4.1.8 or later.
         type: int
 """
 

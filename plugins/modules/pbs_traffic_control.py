@@ -42,8 +42,8 @@ options:
         elements: str
       users:
         description:
-          - Users and API tokens to which the rule applies. All if unset.
-          - Requires Proxmox Backup Server 4.0 or later.
+          - Users to which the rule applies, not API tokens. All if unset.
+          - Requires Proxmox Backup Server 4.0.21 or later.
         type: list
         elements: str
       comment:

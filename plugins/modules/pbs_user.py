@@ -20,8 +20,9 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - C(root@pam) cannot be removed.
-  - Proxmox Backup Server 4 and later also remove the API tokens and ACL entries of a removed user.
+  - C(root@pam) and the user of the connection cannot be removed.
+  - Removing a user also removes its API tokens and ACL entries. To find the entries, the connection needs C(Sys.Audit)
+    on C(/access/acl).
 options:
   config:
     description: List of users. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

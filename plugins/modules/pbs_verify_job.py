@@ -62,12 +62,12 @@ options:
       read_threads:
         description:
           - Number of threads that read chunks.
-          - Proxmox defaults to V(1). Requires Proxmox Backup Server 4.0 or later.
+          - Proxmox defaults to V(1). Requires Proxmox Backup Server 4.0.20 or later.
         type: int
       verify_threads:
         description:
           - Number of threads that verify chunks.
-          - Proxmox defaults to V(4). Requires Proxmox Backup Server 4.0 or later.
+          - Proxmox defaults to V(4). Requires Proxmox Backup Server 4.0.20 or later.
         type: int
 """
 

@@ -1980,8 +1980,8 @@
               - {src: 'nas:/x'}
               - {path: /mnt/y, src: //nas/y, fstype: cifs, opts: 'username=b,password=canary'}
             pbs_server_datastores:
-              - {name: s, path: /a}
-              - {name: store2, gc-schedul: daily}
+              - {name: s, path: /a, gc_schedule: daily}
+              - {name: store2, gc-schedul: daily, gc_schedule: daily}
             pbs_server_prune_jobs:
               - {id: daily, store: store1, keep_dialy: 7}
             pbs_server_verify_jobs:
@@ -2035,8 +2035,8 @@
           vars:
             pbs_server_state: overridden
             pbs_server_datastores:
-              - {name: store1, path: /mnt/datastore/store1}
-              - {name: cold, path: /srv/c, backend: {type: s3, client: clod, bucket: b}}
+              - {name: store1, path: /mnt/datastore/store1, gc_schedule: daily}
+              - {name: cold, path: /srv/c, gc_schedule: daily, backend: {type: s3, client: clod, bucket: b}}
             pbs_server_s3_endpoints: []
             pbs_server_namespaces:
               - {store: stor1, ns: rack}
@@ -2071,7 +2071,7 @@
           hosts: {pbs1: {ansible_host: 192.0.2.31}}
           vars:
             pbs_server_datastores:
-              - {name: store1, path: /mnt/datastore/store1}
+              - {name: store1, path: /mnt/datastore/store1, gc_schedule: daily}
             pbs_server_prune_jobs:
               - {id: rack, store: store1, ns: rack, schedule: daily, keep_daily: 7}
   errors:
@@ -2096,7 +2096,7 @@
           hosts: {pbs1: {ansible_host: 192.0.2.31}}
           vars:
             pbs_server_datastores:
-              - {name: store1, path: /mnt/datastore/store1}
+              - {name: store1, path: /mnt/datastore/store1, gc_schedule: daily}
             pbs_server_prune_jobs:
               - {id: site, store: store1, ns: site, schedule: daily, keep-last: 2, max-depth: 1}
               - {id: other, store: store1, ns: sit, schedule: daily, keep_last: 2}
@@ -2120,7 +2120,7 @@
           hosts: {pbs1: {ansible_host: 192.0.2.31}}
           vars:
             pbs_server_datastores:
-              - {name: store1, path: /mnt/datastore/store1}
+              - {name: store1, path: /mnt/datastore/store1, gc_schedule: daily}
   errors:
     - >-
       pve1: pve_backup_storages[two].host: no host `pbs9` in the inventory (did you mean `pbs1`?)
@@ -2150,7 +2150,7 @@
           hosts: {pbs1: {ansible_host: 192.0.2.31}}
           vars:
             pbs_server_datastores:
-              - {name: store1, path: /mnt/datastore/store1}
+              - {name: store1, path: /mnt/datastore/store1, gc_schedule: daily}
             pbs_server_state: overridden
             pbs_server_users: []
   errors:
@@ -2235,7 +2235,7 @@
               - {name: store1, devices: [/dev/disk/by-id/a]}
               - {name: store1, devices: [/dev/disk/by-id/b], raidlevel: mirror}
             pbs_server_datastores:
-              - {name: store1, path: /mnt/datastore/stor1}
+              - {name: store1, path: /mnt/datastore/stor1, gc_schedule: daily}
   errors:
     - >-
       pbs1: pbs_server_disks[store1]: listed twice

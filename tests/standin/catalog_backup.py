@@ -9,9 +9,9 @@ from .catalog import Package
 
 VERSIONS = {
     "trixie": {
-        "proxmox-backup-server": "4.1.1-1",
-        "proxmox-backup-client": "4.1.1-1",
-        "proxmox-backup-docs": "4.1.1-1",
+        "proxmox-backup-server": "4.2.3-1",
+        "proxmox-backup-client": "4.2.3-1",
+        "proxmox-backup-docs": "4.2.3-1",
     },
     "bookworm": {
         "proxmox-backup-server": "3.4.8-1",

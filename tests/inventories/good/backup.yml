@@ -29,8 +29,8 @@ pbs:
         - {id: cloud, endpoint: s3.example.org, access_key: rack, secret_key: "{{ vault_s3 }}"}
       pbs_server_datastores:
         - {name: store1, path: /mnt/datastore/store1, gc_schedule: '02:00', verify_new: true}
-        - {name: nas, path: /mnt/nas/store}
-        - {name: cold, path: /var/cache/cold, backend: {type: s3, client: cloud, bucket: backups}}
+        - {name: nas, path: /mnt/nas/store, gc_schedule: daily}
+        - {name: cold, path: /var/cache/cold, gc_schedule: daily, backend: {type: s3, client: cloud, bucket: backups}}
       pbs_server_namespaces:
         - {store: store1, ns: racks}
         - {store: store1, ns: racks/north}

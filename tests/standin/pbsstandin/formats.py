@@ -30,7 +30,7 @@ PROPERTY_STRINGS: dict[str, dict[str, dict[str, Any]]] = {
     "backend": {
         "type": {"enum": ["filesystem", "s3"], "default": True},
         "client": {"pattern": r"[A-Za-z0-9_][A-Za-z0-9._\-]{2,31}"},
-        "bucket": {"pattern": r"[a-z0-9][a-z0-9.\-]{1,61}[a-z0-9]"},
+        "bucket": {"pattern": r"[a-z0-9][a-z0-9\-]{1,61}[a-z0-9]"},
         "max-cache-size": {"pattern": _SIZE.pattern},
     },
 }
@@ -121,5 +121,5 @@ def stored(name: str, text: str) -> str:
     match = _SIZE.fullmatch(text.strip()) if name in _RATES else None
     if match:
         unit = match[2][:1].upper() + match[2][1:].lower()
-        return f"{float(match[1]):.12g} {unit}B"
+        return f"{int(float(match[1]) * 1000 + 0.5) / 1000:.12g} {unit}B"
     return text.removeprefix("include:") if name == "group-filter" else text

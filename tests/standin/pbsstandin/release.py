@@ -21,23 +21,25 @@ def _read(path: str) -> dict[str, str]:
     return json.loads(Path(path).read_text())
 
 
-SINCE_4 = {
-    "active-encryption-key",
-    "associated-key",
-    "backend",
-    "counter-reset-schedule",
-    "location",
-    "notification-thresholds",
-    "overwrite-in-use",
-    "read-threads",
-    "regenerate",
-    "unmount-on-done",
-    "use-node-proxy",
-    "users",
-    "verify-threads",
-    "worker-threads",
+SINCE = {
+    "active-encryption-key": (4, 1, 9),
+    "associated-key": (4, 1, 9),
+    "backend": (4, 0, 4),
+    "counter-reset-schedule": (4, 1, 7),
+    "gc-on-unmount": (4, 1, 8),
+    "location": (4,),
+    "notification-thresholds": (4, 1, 7),
+    "overwrite-in-use": (4, 0, 4),
+    "provider-quirks": (4, 0, 10),
+    "read-threads": (4, 0, 20),
+    "run-on-mount": (4, 0, 4),
+    "unmount-on-done": (4, 0, 20),
+    "use-node-proxy": (4, 1, 6),
+    "users": (4, 0, 21),
+    "verify-threads": (4, 0, 20),
+    "worker-threads": (4, 1, 8),
 }
-"""Parameters and properties that 3.4 does not know. A token had no `delete` there, either, and there was no S3."""
+"""The first version with each parameter that 3.4 does not know."""
 
 
 def has_path(path: str) -> bool:
@@ -45,7 +47,8 @@ def has_path(path: str) -> bool:
 
 
 def has_parameter(name: str) -> bool:
-    return major() >= 4 or name not in SINCE_4
+    numbers = [*version()["version"].split("."), version()["release"]]
+    return tuple(map(int, numbers)) >= SINCE.get(name, ())
 
 
 def major() -> int:

@@ -172,15 +172,21 @@ def lookup(name: str, operation: str = "read") -> Store:
     return store
 
 
-def create(name: str, path: str, *, reuse: bool = False) -> None:
-    """Make the directory a datastore, or with `reuse` take what is there."""
+def create(name: str, path: str, *, reuse: bool = False, cache: bool = False) -> None:
+    """Make the directory a datastore, or with `reuse` take what is there. The `cache` of a reused bucket is erased."""
     base = paths.at(path)
     chunks = base / ".chunks"
-    if reuse:
+    if reuse and cache and chunks.exists():
+        shutil.rmtree(chunks)
+    if reuse and not cache:
         if not chunks.is_dir():
             raise refused(f"unable to open chunk store '{name}' at \"{path}/.chunks\" - No such file or directory")
         return
-    if base.is_dir() and any(not entry.name.startswith(".") and entry.name != "lost+found" for entry in base.iterdir()):
+    if (
+        not cache
+        and base.is_dir()
+        and any(not entry.name.startswith(".") and entry.name != "lost+found" for entry in base.iterdir())
+    ):
         raise refused("datastore path not empty")
     try:
         base.mkdir(parents=True, exist_ok=True)

@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ...core.effects import INTERRUPTS
 from ...core.findings import listed
 from ...core.kinds import BOOL
 from ...core.resource import AtOnce, Field, Item, Resource
@@ -80,6 +81,9 @@ class Flag(CephResource, AtOnce):
 
     def gone(self, values: Item) -> bool:
         return values.get("value") is False
+
+    def effects(self, change: Any) -> Iterable[str]:
+        return [INTERRUPTS] if change.key == "pause" and change.action != "delete" else []
 
     def write_all(self, api: Any, changes: Sequence[Any]) -> None:
         api.put(self.path, **{change.key: change.action != "delete" for change in changes})

@@ -24,6 +24,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ...core.changes import refuse
+from ...core.effects import MOVES_DATA
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import BOOL, INT, NUMBER, STR, Kind, properties
 from ...core.resource import Field, Item
@@ -34,6 +35,7 @@ from .pool_defaults import API_SIZES, AUTOSCALER_HINTS, completed, default_sizes
 _REPLICATED, _ERASURE = 1, 3
 # Of an erasure-coded pool, these apply to the metadata
 _OF_METADATA = frozenset({"size", "min_size", "crush_rule"})
+_PLACEMENT = frozenset({"size", "crush_rule", "pg_num", "pg_autoscale_mode", *AUTOSCALER_HINTS})
 _STORAGE_ID = re.compile(r"[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]")
 
 _SIZE = re.compile(r"(\d+(?:\.\d+)?)([KMGT])?")
@@ -357,6 +359,11 @@ class CephPool(CephResource):
             yield Finding(
                 "add_storages", f"`{name}` is not a valid storage ID", "Rename the pool, or set this to false"
             )
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if change.action == "update" and _PLACEMENT & {*change.to_set, *change.to_unset}:
+            yield MOVES_DATA
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)

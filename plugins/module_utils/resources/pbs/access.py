@@ -9,30 +9,41 @@ There are no groups, and roles cannot be defined. API tokens always have separat
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ...core.changes import refuse
 from ...core.findings import Finding, missing
 from ...core.kinds import BOOL
 from ...core.resource import Field, Item, Reference
 from ..access.acl import PATH, AclEntry
-from ..access.common import EXPIRE, ROOT, split_token
+from ..access.common import ACL, EXPIRE, ROOT, Held, split_token
 from ..access.tokens import SECRET, ApiToken, Keep
-from .common import AUTHID, SAFE, USERID, BackupServerResource
+from .common import AUTHID, COMMENT, SAFE, USERID, BackupServerResource
 
 # check_acl_path in acl.rs. What is allowed below them grows with every release.
 _TOPS = "access|datastore|remote|system|tape"
+# Since then, a token can be regenerated, is removed with its user, and takes its ACL entries along
+_TOKEN_CLEANUP = (3, 3, 7)
+_PERSONAL: dict[str, Any] = {"pattern": r"|.{2,64}", "meaning": "2 to 64 characters"}
 
 
-class User(BackupServerResource):
+def _owner(authid: str) -> str:
+    """A user, or the user of a token."""
+    return split_token(authid)[0] if "!" in authid.rpartition("@")[2] else authid
+
+
+class User(Held, BackupServerResource):
     name = "user"
     plural = "users"
     module = "pbs_user"
     variable = "pbs_server_users"
     description = ("Creates, changes and removes users of a Proxmox Backup Server.",)
     notes = (
-        "C(root@pam) cannot be removed.",
-        "Proxmox Backup Server 4 and later also remove the API tokens and ACL entries of a removed user.",
+        "C(root@pam) and the user of the connection cannot be removed.",
+        "Removing a user also removes its API tokens and ACL entries. To find the entries, the connection needs C(Sys.Audit)"
+        " on C(/access/acl).",
     )
     examples = """
 - name: Create a user for the backups of a cluster
@@ -48,12 +59,12 @@ class User(BackupServerResource):
         **USERID,
     )
     fields = (
-        Field("comment", "Description."),
+        COMMENT,
         Field("enable", "Allow the user to log in.", BOOL, default=True),
         EXPIRE,
-        Field("firstname", "First name."),
-        Field("lastname", "Last name."),
-        Field("email", "Email address for notifications."),
+        Field("firstname", "First name.", **_PERSONAL),
+        Field("lastname", "Last name.", **_PERSONAL),
+        Field("email", "Email address for notifications.", **_PERSONAL),
         Field("password", "Password, 8 to 64 characters. Only for the realm C(pbs).", secret=True),
     )
     protected = frozenset({ROOT})
@@ -63,6 +74,49 @@ class User(BackupServerResource):
     def has_secret(self, secret: Field, item: Item, row: Mapping[str, Any]) -> bool:
         """Existing users keep theirs."""
         return False
+
+    def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
+        for row in api.get(self.path):
+            own = row["userid"] == _owner(api.user)
+            yield {**row, **({"held": "this connection authenticates as this user"} if own else {})}
+
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        # a password cannot be removed
+        return {option: value for option, value in values.items() if option != "password" or value is not None}
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        for change in changes:
+            expired = 0 < (change.to_set.get("expire") or 0) <= time.time()
+            if change.key == _owner(api.user) and (expired or change.to_set.get("enable") is False):
+                option = "expire" if expired else "enable"
+                yield change.finding(option, "this connection authenticates as this user and would lose access")
+            if change.action != "update" or "password" not in change.to_set:
+                continue
+            if not change.key.endswith("@pbs"):
+                yield change.finding("password", "can only be changed in the realm pbs")
+            elif _owner(api.user) != api.user:
+                hint = "Run this on the server, or set api_password"
+                yield change.finding("password", "an API token cannot change passwords", hint)
+
+    def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        """The update of a user accepts a password, and ignores it."""
+        password = form.pop("password", None)
+        if form or change.to_unset:
+            super().update(api, change, form)
+        if password is not None:
+            own = api.password if api.user != ROOT else None
+            api.put("/access/password", userid=change.key, password=password, **{"confirmation-password": own})
+
+    def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        """The server keeps the ACL entries, which a new user of this name would inherit."""
+        for row in api.get(ACL):
+            if _owner(row["ugid"]) == change.key:
+                api.put(ACL, **Acl().parameters(row), delete=True)
+        if api.client.version < _TOKEN_CLEANUP:
+            for row in api.get(f"{self.address(change.key)}/token"):
+                api.delete(Token().address(row["tokenid"]))
+        super().delete(api, change, form)
 
 
 class Token(ApiToken, BackupServerResource):
@@ -94,7 +148,7 @@ class Token(ApiToken, BackupServerResource):
         meaning="a token such as backup@pbs!pve",
     )
     fields = (
-        Field("comment", "Description."),
+        COMMENT,
         Field("enable", "Allow the token to be used.", BOOL, default=True),
         EXPIRE,
         *SECRET,
@@ -107,7 +161,7 @@ class Token(ApiToken, BackupServerResource):
                 yield {**row, **({"held": "this connection uses it"} if row["tokenid"] == api.user else {})}
 
     def regenerate(self, api: Any, change: Any, form: dict[str, Any], keep: Keep) -> None:
-        if api.client.version >= (4, 0):
+        if api.client.version >= _TOKEN_CLEANUP:
             keep(api.put(self.address(change.key), regenerate=True, **form)["secret"])
         else:
             # there, the ACL entries of a token outlive it
@@ -120,6 +174,7 @@ class Acl(AclEntry, BackupServerResource):
     description = ("Grants roles to users and API tokens on paths of a Proxmox Backup Server, and revokes them.",)
     notes = (
         "A token never has more permissions than its user. Grant the role to both.",
+        "V(NoAccess) replaces the other roles of a user or token on a path, and any other role replaces V(NoAccess).",
         "Entries of the user and the token in O(api_token_id) or O(api_user) cannot be removed.",
     )
     examples = """
@@ -152,6 +207,14 @@ class Acl(AclEntry, BackupServerResource):
         for row in api.get(self.path):
             held = {"held": "this connection gets its permissions from it"} if row["ugid"] in own else {}
             yield {**row, **held}
+
+    def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        """The server drops one for the other, so every run would switch between them."""
+        entries = [(item, *item.key.rsplit(" ", 1)) for item in items]
+        denied = {scope for _item, scope, role in entries if role == "NoAccess"}
+        both = [item for item, scope, role in entries if scope in denied and role != "NoAccess"]
+        refuse([item.finding("roleid", "NoAccess is listed for the same path and user") for item in both])
+        return items
 
     def references(self, item: Item) -> Iterator[Reference]:
         if "ugid" in item:

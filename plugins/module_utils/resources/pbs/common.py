@@ -7,15 +7,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import BACKUP_CONNECTION_SPEC, Client
-from ...core.findings import expected
-from ...core.kinds import CALENDAR, INT, Kind, texts
-from ...core.resource import Field, Resource
+from ...core.findings import Finding, expected
+from ...core.kinds import CALENDAR, INT, Kind, option_name, texts
+from ...core.resource import Field, Resource, Version
 from ...core.run import ResourceModule
 
 # pbs-api-types: PROXMOX_SAFE_ID_REGEX_STR; job IDs, datastores and remotes have 3 to 32 characters
@@ -25,7 +25,7 @@ ID: dict[str, Any] = {
     "meaning": "3 to 32 letters, digits, '.', '-' and '_'",
 }
 # pbs-api-types: Userid, Authid, BackupNamespace
-USERID: dict[str, Any] = {"pattern": rf"[^\s:/]+@{SAFE}", "meaning": "a user such as backup@pbs"}
+USERID: dict[str, Any] = {"pattern": rf"(?=.{{3,64}}$)[^\s:/]+@{SAFE}", "meaning": "a user such as backup@pbs"}
 AUTHID: dict[str, Any] = {
     "pattern": rf"[^\s:/]+@{SAFE}(?:!{SAFE})?",
     "meaning": "a user or token such as backup@pbs!pve",
@@ -39,11 +39,11 @@ _SIZE = re.compile(r"(\d+(?:\.\d+)?)\s*([KMGTP]?i?)B?", re.IGNORECASE)
 
 
 def _read_rate(value: Any) -> str:
-    """proxmox-human-byte: a number, a space and a unit, in the shortest form."""
+    """proxmox-human-byte: a number, a space and a unit, with up to three decimals."""
     match = _SIZE.fullmatch(str(value).strip())
     if match is None or match[2].lower() == "i":
         raise expected("a number of bytes such as 10 MB or 1.5GiB", value)
-    return f"{float(match[1]):.12g} {match[2][:1].upper()}{match[2][1:].lower()}B"
+    return f"{int(float(match[1]) * 1000 + 0.5) / 1000:.12g} {match[2][:1].upper()}{match[2][1:].lower()}B"
 
 
 def _read_filter(value: Any) -> str:
@@ -54,6 +54,8 @@ def _read_filter(value: Any) -> str:
         raise expected("[exclude:]type:vm, group:vm/100 or regex:PATTERN", value)
     if kind == "type" and rest not in ("vm", "ct", "host"):
         raise expected("the type vm, ct or host", value)
+    if kind == "group" and not re.fullmatch(rf"(?:vm|ct|host)/{SAFE}", rest):
+        raise expected("a group such as group:vm/100", value)
     return text
 
 
@@ -61,6 +63,7 @@ _RATE = Kind("bytes per second", _read_rate, str)
 FILTERS = texts("group filters", _read_filter)
 TEXTS = texts("list without order")
 
+COMMENT = Field("comment", "Description.", pattern=r"[^\x00-\x1f\x7f]*", meaning="a single line")
 RATES = (
     Field("rate-in", "Limit for incoming traffic per second, such as V(50 MB).", _RATE),
     Field("rate-out", "Limit for outgoing traffic per second.", _RATE),
@@ -68,8 +71,20 @@ RATES = (
     Field("burst-out", "Limit for short bursts of outgoing traffic.", _RATE),
 )
 SCHEDULE = "Calendar event, such as V(daily), V(02:00), V(sun 03:00) or V(mon..fri 22:30)."
-OPTIONAL_SCHEDULE = Field("schedule", f"{SCHEDULE} Without a schedule, the job only runs manually.", CALENDAR)
+# An update without the schedule counts as a new one, which skips an overdue run
+OPTIONAL_SCHEDULE = Field(
+    "schedule", f"{SCHEDULE} Without a schedule, the job only runs manually.", CALENDAR, resend=True
+)
 MAX_DEPTH = Field("max-depth", "Levels of namespaces below the namespace to include.", INT, default=7, limits=(0, 7))
+
+
+def too_new(api: Any, change: Any, name: str, since: Mapping[str, Version]) -> Iterator[Finding]:
+    """For the keys or entries of a setting that came later than the setting itself."""
+    for part in change.to_set.get(name) or ():
+        if part in since and api.client.version < since[part]:
+            needed, found = (".".join(map(str, version)) for version in (since[part], api.client.version))
+            problem = f"{part} requires Proxmox Backup Server {needed} or later, this is {found}"
+            yield change.finding(option_name(name), problem)
 
 
 class BackupServerModule(ResourceModule):

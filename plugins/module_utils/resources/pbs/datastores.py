@@ -9,18 +9,22 @@ Tasks create and remove datastores. Removing a datastore keeps its backups on di
 
 from __future__ import annotations
 
+import os
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ...core.effects import INTERRUPTS
 from ...core.errors import ApiError
-from ...core.findings import Invalid, expected, listed
+from ...core.findings import Finding, Invalid, expected, listed
 from ...core.kinds import BOOL, CALENDAR, PATH, Kind, one_of, properties, read_bool, within
 from ...core.resource import Field, Item, Reference, Resource
-from .common import ID, NAMESPACE, USERID, BackupServerResource
+from .common import COMMENT, ID, NAMESPACE, USERID, BackupServerResource, too_new
 from .settings import S3Endpoint
 
 _MODES = ("read-only", "offline")
+_HALF_REMOVED = "Remove it again when it is idle. To get it back, then create it with reuse_datastore: true"
+_EMPTY_CACHE = "Use an empty directory for the cache of an S3 datastore"
 _PART = re.compile(r'\s*(?:([a-z-]+)=)?("(?:[^"\\]|\\.)*"|[^,"]*)\s*(?:,|$)')
 
 
@@ -61,6 +65,10 @@ _TUNING = properties(
         "default-verification-readers": within(1, 32),
     },
 )
+_TUNING_SINCE = {
+    **dict.fromkeys(("gc_atime_safety_check", "gc_atime_cutoff", "gc_cache_capacity"), (3, 3, 7)),
+    **dict.fromkeys(("default_verification_workers", "default_verification_readers"), (4, 0, 22)),
+}
 _NOTIFY = properties(
     "notifications", dict.fromkeys(("gc", "prune", "sync", "verify"), one_of("never", "always", "error"))
 )
@@ -69,6 +77,10 @@ _BACKEND = properties(
     {"type": one_of("filesystem", "s3"), "client": str, "bucket": str, "max-cache-size": str},
     short="type",
 )
+
+
+def _on_s3(item: Mapping[str, Any]) -> bool:
+    return (item.get("backend") or {}).get("type") == "s3"
 
 
 class Datastore(BackupServerResource):
@@ -81,7 +93,9 @@ class Datastore(BackupServerResource):
         "Creating a datastore takes a while, because the server creates 65536 directories for chunks.",
     )
     notes = (
-        "Removing a datastore keeps its backups on disk. Its jobs and ACL entries are removed.",
+        "Removing a datastore keeps its backups on disk. Its jobs, including tape jobs, and ACL entries are removed."
+        " A datastore that is in use is not removed.",
+        "Removable datastores cannot be created. To change one, omit O(config[].path).",
         "The file system for O(config[].path) has to be mounted. M(baremetal.proxmox.pbs_disk) can create it.",
         "M(baremetal.proxmox.pbs_prune_job) sets how long backups are kept.",
     )
@@ -96,6 +110,7 @@ class Datastore(BackupServerResource):
     config:
       - name: cold
         path: /var/cache/cold
+        gc_schedule: daily
         backend: {type: s3, client: cloud, bucket: backups}
 
 - name: Remove a datastore, but keep its backups on disk
@@ -119,19 +134,34 @@ class Datastore(BackupServerResource):
         ),
         Field(
             "reuse-datastore",
-            "Use the datastore that already exists in O(config[].path).",
+            "Use the datastore that already exists in O(config[].path), or in the S3 bucket. For S3, the server erases the"
+            " chunks in O(config[].path).",
             BOOL,
             fixed=True,
             transient=True,
             since=(3, 3),
         ),
-        Field("comment", "Description."),
-        Field("gc-schedule", "Calendar event for garbage collection, such as V(02:00).", CALENDAR),
+        Field(
+            "overwrite-in-use",
+            "Take over an S3 datastore that another server has marked as in use. Only set this if that server is gone.",
+            BOOL,
+            fixed=True,
+            transient=True,
+            since=(4, 0),
+        ),
+        COMMENT,
+        Field(
+            "gc-schedule",
+            "Calendar event for garbage collection, such as V(02:00). Without it, no space is ever freed.",
+            CALENDAR,
+        ),
         Field("verify-new", "Verify new backups immediately.", BOOL, default=False),
         Field(
             "notification-mode",
             "Send notifications through the notification system, or by email to O(config[].notify_user) (legacy).",
             choices=["legacy-sendmail", "notification-system"],
+            # the upgrade to 4 writes it, because the default has changed
+            generated=True,
         ),
         Field("notify-user", "Recipient of legacy notifications, such as V(root@pam).", **USERID),
         Field(
@@ -155,6 +185,8 @@ class Datastore(BackupServerResource):
     # for jobs
     optional = True
     workers = frozenset({"create-datastore", "delete-datastore"})
+    # reusing a bucket downloads the index of all its backups
+    patience = 3600
 
     @classmethod
     def built_on(cls) -> set[type[Resource]]:
@@ -164,7 +196,54 @@ class Datastore(BackupServerResource):
         if client := (item.get("backend") or {}).get("client"):
             yield Reference("backend.client", S3Endpoint, client)
 
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        mode = (present or {}).get("maintenance_mode") or {}
+        if mode.get("type") == "delete":
+            raise Invalid("unusable, because its removal has failed", _HALF_REMOVED)
+        if mode and mode.get("type") not in _MODES:
+            # the server unmounts or refreshes it, and ends this mode itself
+            values.setdefault("maintenance_mode", mode)
+        if present and "backend" not in present and values.get("backend") == {"type": "filesystem"}:
+            del values["backend"]
+        return values
+
+    def check(self, item: Item) -> Iterable[Finding]:
+        backend = item.get("backend") or {}
+        for key in ("client", "bucket"):
+            if (key in backend) != _on_s3(item):
+                yield Finding(f"backend.{key}", f"{'only valid' if key in backend else 'required'} for type s3")
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        for change in changes:
+            new = change.to_set
+            yield from too_new(api, change, "tuning", _TUNING_SINCE)
+            if (mode := new.get("maintenance-mode")) and mode.get("type") not in _MODES:
+                yield change.finding("maintenance_mode", str(expected(f"one of {listed(_MODES)}", mode.get("type"))))
+            # from another machine, the directory cannot be inspected
+            if _on_s3(new) and new.get("reuse-datastore") and (api.host or os.path.exists(f"{new['path']}/.chunks")):
+                problem = f"reuse_datastore erases the chunks in {new['path']}, also those of a former local datastore"
+                yield change.finding("path", problem, _EMPTY_CACHE, warning=bool(api.host))
+            # the server would remove its jobs and ACL entries first, and then leave it unusable
+            if change.action == "delete" and any(api.get(f"/admin/datastore/{change.key}/active-operations").values()):
+                yield change.finding("", "cannot be removed while it is in use", "Wait until its tasks have ended")
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if change.action == "update" and "maintenance-mode" in change.to_set:
+            yield INTERRUPTS
+
     def explain(self, item: Item, reason: str) -> str | None:
+        if "EEXIST" in reason and _on_s3(item):
+            return f"{_EMPTY_CACHE}."
+        if "already contains datastore in use" in reason:
+            return "If that server is gone for good, set reuse_datastore: true and overwrite_in_use: true."
+        if "currently in use" in reason:
+            return f"{_HALF_REMOVED}."
+        if "permissions or owner not correct" in reason:
+            return "It must belong to backup:backup, with mode 0755, 0750 for .chunks and its directories, and 0644 for .lock."
+        if "access time safety check failed" in reason:
+            return "Garbage collection needs a file system that updates access times."
         if "datastore path not empty" in reason:
             return "Set reuse_datastore: true if the directory contains a datastore. Otherwise, use an empty directory."
         if "EEXIST" in reason:

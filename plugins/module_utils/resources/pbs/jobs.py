@@ -6,14 +6,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
+from ...core.effects import DESTROYS
 from ...core.findings import Finding
-from ...core.kinds import BOOL, CALENDAR, INT
+from ...core.kinds import BOOL, CALENDAR, INT, option_name
 from ...core.resource import Field, Item
 from .common import (
     AUTHID,
+    COMMENT,
     FILTERS,
     ID,
     MAX_DEPTH,
@@ -28,7 +31,6 @@ from .settings import Remote
 
 _KEY = Field("id", "Job ID.", **ID)
 _NAMESPACE = Field("ns", "Namespace, such as V(site/rack). The root namespace if unset.", **NAMESPACE)
-_COMMENT = Field("comment", "Description.")
 
 
 def _keep(unit: str) -> Field:
@@ -38,6 +40,23 @@ def _keep(unit: str) -> Field:
         INT,
         limits=(1, 2**31),
     )
+
+
+def _before_and_after(change: Any) -> tuple[Item, Item]:
+    """The settings of a job; empty where it does not exist."""
+    before = change.present.values if change.present else {}
+    written = {option_name(name): change.to_set.get(name) for name in (*change.to_set, *change.to_unset)}
+    return before, {} if change.action == "delete" else before | written
+
+
+def _retention(job: Item) -> dict[str, int]:
+    return {name: count for name, count in job.items() if name.startswith("keep_") and count}
+
+
+def _moved(before: Item, after: Item) -> bool:
+    """Whether a job works on other backups than before."""
+    scope = ("store", "ns", "max_depth", "remote", "remote_store", "remote_ns", "sync_direction", "group_filter")
+    return any(before.get(name) != after.get(name) for name in scope)
 
 
 class PruneJob(BackupServerResource):
@@ -67,12 +86,19 @@ class PruneJob(BackupServerResource):
         Field("store", "Datastore to prune.", refers=Datastore, required=True),
         Field("schedule", SCHEDULE, CALENDAR, required=True),
         Field("disable", "Do not run the job on schedule.", BOOL, default=False),
-        _COMMENT,
+        COMMENT,
         _NAMESPACE,
         MAX_DEPTH,
         Field("keep-last", "Keep the last N backups.", INT, limits=(1, 2**31)),
         *map(_keep, ("hour", "day", "week", "month", "year")),
     )
+
+    def effects(self, change: Any) -> Iterable[str]:
+        """Whether the job removes backups that it has kept so far."""
+        before, after = _before_and_after(change)
+        old, new = ({} if job.get("disable") else _retention(job) for job in (before, after))
+        if new and (not old or _moved(before, after) or any(new.get(name, 0) < count for name, count in old.items())):
+            yield DESTROYS
 
 
 class VerifyJob(BackupServerResource):
@@ -101,10 +127,12 @@ class VerifyJob(BackupServerResource):
             INT,
             limits=(0, 2**31),
         ),
-        _COMMENT,
+        COMMENT,
         OPTIONAL_SCHEDULE,
-        Field("read-threads", "Number of threads that read chunks.", INT, default=1, limits=(1, 32), since=(4, 0)),
-        Field("verify-threads", "Number of threads that verify chunks.", INT, default=4, limits=(1, 32), since=(4, 0)),
+        Field("read-threads", "Number of threads that read chunks.", INT, default=1, limits=(1, 32), since=(4, 0, 20)),
+        Field(
+            "verify-threads", "Number of threads that verify chunks.", INT, default=4, limits=(1, 32), since=(4, 0, 20)
+        ),
     )
 
 
@@ -144,9 +172,15 @@ class SyncJob(BackupServerResource):
             choices=["pull", "push"],
             since=(3, 3),
         ),
-        Field("remove-vanished", "Remove backups that no longer exist in the source.", BOOL, default=False),
-        MAX_DEPTH,
-        _COMMENT,
+        Field(
+            "remove-vanished",
+            "Remove backups that no longer exist in the source. A pull job also removes each namespace below C(ns) that the"
+            " source lacks, with the backups of all owners, so give it a namespace of its own.",
+            BOOL,
+            default=False,
+        ),
+        replace(MAX_DEPTH, doc=f"{MAX_DEPTH.doc} If C(ns) or C(remote_ns) is set, omit this to include all levels."),
+        COMMENT,
         OPTIONAL_SCHEDULE,
         Field(
             "group-filter",
@@ -166,8 +200,10 @@ class SyncJob(BackupServerResource):
             since=(3, 3),
         ),
         Field("run-on-mount", "Run the job when a removable datastore is mounted.", BOOL, default=False, since=(4, 0)),
-        Field("unmount-on-done", "Unmount a removable datastore after the job.", BOOL, default=False, since=(4, 0)),
-        Field("worker-threads", "Number of groups to copy in parallel.", INT, default=1, limits=(1, 32), since=(4, 0)),
+        Field("unmount-on-done", "Unmount a removable datastore after the job.", BOOL, default=False, since=(4, 0, 20)),
+        Field(
+            "worker-threads", "Number of groups to copy in parallel.", INT, default=1, limits=(1, 32), since=(4, 1, 8)
+        ),
     )
 
     undeletable = {"resync-corrupt": "0"}
@@ -175,6 +211,35 @@ class SyncJob(BackupServerResource):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         """Push jobs are only listed on request. Before 3.3, there are none."""
         return api.get(self.path, **({"sync-direction": "all"} if api.client.version >= (3, 3) else {}))
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        before, after = _before_and_after(change)
+        if after.get("remove_vanished") and (not before.get("remove_vanished") or _moved(before, after)):
+            yield DESTROYS
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        for change in changes:
+            job = _before_and_after(change)[1]
+            if change.to_set.get("unmount-on-done") and not job.get("run_on_mount"):
+                yield change.finding("unmount_on_done", "only valid with run_on_mount")
+            if change.to_set.get("resync-corrupt") and job.get("sync_direction") == "push":
+                yield change.finding("resync_corrupt", "only valid for sync_direction pull")
+
+    def write(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        """A call with the direction C(push) must not have C(resync-corrupt), not even as false."""
+        push = form.get("sync-direction") == "push"
+        if push and change.action == "create":
+            form.pop("resync-corrupt", None)
+        if push and "resync-corrupt" in (*form, *change.to_unset):
+            # the direction goes together with the source and target, so that the job never runs with a mix
+            rest = tuple(name for name in change.to_unset if name != "resync-corrupt")
+            form.pop("resync-corrupt", None)
+            super().write(api, replace(change, to_unset=rest), form)
+            api.put(self.address(change.key), schedule=form.get("schedule"), **{"resync-corrupt": False})
+        else:
+            super().write(api, change, form)
 
     def check(self, item: Item) -> Iterable[Finding]:
         if not item.get("remote"):

@@ -6,12 +6,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from typing import Any
 
 from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, FINGERPRINT, INT
 from ...core.resource import Field, Item
-from .common import AUTHID, ID, RATES, TEXTS, BackupServerResource
+from .common import AUTHID, COMMENT, ID, RATES, TEXTS, USERID, BackupServerResource, too_new
 
 _FINGERPRINT = Field(
     "fingerprint",
@@ -59,8 +61,8 @@ class Remote(BackupServerResource):
         Field("auth-id", "User or API token on the server, such as V(sync@pbs!pull).", required=True, **AUTHID),
         Field("password", "Password of the user, or secret of the API token.", required=True, secret=True),
         _FINGERPRINT,
-        Field("comment", "Description."),
-        Field("use-node-proxy", "Connect through the HTTP proxy of this server.", BOOL, default=False, since=(4, 0)),
+        COMMENT,
+        Field("use-node-proxy", "Connect through the HTTP proxy of this server.", BOOL, default=False, since=(4, 1, 6)),
     )
     # for sync jobs
     optional = True
@@ -85,10 +87,19 @@ class TrafficControl(BackupServerResource):
     path = "/config/traffic-control"
     key = Field("name", "Name of the rule.", **ID)
     fields = (
-        Field("network", "Networks of the clients, such as V(10.0.0.0/8).", TEXTS, required=True),
+        Field(
+            "network",
+            "Networks of the clients, such as V(10.0.0.0/8).",
+            TEXTS,
+            required=True,
+            pattern=r"[0-9A-Fa-f.:]+/\d{1,3}",
+            meaning="a network such as 10.0.0.0/8",
+        ),
         Field("timeframe", "Times at which the rule applies, such as V(mon..fri 8:00-18:00). Always if unset.", TEXTS),
-        Field("users", "Users and API tokens to which the rule applies. All if unset.", TEXTS, since=(4, 0)),
-        Field("comment", "Description."),
+        Field(
+            "users", "Users to which the rule applies, not API tokens. All if unset.", TEXTS, since=(4, 0, 21), **USERID
+        ),
+        COMMENT,
         *RATES,
     )
 
@@ -107,7 +118,7 @@ class S3Endpoint(BackupServerResource):
     description = ("Creates, changes and removes S3 endpoints, which datastores can use as their backend.",)
     notes = (
         "The module does not connect to the endpoint.",
-        "An endpoint that a datastore uses cannot be removed.",
+        "An endpoint that a datastore uses cannot be removed or recreated.",
     )
     examples = """
 - name: Define an S3 endpoint
@@ -127,23 +138,37 @@ class S3Endpoint(BackupServerResource):
             "endpoint",
             "Address or host name of the endpoint. Proxmox replaces C({{bucket}}) and C({{region}}) in it.",
             required=True,
+            pattern=r"[A-Za-z0-9{}.-]+|[0-9A-Fa-f]*(?::[0-9A-Fa-f.]*){2,}",
+            meaning="an address or a host name, without scheme, port and path",
         ),
         Field("access-key", "Access key ID.", required=True),
         Field("secret-key", "Secret access key.", required=True, secret=True),
         Field(
             "region",
             "Region of the buckets.",
-            pattern=r"[_a-z\d][-_a-z\d]{0,31}",
-            meaning="lower-case letters, digits, '-' and '_'",
+            pattern=r"[_a-z\d][-_a-z\d]{1,31}",
+            meaning="2 to 32 lower-case letters, digits, '-' and '_'",
         ),
         _FINGERPRINT,
         Field("port", "Port of the endpoint, if it is not the default port.", INT, limits=(1, 65535)),
         Field("path-style", "Use path-style instead of virtual-hosted-style bucket addresses.", BOOL, default=False),
-        Field("put-rate-limit", "Maximum number of PUT requests per second.", INT, limits=(1, 2**31)),
+        # an update accepts it, and ignores it
+        Field("put-rate-limit", "Maximum number of PUT requests per second.", INT, limits=(1, 2**31), fixed=True),
         Field(
             "provider-quirks",
             "Workarounds for the provider: V(skip-if-none-match-header) and V(delete-objects-via-delete-object).",
             TEXTS,
+            since=(4, 0, 10),
         ),
-        *RATES,
+        *(replace(one, since=(4, 0, 21)) for one in RATES),
     )
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        for change in changes:
+            yield from too_new(api, change, "provider-quirks", {"delete-objects-via-delete-object": (4, 1, 6)})
+
+    def explain(self, item: Item, reason: str) -> str | None:
+        if "in-use by datastore" in reason:
+            return "To change put_rate_limit of an endpoint that is in use, edit /etc/proxmox-backup/s3.cfg."
+        return None

@@ -7,14 +7,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
 from ....filter.backup_stagger import backup_stagger
-from ....module_utils.core.findings import Finding, did_you_mean
+from ....module_utils.core.findings import Finding, did_you_mean, listed
+from ....module_utils.core.kinds import option_name
 from ....module_utils.resources.file_systems import MOUNTS
 from ... import backups
 from ...findings import Place
+from ...switches import read_switch
 from ..inventory import Host, Inventory
 from .disks import checked
 
@@ -63,6 +66,37 @@ def _outside(host: Host, made: Iterable[str]) -> Iterator[Finding]:
             yield place.finding(f"{problem}{did_you_mean(path, known)}", warning=True)
 
 
+def _entries(host: Host, variable: str) -> list[dict[str, Any]]:
+    """By option names, because Proxmox's spelling is accepted, too."""
+    items = [one for one in host.get(variable, ()) if isinstance(one, Mapping)]
+    return [{option_name(str(key)): value for key, value in one.items()} for one in items]
+
+
+def garbage_collection(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory.servers.values():
+        for one in _entries(host, "pbs_server_datastores"):
+            if one.get("name") and one.get("gc_schedule", "") == "":
+                place = Place(host.name, f"pbs_server_datastores[{one['name']}].gc_schedule")
+                problem = "not set, and a datastore without garbage collection never frees space"
+                yield place.finding(problem, "Set it to daily, or to null for none", warning=True)
+
+
+def vanishing_namespaces(inventory: Inventory) -> Iterator[Finding]:
+    """With remove_vanished, a pull job removes the namespaces below its target that the source lacks (src/server/pull.rs)."""
+    clients = [one for host in inventory for one in _entries(host, backups.STORAGES)]
+    for host in inventory.servers.values():
+        pulls = [job for job in _entries(host, "pbs_server_sync_jobs") if job.get("sync_direction") != "push"]
+        used = [(one.get("datastore"), one.get("namespace")) for one in clients if one.get("host") == host.name]
+        used += [(one.get("store"), one.get("ns")) for one in (*pulls, *_entries(host, "pbs_server_namespaces"))]
+        for job in pulls:
+            top = f"{job['ns']}/" if job.get("ns") else ""
+            below = {str(ns) for store, ns in used if ns and store == job.get("store") and str(ns).startswith(top)}
+            if below and read_switch(job.get("remove_vanished")) and str(job.get("max_depth")) != "0":
+                place = Place(host.name, f"pbs_server_sync_jobs[{job.get('id') or job.get('name')}].remove_vanished")
+                problem = f"can remove the namespace {listed(sorted(below))} with all backups if the source lacks it"
+                yield place.finding(problem, "Give the job a namespace of its own with ns", warning=True)
+
+
 def storages(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory:
         config = host.get(backups.STORAGES)
@@ -82,4 +116,4 @@ def _server(inventory: Inventory, name: str) -> backups.Server:
     return backups.Server.read(name, {**host.connection, **host.values})
 
 
-RULES = (datastores, storages)
+RULES = (datastores, garbage_collection, vanishing_namespaces, storages)

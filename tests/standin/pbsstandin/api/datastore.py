@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 import uuid
 from pathlib import PurePosixPath
@@ -45,7 +46,8 @@ def create_datastore(ctx: Context, params: dict[str, Any]) -> str:
     prune = {key: data.pop(key) for key in ("prune-schedule", *KEEP_OPTIONS) if key in data}
 
     def work(worker: tasks.Worker) -> None:
-        stores.create(name, path, reuse=reuse)
+        cache = formats.property_string("backend", data.get("backend", "")).get("type") == "s3"
+        stores.create(name, path, reuse=reuse, cache=cache)
         for percent in range(1, 0 if reuse else 100):
             worker.log(f"Chunkstore create: {percent}%")
         DATASTORE.create(ctx, data)
@@ -119,6 +121,13 @@ def delete_datastore(ctx: Context, params: dict[str, Any]) -> str:
     return tasks.start(ctx, "delete-datastore", name, work)
 
 
+@endpoint("GET", "/admin/datastore/{store}/active-operations")
+def active_operations(ctx: Context, params: dict[str, Any]) -> dict[str, int]:
+    """Nothing keeps a datastore open here, so tests write this file."""
+    path = paths.at(f"/run/proxmox-backup/active-operations/{params['store']}")
+    return json.loads(path.read_text()) if path.exists() else {"read": 0, "write": 0}
+
+
 def _forget_jobs(ctx: Context, store: str) -> None:
     for module in (verify_jobs, sync_jobs, prune_jobs):
         for name, data in module.JOB.file.read().all(module.JOB.type).items():
@@ -138,6 +147,8 @@ def _destroy(ctx: Context, name: str, worker: tasks.Worker, *, data: bool) -> No
         config = {**known.get("datastore", name), "maintenance-mode": "type=delete"}
         known.set("datastore", name, config)
         kinds.DATASTORE.write(known)
+    if any(active_operations(ctx, {"store": name}).values()):
+        raise refused("datastore is currently in use")
     base = paths.at(config["path"])
     if data:
         worker.log("Deleting datastore data...")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import access, acl, release, stores
+from .. import access, acl, stores
 from ..errors import forbidden, refused
 from ..table import Context, endpoint
 
@@ -45,4 +45,4 @@ def delete_namespace(ctx: Context, params: dict[str, Any]) -> dict[str, int] | N
         raise refused("only partially deleted due to existing groups but `delete-groups` not true ")
     if not whole and params.get("error-on-protected", True):
         raise refused("group only partially deleted due to protected snapshots")
-    return counted if release.major() >= 4 else None
+    return counted

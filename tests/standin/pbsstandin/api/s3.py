@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from .. import acl, kinds
-from ..errors import bad_parameter
+from ..errors import refused
 from ..formats import property_string
 from ..table import Context, endpoint
 from ..table_config import Kind
@@ -38,7 +38,8 @@ def read_endpoint(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 
 @endpoint("PUT", _ID)
 def update_endpoint(ctx: Context, params: dict[str, Any]) -> None:
-    ENDPOINT.update(ctx, params)
+    """`put-rate-limit` is accepted and ignored."""
+    ENDPOINT.update(ctx, {name: value for name, value in params.items() if name != "put-rate-limit"})
 
 
 @endpoint("DELETE", _ID)
@@ -46,5 +47,5 @@ def delete_endpoint(ctx: Context, params: dict[str, Any]) -> None:
     name = params["id"]
     for store, data in kinds.DATASTORE.read().all("datastore").items():
         if property_string("backend", data.get("backend", "")).get("client") == name:
-            raise bad_parameter("id", f"in-use by datastore {store}")
+            raise refused(f"in-use by datastore {store}")
     ENDPOINT.delete(ctx, name, params.get("digest"))

@@ -72,6 +72,11 @@ def _check(item: dict[str, Any]) -> None:
             )
 
 
+def _check_request(params: dict[str, Any]) -> None:
+    if params.get("sync-direction") == "push" and "resync-corrupt" in params:
+        raise refused("push jobs do not support resync-corrupt option")
+
+
 @endpoint("GET", "/config/sync")
 def list_jobs(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     """Only pull jobs, unless something else is asked for."""
@@ -83,6 +88,7 @@ def list_jobs(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
 def create_job(ctx: Context, params: dict[str, Any]) -> None:
     _require(_changes(ctx, params))
     _check(params)
+    _check_request(params)
     JOB.create(ctx, params)
     jobs.create(jobs.SYNC, params["id"])
 
@@ -94,8 +100,14 @@ def read_job(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 
 @endpoint("PUT", _ID)
 def update_job(ctx: Context, params: dict[str, Any]) -> None:
-    before, after = JOB.update(ctx, params, lambda _before, after: _check(after))
-    if before.get("schedule") != after.get("schedule"):
+    def check(_before: dict[str, Any], after: dict[str, Any]) -> None:
+        _check(after)
+        if params.get("unmount-on-done") and not after.get("run-on-mount"):
+            raise refused("'unmount-on-done' can only be set when 'run-on-mount' is enabled")
+
+    _check_request(params)
+    before, _after = JOB.update(ctx, params, check)
+    if before.get("schedule") != params.get("schedule"):
         jobs.rescheduled(jobs.SYNC, params["id"])
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import files, release, users
+from .. import files, users
 from ..errors import refused
 from ..table import Context, endpoint
 from ..users import FILE
@@ -81,5 +81,4 @@ def delete_token(ctx: Context, params: dict[str, Any]) -> None:
         del known.items[tokenid]
         users.forget_secret(tokenid)
         FILE.write(known)
-    if release.major() >= 4:
-        forget_entries([tokenid])
+    forget_entries([tokenid])

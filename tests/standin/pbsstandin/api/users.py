@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import acl, files, release, users
+from .. import acl, files, users
 from ..errors import refused
 from ..table import Context, endpoint
 from ..users import FILE, SUPERUSER
@@ -70,7 +70,9 @@ def read_user(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 @endpoint("PUT", "/access/users/{userid}")
 def update_user(ctx: Context, params: dict[str, Any]) -> None:
     changes = dict(params)
-    userid, password = changes.pop("userid"), changes.pop("password", None)
+    userid = changes.pop("userid")
+    # accepted and ignored
+    changes.pop("password", None)
     delete, digest = changes.pop("delete", []), changes.pop("digest", None)
     with files.lock(FILE.lock):
         known = users.read()
@@ -78,34 +80,27 @@ def update_user(ctx: Context, params: dict[str, Any]) -> None:
         data = {name: value for name, value in known.get("user", userid).items() if name not in delete}
         if "comment" in changes:
             changes["comment"] = changes["comment"].strip()
-        if password is not None:
-            if ctx.owner != userid and userid.endswith("@pam") and ctx.user != SUPERUSER:
-                raise refused("only superuser can edit pam credentials!")
-            users.store_password(userid, password)
         known.set("user", userid, stored({**data, **changes}))
         FILE.write(known)
 
 
 @endpoint("DELETE", "/access/users/{userid}")
 def delete_user(ctx: Context, params: dict[str, Any]) -> None:
-    """Since 4 the user's tokens and ACL entries go with the user; 3 leaves them behind."""
+    """Removes the user's tokens and their ACL entries. The user's own entries stay."""
     userid = params["userid"]
     with files.lock(FILE.lock):
         known = users.read()
         files.check_digest(params.get("digest"), known.digest)
         if userid not in known.items:
             raise refused(f"user '{userid}' does not exist.")
-        gone = [userid]
-        if release.major() >= 4:
-            gone += users.of_user(known, userid)
+        gone = [userid, *users.of_user(known, userid)]
         for name in gone:
             del known.items[name]
         FILE.write(known)
     users.forget_password(userid)
-    if release.major() >= 4:
-        for name in gone[1:]:
-            users.forget_secret(name)
-        forget_entries(gone)
+    for name in gone[1:]:
+        users.forget_secret(name)
+    forget_entries(gone[1:])
 
 
 def forget_entries(auth_ids: list[str]) -> None:

@@ -56,8 +56,8 @@ def update_job(ctx: Context, params: dict[str, Any]) -> None:
         if params.get("ns") == "":  # PBS takes the root namespace for nothing said
             after["ns"] = before.get("ns") if "ns" not in params.get("delete", []) else None
 
-    before, after = JOB.update(ctx, params, adjust)
-    if before.get("schedule") != after.get("schedule"):
+    before, _after = JOB.update(ctx, params, adjust)
+    if before.get("schedule") != params.get("schedule"):
         jobs.rescheduled(jobs.VERIFY, params["id"])
 
 

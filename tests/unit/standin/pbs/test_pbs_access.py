@@ -71,17 +71,16 @@ def test_a_token_and_its_secret(backup: Any) -> None:
     assert backup.read("token.shadow") == "{}"
 
 
-@pytest.mark.parametrize(
-    ("release", "left"), [("4.1.1", ""), ("3.4.8", "acl:1:/datastore/store1:backup@pbs!pve:Audit\n")]
-)
-def test_what_goes_with_a_user(backup: Any, release: str, left: str) -> None:
+@pytest.mark.parametrize("release", ["4.2.3", "3.4.8"])
+def test_what_goes_with_a_user(backup: Any, release: str) -> None:
     backup.set_release(release)
     backup.call("POST", "/access/users/backup@pbs/token/pve")
     entry = {"path": "/datastore/store1", "role": "Audit", "auth_id": "backup@pbs!pve"}
     backup.call("PUT", "/access/acl", **entry)
+    backup.call("PUT", "/access/acl", **{**entry, "auth_id": "backup@pbs"})
     backup.call("DELETE", "/access/users/backup@pbs")
-    assert backup.read("acl.cfg") == left
-    assert ("backup@pbs!pve" in users.read().items) == bool(left)
+    assert backup.read("acl.cfg") == "acl:1:/datastore/store1:backup@pbs:Audit\n"
+    assert "backup@pbs!pve" not in users.read().items
 
 
 def test_entries_and_their_file(backup: Any) -> None:

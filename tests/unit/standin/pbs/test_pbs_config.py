@@ -194,7 +194,7 @@ def test_an_s3_datastore_needs_its_endpoint(pbs: Any) -> None:
     assert _create(pbs, given) == missing
     pbs.call("POST", "/config/s3", id="cloud", endpoint="s3.example.org", **KEYS)
     pbs.datastore(**given)
-    in_use = (400, "parameter verification failed - 'id': in-use by datastore cold")
+    in_use = (400, "in-use by datastore cold")
     assert pbs.refusal("DELETE", "/config/s3/cloud") == in_use
 
 

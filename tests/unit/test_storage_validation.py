@@ -1,0 +1,68 @@
+"""Validation of LUNs that several hosts claim, and of backup servers that would fill up or lose backups."""
+
+import pytest
+import yaml
+from validate_in_process import judge
+
+WWN = "600144f028f88a0000005037a95d0001"
+STORE = {"name": "store1", "path": "/srv/store1"}
+
+
+@pytest.fixture
+def verdict(tmp_path):
+    def run(**hosts):
+        groups = {"pve": {"hosts": {}, "vars": {"pve_cluster_name": "prod"}}, "pbs": {"hosts": {}}}
+        for number, name in enumerate(("pve1", "pve2", "pve3", "pbs1"), 11):
+            groups[name[:3]]["hosts"][name] = {"ansible_host": f"192.0.2.{number}", **hosts.get(name, {})}
+        (tmp_path / "hosts.yml").write_text(yaml.safe_dump(groups))
+        return judge(tmp_path / "hosts.yml")
+
+    return run
+
+
+def local(device):
+    return {"pve_storage_local": [{"name": "thin", "type": "lvmthin", "devices": [f"/dev/disk/{device}"]}]}
+
+
+def hosts_with(text, findings):
+    return sorted(one.partition(":")[0] for one in findings if text in one)
+
+
+def test_one_lun_under_different_names_and_variables(verdict):
+    found = verdict(
+        pve1=local(f"by-id/wwn-0x{WWN}"),
+        pve2=local(f"by-id/scsi-3{WWN}"),
+        pve3={"pve_ceph_osds": [{"device": f"/dev/disk/by-id/dm-uuid-mpath-3{WWN}"}]},
+        pbs1={"pbs_server_disks": [{"name": "store1", "devices": [f"/dev/disk/by-id/wwn-0x{WWN.upper()}"]}]},
+    )
+    same = "is the same disk as in pve_storage_local[thin].devices on pve1"
+    assert hosts_with(same, found.errors) == ["pbs1", "pve2", "pve3"]
+
+
+@pytest.mark.parametrize(
+    ("device", "warned"),
+    [
+        ("by-path/pci-0000:01:00.0-nvme-1", []),
+        ("by-id/scsi-0QEMU_QEMU_HARDDISK_drive-scsi1", []),
+        ("by-path/ip-192.0.2.30:3260-iscsi-iqn.2026-01.org.example:san-lun-1", ["pve2"]),
+    ],
+)
+def test_names_without_a_wwn_may_repeat(verdict, device, warned):
+    found = verdict(pve1=local(device), pve2=local(device))
+    assert (found.errors, hosts_with("the same disk", found.warnings)) == ([], warned)
+
+
+@pytest.mark.parametrize(
+    ("more", "warned"), [({}, ["pbs1"]), ({"gc-schedule": "daily"}, []), ({"gc_schedule": None}, [])]
+)
+def test_datastore_without_garbage_collection(verdict, more, warned):
+    found = verdict(pbs1={"pbs_server_datastores": [STORE | more]})
+    assert (found.errors, hosts_with("never frees space", found.warnings)) == ([], warned)
+
+
+@pytest.mark.parametrize(("more", "warned"), [({}, ["pbs1"]), ({"ns": "ra"}, []), ({"remove_vanished": "false"}, [])])
+def test_pull_job_above_the_namespace_of_a_cluster(verdict, more, warned):
+    job = {"id": "pull", "store": "store1", "remote_store": "far1", "remove_vanished": True, **more}
+    client = {"pve_backup_storages": [{"storage": "pbs", "host": "pbs1", "datastore": "store1", "namespace": "rack"}]}
+    found = verdict(pve1=client, pve2=client, pve3=client, pbs1={"pbs_server_sync_jobs": [job]})
+    assert (found.errors, hosts_with("can remove the namespace rack", found.warnings)) == ([], warned)
