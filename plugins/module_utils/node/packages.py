@@ -10,6 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from ..core import identifiers
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
 from . import ceph_keys, ifupdown
@@ -50,6 +51,12 @@ ANSWER = Command(("debconf-set-selections",))
 # Otherwise, 'apt autoremove' may remove packages that were installed as dependencies
 KEEP = Command(("apt-mark", "manual"), rest="packages")
 
+# apt-get removes a package whose name ends in a dash, and takes other texts for options or patterns
+_FORMS = {
+    "name": (r"[a-z0-9][a-z0-9+.-]+(?::[a-z0-9-]+)?(?:[=/][\w.+:~*-]+)?(?<!-)", "a package name"),
+    "reload": (r"\w[\w@:.\\-]*", "a service name"),
+    "answers": (r" *\S+\s+\S+\s+\S.*\n?", "PACKAGE QUESTION TYPE VALUE"),
+}
 _LOCKED = re.compile(r"^.*(?: locked by |Could not get lock).*$", re.MULTILINE)
 _PROBLEM = re.compile(r"^E: (.+)$", re.MULTILINE)
 _SOURCE_PROBLEM = re.compile(r"^[EW]: (?!Some index files)(.+)$", re.MULTILINE)
@@ -127,6 +134,9 @@ def converge(module: Options) -> dict[str, Any]:
 def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
     """The result of the module with these arguments."""
     params = {**{name: spec.get("default") for name, spec in ARGUMENTS.items()}, **given}
+    for option, (pattern, meaning) in _FORMS.items():
+        for value in params[option]:
+            identifiers.require(option, value, pattern, meaning)
     names = list(dict.fromkeys(params["name"]))
     record = machine.path(f"{MARKS}/{params['record']}") if params["record"] else None
     recorded = record is not None and record.exists()

@@ -14,6 +14,7 @@ import stat
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from ..core import identifiers
 from ..core.errors import InputError, ProxmoxError
 from . import apt_sources
 from .files import write
@@ -41,6 +42,7 @@ ARGUMENTS: dict[str, Any] = {
 
 
 def converge(module: Options) -> dict[str, Any]:
+    _check(module.params)
     sources = apt_sources.Sources(ETC_APT)
     try:
         apt_sources.add_components(sources, module.params["debian_release"], module.params["debian"])
@@ -77,6 +79,20 @@ def converge(module: Options) -> dict[str, Any]:
         "files": sorted([*written, *unreadable, *keyrings]),
         "diff": diff,
     }
+
+
+def _check(params: Mapping[str, Any]) -> None:
+    for item in params["config"]:
+        identifiers.require("config.name", item["name"], r"\w[\w.-]*", "a file name without a directory")
+        for option in ("uri", "suite", "signed_by"):
+            identifiers.require(f"config.{option}", item[option], r"\S.*", "a single line")
+        for name in item["components"]:
+            identifiers.require("config.components", name, r"\S+", "a component")
+    for name in params["debian"]:
+        identifiers.require("debian", name, r"\S+", "a component")
+    # an empty one matches every repository
+    for pattern in params["disable"]:
+        identifiers.require("disable", pattern, r"(?s).*\S.*", "a regular expression")
 
 
 def _has_keyring(item: Mapping[str, Any]) -> bool:

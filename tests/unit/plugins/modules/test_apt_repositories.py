@@ -220,3 +220,13 @@ def test_a_keyring_is_downloaded_once_and_checked(tmp_path, monkeypatch, capsys)
     assert _play(capsys, config=[wanted])["changed"] is False
     gone = _play(capsys, config=[{**wanted, "checksum": checksum}])
     assert gone["msg"].startswith(f"keyring_url: {source.as_uri()} cannot be downloaded: ")
+
+
+@pytest.mark.parametrize(
+    ("item", "disable"), [({"name": "../other"}, []), ({"name": ""}, []), ({"suite": "trixie\nmain"}, []), ({}, [""])]
+)
+def test_malformed_values_write_nothing(tmp_path, monkeypatch, capsys, item, disable):
+    (tmp_path / "sources.list.d").mkdir()
+    monkeypatch.setattr(repositories, "ETC_APT", str(tmp_path))
+    assert "expected" in _play(capsys, config=[WANTED | item], disable=disable)["msg"]
+    assert list(tmp_path.rglob("*.sources")) == []

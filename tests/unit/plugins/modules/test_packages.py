@@ -137,3 +137,17 @@ def test_errors_say_what_apt_says(machine: Machine, monkeypatch: Any, calls: lis
     assert result["failed"] is True
     assert result["msg"].startswith(message)
     assert machine.path("/var/lib/baremetal-proxmox/ceph").exists(), "the next run finishes it"
+
+
+@pytest.mark.parametrize(
+    ("option", "value"),
+    [*(("name", one) for one in ("proxmox-ve-", "jq/trixie-", "--purge", ".", "")), ("reload", "-f"), ("answers", "")],
+)
+def test_malformed_names_run_no_command(machine: Machine, monkeypatch: Any, option: str, value: str) -> None:
+    assert run(machine, monkeypatch, **{option: [value]})["msg"].startswith(f"{option}: expected")
+
+
+def test_names_may_have_an_architecture_a_version_or_a_suite(machine: Machine, monkeypatch: Any) -> None:
+    names = ["g++:amd64", "jq=1:1.7~rc1-2+b1", "tree/trixie-backports"]
+    result = run(machine, monkeypatch, query("g++:amd64 jq tree"), name=names, _ansible_check_mode=True)
+    assert result["installed"] == names
