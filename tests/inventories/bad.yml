@@ -2681,7 +2681,7 @@
       hosts:
         pbs1.example.org:
           ansible_host: 192.0.2.31
-          pbs_server_datastores: [{name: store1, path: /srv/store1}]
+          pbs_server_datastores: [{name: store1, path: /srv/store1, gc_schedule: daily}]
           pbs_server_prune_jobs: [{id: retention, store: store1, schedule: daily, keep_daily: 7}]
       children:
         pve:

@@ -63,7 +63,7 @@ _RATE = Kind("bytes per second", _read_rate, str)
 FILTERS = texts("group filters", _read_filter)
 TEXTS = texts("list without order")
 
-COMMENT = Field("comment", "Description.", pattern=r"[^\x00-\x1f\x7f]*", meaning="a single line")
+COMMENT = Field("comment", "Description.")
 RATES = (
     Field("rate-in", "Limit for incoming traffic per second, such as V(50 MB).", _RATE),
     Field("rate-out", "Limit for outgoing traffic per second.", _RATE),

@@ -158,7 +158,7 @@ class TestNextRelease:
             "\x1b[1;31mFAIL: 1 custom role(s) use\n    VM.Monitor\n\x1b[0m= SUMMARY =\n"
         )
         check = Call("pve8to9 --full", stdout=output)
-        result = run(old, monkeypatch, *self.calls(check), release="trixie", accept=["VM.Monitor"])
+        result = run(old, monkeypatch, *self.calls(check), release="trixie", accept=["VM.Monitor", ""])
         assert result["msg"] == "pve8to9: found 'glusterfs' storage 'old'. Nothing was changed."
         assert result["warnings"] == ["pve8to9: 1 custom role(s) use VM.Monitor."]
         assert old.read("/etc/apt/sources.list") == self.LINES

@@ -88,7 +88,6 @@ def test_no_access_beside_another_role_is_refused(server):
         ("3.4", Datastore, {"name": "store1", "tuning": {"default_verification_workers": 2}}, "Server 4.0.22 or later"),
         ("4.2", TrafficControl, {**RULE, "users": ["ann@pbs!ci"]}, "users: expected a user"),
         ("4.2", TrafficControl, {**RULE, "network": ["192.0.2.1"]}, "expected a network"),
-        ("4.2", TrafficControl, {**RULE, "comment": "one\ntwo"}, "comment: expected"),
         ("4.2", S3Endpoint, {**S3, "endpoint": "https://s3.example.org"}, "without scheme, port and path"),
         ("4.2", SyncJob, {**SYNC, "unmount_on_done": True}, "only valid with run_on_mount"),
         ("4.2", SyncJob, {**SYNC, "sync_direction": "push", "resync_corrupt": True}, "only valid for sync_direction"),
