@@ -32,4 +32,5 @@ __pve_cluster_qdevice_steps: >-
   {{ [] if pve_cluster_qdevice is undefined or inventory_hostname != pve_cluster_members | first
      or (__pve_cluster_own.node.cluster.qdevice.state | default('') is match('A,V')
          and __pve_cluster_own.node.cluster.qdevice.address == pve_cluster_qdevice_address) == __pve_cluster_even
-     else [{'step': 'qdevice', 'work': ['set up the QDevice' if __pve_cluster_even else 'remove the QDevice']}] }}
+     else [{'step': 'qdevice', 'work': ['set up the QDevice' if __pve_cluster_even
+                                        else {'change': 'remove the QDevice', 'effects': ['destroys']}]}] }}
