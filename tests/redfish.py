@@ -1,6 +1,7 @@
 """BMCs for tests: the Redfish emulator of sushy-tools, with machines that the test provides.
 
-The emulator knows no serial numbers, and no device for the next boot only. Both are added to its answers here.
+The emulator knows no serial numbers, and no device for the next boot only. Both are added to its answers here, and so is
+Dell's action for the boot device.
 """
 
 from __future__ import annotations
@@ -22,6 +23,7 @@ from sushy_tools.emulator.resources.systems.base import AbstractSystemsDriver
 from werkzeug.serving import make_server
 
 USER, PASSWORD = "admin", "bmc-secret"
+DELL_IMPORT = "/redfish/v1/Managers/iDRAC.Embedded.1/Actions/Oem/EID_674_Manager.ImportSystemConfiguration"
 
 
 class Machine:
@@ -102,11 +104,23 @@ class Bmc:
         self.address = address
         self.certificate = certificate
         self.writes: list[tuple[str, str, Any]] = []
+        # Model and FirmwareVersion, if it is an iDRAC
+        self.idrac: dict[str, str] = {}
+        self.pending_job = False
 
     @property
     def login(self) -> dict[str, Any]:
         """Options of the module C(bmc)."""
         return {"address": self.address, "username": USER, "password": PASSWORD, "ca_path": str(self.certificate)}
+
+
+def _import_configuration(bmc: Bmc, machine: Machine, settings: str) -> flask.Response:
+    if bmc.pending_job:
+        problem = {"MessageId": "IDRAC.2.8.LC068", "Message": "A job is pending."}
+        return flask.make_response({"error": {"@Message.ExtendedInfo": [problem]}}, 400)
+    if 'FirstBootDevice">VCD-DVD<' in settings and 'BootOnce">Enabled<' in settings:
+        machine.next_boot = "Cd"
+    return flask.make_response({}, 200)
 
 
 @contextlib.contextmanager
@@ -134,6 +148,12 @@ def serve(directory: Path, machines: Sequence[Machine], host: str = "127.0.0.1")
             for machine in machines:
                 path = path.replace(machine.uuid, machine.serial)
             bmc.writes.append((request.method, path, request.get_json(silent=True)))
+            if bmc.idrac and request.path == DELL_IMPORT:
+                return _import_configuration(bmc, machines[0], request.get_json()["ImportBuffer"])
+        elif request.endpoint == "manager_resource" and bmc.idrac:
+            actions = {"Oem": {"#OemManager.ImportSystemConfiguration": {"target": DELL_IMPORT}}}
+            own = {"Id": "iDRAC.Embedded.1", "Actions": actions, **bmc.idrac}
+            response.set_data(json.dumps(json.loads(response.get_data()) | own))
         elif request.endpoint == "system_resource":
             machine = driver.machines[request.view_args["identity"]]
             system = json.loads(response.get_data())

@@ -11,7 +11,9 @@ The library sushy knows most of what vendors do differently. The rest comes from
 from __future__ import annotations
 
 import contextlib
+import inspect
 import logging
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, replace
 from typing import Any
@@ -19,6 +21,7 @@ from typing import Any
 from .core.errors import InputError, NotInstalled, ProxmoxError
 from .core.masking import Module
 from .core.wait import Deadline
+from .idrac import Idrac
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "address": {"type": "str", "required": True},
@@ -38,6 +41,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
 }
 RELATIONS: dict[str, Any] = {"mutually_exclusive": [("media", "eject")], "required_by": {"boot_url": ["boot"]}}
 
+_ADDRESS = re.compile(r"(?:\w[\w.-]*|\[[\w:.%]+\])(?::\d+)?/?")
 _TARGETS = {"cd": "Cd", "disk": "Hdd", "pxe": "Pxe", "http": "UefiHttp"}
 # Supermicro calls a virtual CD a USB CD
 _BOOTS = {target: name for name, target in _TARGETS.items()} | {"UsbCd": "cd"}
@@ -61,11 +65,18 @@ class State:
 
 class Bmc:
     def __init__(self, params: Mapping[str, Any]) -> None:
+        if not _ADDRESS.fullmatch(params["address"]):
+            raise InputError(
+                "address: expected the host name or IP address of a BMC, optionally with a port.",
+                hint="Leave out https:// and paths, and put an IPv6 address in brackets.",
+            )
         try:
             import sushy
         except ImportError as error:
             hint = "Install the Python package sushy on the controller."
             raise NotInstalled(f"Python on this machine cannot talk to a BMC: {error}.", hint=hint) from error
+        if "connect_timeout" not in inspect.signature(sushy.Sushy).parameters:
+            raise NotInstalled("The Python package sushy is too old.", hint="Install 5.10 or later on the controller.")
         # What it logs would be printed
         logging.getLogger("sushy").addHandler(logging.NullHandler())
         self.sushy = sushy
@@ -81,6 +92,7 @@ class Bmc:
                 server_side_retries=3,
             )
             self.system = self._system(root.get_system_collection().get_members(), params["serial"])
+            self.idrac = Idrac.find(self.name, self.system)
 
     def _system(self, systems: list[Any], serial: str | None) -> Any:
         """That with the serial number. Dell's service tag is the SKU."""
@@ -122,7 +134,9 @@ class Bmc:
             boot = self.system.boot
             once = boot.enabled == self.sushy.BootSourceOverrideEnabled.ONCE and boot.target
             media = [one.image or "" for one in self._drives() if one.inserted]
-            return State(self._power(), media[0] if media else None, _BOOTS.get(boot.target.value) if once else None)
+            device = _BOOTS.get(boot.target.value) if once else None
+            physical = self.idrac and device == "cd"
+            return State(self._power(), media[0] if media else None, None if physical else device)
 
     def _power(self) -> str:
         power = self.system.power_state
@@ -148,7 +162,10 @@ class Bmc:
     def turn(self, wanted: str) -> None:
         types = self.sushy.ResetType
         with self._in_words():
-            self.system.reset_system(types.ON if wanted == "on" else types.FORCE_OFF)
+            # Dell's boot action may have turned it on
+            self.system.refresh(force=True)
+            if self._power() != wanted:
+                self.system.reset_system(types.ON if wanted == "on" else types.FORCE_OFF)
         self.wait_for_power(wanted)
 
     def eject(self) -> None:
@@ -167,6 +184,8 @@ class Bmc:
         problem = "it has no virtual CD drive that takes a URL. Some vendors require a license"
         with self._in_words():
             for drive in self._drives():
+                if self.idrac and not self.idrac.can_use(drive.identity):
+                    continue
                 try:
                     drive.insert_media(url)
                     return True, ""
@@ -183,6 +202,9 @@ class Bmc:
         boot, once = self.system.boot, self.sushy.BootSourceOverrideEnabled.ONCE
         everything = str(self.system.manufacturer).lower().startswith(_ALL_AT_ONCE)
         with self._in_words():
+            if self.idrac and target == "cd":
+                self.idrac.boot_virtual_cd_once()
+                return
             self.system.set_system_boot_options(
                 self.sushy.BootSource(_TARGETS[target]),
                 # others refuse a value that is already set
@@ -208,6 +230,7 @@ def converge(module: Module) -> dict[str, Any]:
         _apply(bmc, before, after, params["boot_url"])
     return {
         "changed": before != after,
+        "already_inserted": bool(params["media"]) and params["media"] == before.media,
         "machine": {
             "serial": bmc.system.serial_number,
             "manufacturer": bmc.system.manufacturer,

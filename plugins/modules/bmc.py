@@ -57,7 +57,10 @@ options:
     type: bool
     default: false
   boot:
-    description: Device for the next boot only. V(http) is UEFI HTTP boot.
+    description:
+      - Device for the next boot only. V(http) is UEFI HTTP boot.
+      - iDRAC 8, iDRAC 9 before firmware 6.0, and iDRAC 10 get V(cd) through an action of Dell. The module does not read that
+        setting back, so it always reports a change. It waits for running jobs of the iDRAC regardless of O(timeout).
     type: str
     choices: [cd, disk, pxe, http]
   boot_url:
@@ -68,7 +71,7 @@ options:
     type: int
     default: 300
 requirements:
-  - sushy
+  - sushy >= 5.10
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.
@@ -108,6 +111,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+already_inserted:
+  description: Whether the drive had the image with exactly the URL O(media) before.
+  returned: success
+  type: bool
 machine:
   description:
     - The machine with its C(serial), C(manufacturer), C(model), C(power) state, the file name of the inserted C(media), and the

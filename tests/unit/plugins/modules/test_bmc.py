@@ -141,3 +141,55 @@ def test_an_image_that_the_bmc_cannot_fetch(run: Run, image: str) -> None:
     result = run(media=f"{image}.missing", timeout=5)
     assert "cannot insert the image" in result["msg"]
     assert "404" in result["msg"]
+
+
+def test_an_image_is_recognized_by_its_whole_url(run: Run, image: str) -> None:
+    assert not run(media=image)["already_inserted"]
+    urls = (image, image.replace("proxmox.iso", "other/proxmox.iso"), "", None)
+    assert [run(check=True, media=url)["already_inserted"] for url in urls] == [True, False, False, False]
+
+
+@pytest.mark.parametrize(
+    "model, firmware, call",
+    [
+        ("13G Monolithic", "2.86.86.86", ("POST", redfish.DELL_IMPORT)),
+        ("14G Monolithic", "5.10.50.00", ("POST", redfish.DELL_IMPORT)),
+        ("15G Monolithic", "6.00.02.00", ("PATCH", "X7")),
+        ("16G Monolithic", "7.10.30.00", ("PATCH", "X7")),
+        ("17G Monolithic", "1.20.25.00", ("POST", redfish.DELL_IMPORT)),
+    ],
+)
+def test_idrac_boots_its_virtual_cd(run, bmc, machine, model, firmware, call) -> None:
+    machine.manufacturer, bmc.idrac = "Dell Inc.", {"Model": model, "FirmwareVersion": firmware}
+    assert (run(check=True, boot="cd")["changed"], bmc.writes) == (True, [])
+    assert run(boot="cd")["changed"]
+    assert ([one[:2] for one in bmc.writes], machine.next_boot) == ([call], "Cd")
+    run(boot="pxe")
+    assert [one[:2] for one in bmc.writes] == [("PATCH", "X7")]
+
+
+def test_a_pending_idrac_job_does_not_reboot_the_machine(run, bmc, machine) -> None:
+    machine.manufacturer, bmc.idrac = "Dell Inc.", {"Model": "13G Monolithic", "FirmwareVersion": "2.86.86.86"}
+    machine.running = bmc.pending_job = True
+    assert "while a configuration job is pending" in run(boot="cd")["msg"]
+    assert [one[:2] for one in bmc.writes] == [("POST", redfish.DELL_IMPORT)]
+
+
+def test_idrac_10_gets_the_image_in_its_first_drive(machine, image, tmp_path, monkeypatch) -> None:
+    drives = {name: {"Name": "Virtual CD", "MediaTypes": ["CD", "DVD"]} for name in ("2", "1")}
+    monkeypatch.setitem(redfish.emulator.app.config, "SUSHY_EMULATOR_VMEDIA_DEVICES", drives)
+    with redfish.serve(tmp_path, [machine]) as bmc:
+        machine.manufacturer, bmc.idrac = "Dell Inc.", {"Model": "17G Monolithic", "FirmwareVersion": "1.20.25.00"}
+        run_module(monkeypatch, lambda _connect: module.main(), {**bmc.login, "media": image})
+    assert bmc.writes == [("POST", "X7/VirtualMedia/1/Actions/VirtualMedia.InsertMedia", {"Image": image})]
+
+
+def test_an_old_sushy_is_reported(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("sushy.Sushy", lambda base_url, username, password, verify, server_side_retries: None)
+    assert "sushy is too old. Install 5.10 or later" in run()["msg"]
+
+
+@pytest.mark.parametrize("address", ["", ".", "..", "-a", "https://{}", "{}/redfish", "admin@{}"])
+def test_a_malformed_address_is_refused(run: Run, bmc: redfish.Bmc, address: str) -> None:
+    assert run(address=address.format(bmc.address), power="on")["msg"].startswith("address: expected the host name")
+    assert bmc.writes == []
