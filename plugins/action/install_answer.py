@@ -18,11 +18,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
+from ansible.module_utils.common.validation import check_type_dict, check_type_list
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.node.files import write
 from ..plugin_utils import install_server
-from ..plugin_utils.install_answer import answer
+from ..plugin_utils.install_answer import answer, problems
 from ..plugin_utils.validation.inventory import plain
 
 SPEC = {
@@ -49,7 +50,7 @@ class ActionModule(ActionBase):
         _result, given = self.validate_argument_spec(SPEC)
         # since ansible-core 2.19, even numbers are wrapped
         given = plain(given)
-        directory = Path(given["directory"])
+        directory = _state_directory(given["directory"], given["host"])
         try:
             directory.mkdir(mode=0o700, parents=True, exist_ok=True)
             with install_server.locked(directory):
@@ -63,8 +64,17 @@ class ActionModule(ActionBase):
         return result | {"changed": False}
 
 
+def _state_directory(directory: str, host: str) -> Path:
+    """The files of a host are named after it, and have to stay in this directory."""
+    if not directory.strip():
+        raise AnsibleActionFail("directory: expected a path, found an empty text.")
+    if not host.strip() or host.startswith((".", "-")) or "/" in host or not host.isprintable():
+        raise AnsibleActionFail(f"host: expected the inventory name of a machine, found {host!r}.")
+    return Path(directory)
+
+
 def _offer(directory: Path, given: Mapping[str, Any]) -> str:
-    variables = given["variables"]
+    variables = _checked(given["host"], given["variables"])
     machine = {
         # YAML reads some as numbers
         "serial": str(variables.get("pve_install_serial") or ""),
@@ -87,6 +97,25 @@ def _offer(directory: Path, given: Mapping[str, Any]) -> str:
     write(directory / f"{given['host']}.json", json.dumps(machine), 0o600)
     _start(directory, given["port"], url)
     return url
+
+
+def _checked(host: str, given: Mapping[str, Any]) -> dict[str, Any]:
+    """The role may run without the validation, and Ansible accepts text for its lists and dictionaries."""
+    variables = dict(given)
+    for name, read in (
+        ("pve_install_disks", check_type_list),
+        ("pve_install_ssh_keys", str.splitlines),
+        ("pve_install_answer", check_type_dict),
+        ("pve_networks", check_type_dict),
+    ):
+        if variables.get(name) and isinstance(variables[name], str):
+            try:
+                variables[name] = read(variables[name])
+            except TypeError as error:
+                raise AnsibleActionFail(f"{host}: {name}: expected a dictionary.") from error
+    if errors := [f"{host}: {one}" for one in problems(variables) if not one.warning]:
+        raise AnsibleActionFail("\n".join(errors))
+    return variables
 
 
 def _own_address(other: str) -> str:

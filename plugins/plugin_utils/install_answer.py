@@ -11,12 +11,14 @@ from __future__ import annotations
 
 import re
 import secrets
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.core.findings import Finding, did_you_mean, listed
+from ..module_utils.core.findings import Finding
 from ..module_utils.network.interfaces import terms
+from .install_options import option_problems, section
 from .ip import address, network
 
 VARIABLES = (
@@ -24,26 +26,13 @@ VARIABLES = (
     "pve_install_serial", "pve_install_mac", "pve_install_disks", "pve_install_filesystem", "pve_install_dns",
     "pve_install_root_password", "pve_install_ssh_keys", "pve_install_answer",
 )  # fmt: skip
-# What pve_install_answer may add; the rest of the file comes from other variables
-OPTIONS: dict[str, Any] = {
-    "global": {"country", "keyboard", "mailto", "subscription-key"},
-    "disk-setup": {
-        "filter": None,
-        "filter-match": None,
-        "zfs": {"raid", "ashift", "arc-max", "checksum", "compress", "copies", "hdsize"},
-        "lvm": {"hdsize", "swapsize", "maxroot", "maxvz", "minfree"},
-        "btrfs": {"raid", "compress", "hdsize"},
-    },
-    "first-boot": {"source", "ordering", "url", "cert-fingerprint"},
-}
-# All others are texts
-NUMBERS = ("ashift", "arc-max", "copies", "hdsize", "swapsize", "maxroot", "maxvz", "minfree")
 RAID = ("zfs", "btrfs")
 MAC = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}")
 # crypt(5)
 HASH = re.compile(r"\$(?:[1567y]|2[aby]|gy)\$\S+")
 SHORTEST_PASSWORD = 8
 _BY_ID = re.compile(r"/dev/disk/by-id/([\w.:+=@-]+)")
+_PARTITION = re.compile(r"-part\d+$")
 # Properties that have the rest of a link's name, with what may follow (udev rules 60-persistent-storage)
 _PROPERTIES = (
     ("ata-", "ID_SERIAL", ""),
@@ -52,6 +41,8 @@ _PROPERTIES = (
     ("scsi-3", "ID_SERIAL", ""),
     ("wwn-", "ID_WWN_WITH_EXTENSION", ""),
     ("nvme-eui.", "ID_WWN", ""),
+    ("nvme-nvme.", "ID_WWN", ""),
+    ("nvme-uuid.", "ID_WWN", ""),
     # the number of the namespace
     ("nvme-", "ID_SERIAL", "*"),
 )
@@ -123,6 +114,18 @@ def disk_filter(disks: Sequence[str]) -> dict[str, str]:
     return found
 
 
+def also_selected(disks: Sequence[str], others: Iterable[str]) -> list[str]:
+    """Those of the other disks that the filter selects too, because some of its patterns have an open end."""
+    patterns = disk_filter(disks)
+
+    def selected(path: str) -> bool:
+        key, value = _property(path.rpartition("/")[2]) or ("DEVLINKS", path)
+        known = {"DEVLINKS": path, key: value.rstrip("*")}
+        return any(fnmatchcase(known.get(name, ""), pattern) for name, pattern in patterns.items())
+
+    return [path for path in others if not _PARTITION.search(path) and selected(path)]
+
+
 def _property(link: str) -> tuple[str, str] | None:
     for prefix, name, more in _PROPERTIES:
         if link.startswith(prefix):
@@ -175,7 +178,7 @@ def problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     if not given.get("pve_install_serial") and not given.get("pve_install_mac"):
         yield Finding("pve_install_serial", "required to recognize the machine", "Or set pve_install_mac")
     mac = given.get("pve_install_mac")
-    if mac and not MAC.fullmatch(mac.lower()):
+    if mac and not MAC.fullmatch(str(mac).lower()):
         yield Finding("pve_install_mac", f"expected a MAC address such as 52:54:00:12:34:56, found '{mac}'")
     yield from _disk_problems(given)
     yield from _network_problems(given)
@@ -185,21 +188,26 @@ def problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     if not _keys(given):
         hint = "Set it to the public keys that may log in as root"
         yield Finding("pve_install_ssh_keys", "required, because there are no keys in ~/.ssh", hint)
-    yield from _unknown(given.get("pve_install_answer") or {}, OPTIONS, "pve_install_answer")
+    if str(given.get("pve_host_name")).isdecimal():
+        yield Finding("pve_host_name", "the installer refuses a name that has only digits")
+    disks = len(given.get("pve_install_disks") or ())
+    yield from option_problems(given.get("pve_install_answer") or {}, given.get("pve_install_filesystem"), disks)
 
 
 def _disk_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     disks, filesystem = given.get("pve_install_disks") or [], given.get("pve_install_filesystem")
-    setup = (given.get("pve_install_answer") or {}).get("disk-setup") or {}
+    setup = section(given.get("pve_install_answer"), "disk-setup")
     if disks and setup.get("filter"):
         yield Finding("pve_install_disks", "not possible together with a filter in pve_install_answer")
     elif not disks and not setup.get("filter"):
         yield Finding("pve_install_disks", "required: the disks for the system, which the installer erases")
-    elif not disks and filesystem in RAID and not (setup.get(filesystem) or {}).get("raid"):
+    elif not disks and filesystem in RAID and not section(setup, filesystem).get("raid"):
         yield Finding(f"pve_install_answer.disk-setup.{filesystem}.raid", "required with a filter")
     for index, disk in enumerate(disks):
         if not _BY_ID.fullmatch(str(disk)):
             yield Finding(f"pve_install_disks[{index}]", f"expected a path such as /dev/disk/by-id/…, found '{disk}'")
+        elif _PARTITION.search(disk):
+            yield Finding(f"pve_install_disks[{index}]", f"expected a whole disk, found the partition '{disk}'")
     most = 1 if filesystem in ("ext4", "xfs") else 2
     if len(disks) > most:
         hint = "For other RAID levels, set raid and filter in pve_install_answer.disk-setup" if most > 1 else ""
@@ -213,6 +221,9 @@ def _disk_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
 
 def _network_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     management = _Management(given)
+    dns = given.get("pve_install_dns")
+    if dns and address(dns) is None:
+        yield Finding("pve_install_dns", f"expected one IP address, found '{dns}'")
     # without an address there is another finding
     if management.ip is None:
         return
@@ -226,27 +237,3 @@ def _network_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
         problem = f"{management.ip} is in a tagged VLAN, which the installer does not support"
         hint = "The switch has to deliver this VLAN untagged until site.yml has run"
         yield Finding("pve_network_interfaces", problem, hint, warning=True)
-
-
-def _unknown(given: Mapping[str, Any], known: Any, path: str) -> Iterator[Finding]:
-    for key, value in given.items():
-        if key not in known:
-            near = did_you_mean(key, known)
-            hint = "" if near else f"Valid here: {listed(sorted(known))}"
-            yield Finding(f"{path}.{key}", f"unknown option, or one that is set from other variables{near}", hint)
-        elif isinstance(known, Mapping) and known[key]:
-            if isinstance(value, Mapping):
-                yield from _unknown(value, known[key], f"{path}.{key}")
-            else:
-                yield Finding(f"{path}.{key}", "expected a dictionary")
-        elif key not in NUMBERS:
-            yield from _no_text(value, f"{path}.{key}")
-
-
-def _no_text(value: Any, path: str) -> Iterator[Finding]:
-    """YAML reads C(on) and C(no) as booleans, and many serial numbers as numbers. The installer refuses both."""
-    if isinstance(value, Mapping):
-        for key, one in value.items():
-            yield from _no_text(one, f"{path}.{key}")
-    elif not isinstance(value, str):
-        yield Finding(path, f"expected text, found {value}", "Put the value in quotes")

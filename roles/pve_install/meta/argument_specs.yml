@@ -43,7 +43,7 @@ argument_specs:
         description: File system of the system. V(ext4) and V(xfs) are on LVM and take one disk.
       pve_install_dns:
         type: str
-        description: DNS server. Defaults to the gateway.
+        description: IP address of the DNS server. Defaults to the gateway.
       pve_install_root_password:
         type: str
         no_log: true

@@ -2,22 +2,32 @@
 # Reports a wrong address, password or serial number before anything is changed
 - name: Look for the machine
   baremetal.proxmox.bmc:
+    media: "{{ __pve_install_image or omit }}"
+  check_mode: true
+  diff: false
+  changed_when: false
   delegate_to: localhost
   register: __pve_install_bmc
 
-# An image is left from an interrupted installation
+# Only our own image proves an interrupted installation
 - name: Check that the machine is off
   ansible.builtin.assert:
-    that: __pve_install_bmc.machine.power == 'off' or __pve_install_bmc.machine.media is not none
+    that: __pve_install_bmc.machine.power == 'off' or __pve_install_bmc.already_inserted
     fail_msg: >-
       {{ inventory_hostname }} is on, but does not answer on SSH, so it may have an operating system. If it has none, turn it off
       and run the playbook again.
     quiet: true
   when: not __pve_install_again
 
+- name: Require an image
+  ansible.builtin.assert:
+    that: pve_install_iso | default('', true) | length > 0 or __pve_install_image | length > 0
+    fail_msg: "{{ inventory_hostname }}: pve_install_iso: required: the ISO image of Proxmox VE on the controller."
+    quiet: true
+
 - name: Show what would be installed
   ansible.builtin.debug:
-    msg: "Would install {{ inventory_hostname }} on {{ pve_install_disks | default(['selected disks']) | join(' and ') }}"
+    msg: "Would install {{ inventory_hostname }} on {{ [pve_install_disks | default('selected disks')] | flatten | join(' and ') }}"
   when: ansible_check_mode
 
 - name: Install
@@ -40,9 +50,7 @@
 
     - name: Boot the installer
       baremetal.proxmox.bmc:
-        media: >-
-          {{ pve_install_media if pve_install_media is defined
-             else lookup('ansible.builtin.file', pve_install_directory ~ '/url') }}
+        media: "{{ __pve_install_image }}"
         boot: cd
         power: 'on'
       delegate_to: localhost

@@ -1,5 +1,10 @@
 ---
 __pve_install_file: "{{ pve_install_directory | expanduser }}/{{ inventory_hostname }}"
+# URL for the BMCs. Empty until the image is prepared.
+__pve_install_image: >-
+  {{ pve_install_media | default('', true)
+     or (lookup('ansible.builtin.file', pve_install_directory | expanduser | realpath ~ '/url')
+         if (pve_install_directory | expanduser ~ '/url') is exists else '') }}
 __pve_install_names:
   - pve_host_name
   - pve_host_domain

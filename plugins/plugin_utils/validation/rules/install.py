@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
@@ -32,6 +32,24 @@ def machines(inventory: Inventory) -> Iterator[Finding]:
             yield host.place("pve_install_reinstall").finding(problem, hint, warning=True)
 
 
+def data_disks(inventory: Inventory) -> Iterator[Finding]:
+    """The installer must not erase the disks of OSDs and storages."""
+    for host in _with_bmc(inventory):
+        disks = [disk for disk in host.get("pve_install_disks", ()) if disk]
+        for variable in ("pve_ceph_osds", "pve_storage_local", "pbs_server_disks"):
+            for disk in install_answer.also_selected(disks, _paths(host.get(variable))):
+                hint = "If it is another disk, use the names with wwn- or nvme-eui. for the system"
+                yield host.place("pve_install_disks").finding(f"the installer would erase {disk} of {variable}", hint)
+
+
+def _paths(value: object) -> Iterator[str]:
+    if isinstance(value, (Mapping, list)):
+        for one in value.values() if isinstance(value, Mapping) else value:
+            yield from _paths(one)
+    elif isinstance(value, str) and value.startswith("/dev/disk/by-id/"):
+        yield value
+
+
 def duplicates(inventory: Inventory) -> Iterator[Finding]:
     """A machine has one name."""
     for variable in ("pve_install_serial", "pve_install_mac"):
@@ -46,4 +64,4 @@ def _with_bmc(inventory: Inventory) -> Iterator[Host]:
     return (host for host in inventory if host.get(BMC) is not None)
 
 
-RULES = (machines, duplicates)
+RULES = (machines, data_disks, duplicates)

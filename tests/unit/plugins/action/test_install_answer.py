@@ -111,7 +111,7 @@ def test_a_serial_number_that_yaml_reads_as_a_number(directory: Path, offer: Off
 
 def test_the_installer_only_connects_to_ipv4_addresses_and_names(offer: Offer) -> None:
     with pytest.raises(AnsibleActionFail, match=r"IPv6 address ::1\. Set pve_install_address to a host name"):
-        offer(pve_host_address="::1")
+        offer(pve_host_address="::1", pve_networks={"management": {"cidr": "::/64", "gateway": "::2"}})
 
 
 def test_without_the_secret_nobody_learns_anything(directory: Path, offer: Offer) -> None:
@@ -191,3 +191,23 @@ def test_an_image_of_something_else(directory: Path, tmp_path: Path) -> None:
     given = {"host": "pve1", "image": str(tmp_path / "other.iso"), "address": None, "port": 1, "variables": VARIABLES}
     with pytest.raises(AnsibleActionFail, match=r"other\.iso is no Proxmox VE image"):
         action._offer(directory, given)
+
+
+def test_a_disk_given_as_text_selects_only_that_disk(directory: Path, offer: Offer) -> None:
+    offer(pve_install_disks="/dev/disk/by-id/ata-DISK_A", pve_install_ssh_keys="ssh-ed25519 AAAA admin\n")
+    made = installer.fetch_answer(prepared(directory), installer.description("X7", "52:54:00:00:00:01"))
+    assert made["disk-setup"]["filter"] == {"ID_SERIAL": "DISK_A"}
+    assert made["global"]["root-ssh-keys"] == ["ssh-ed25519 AAAA admin"]
+
+
+@pytest.mark.parametrize("disk", ["", "/dev/disk/by-id/", "/dev/disk/by-id/*"])
+def test_a_name_that_would_select_all_disks_gets_no_answer(directory: Path, offer: Offer, disk: str) -> None:
+    with pytest.raises(AnsibleActionFail, match=r"pve1: pve_install_disks\[0\]: expected a path"):
+        offer(pve_install_disks=[disk])
+    assert list(directory.iterdir()) == []
+
+
+@pytest.mark.parametrize("host", ["", " ", ".", "..", "../plan", "/plan", "pve1/", "-a", "a\0"])
+def test_a_malformed_host_is_refused(directory: Path, host: str) -> None:
+    with pytest.raises(AnsibleActionFail, match="host: expected the inventory name"):
+        action._state_directory(str(directory), host)

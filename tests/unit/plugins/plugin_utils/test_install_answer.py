@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install_answer import answer, disk_filter, problems
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install_server import toml
 
@@ -108,6 +109,8 @@ def test_the_network_from_the_interfaces(interfaces: list[dict[str, Any]], nic: 
         (["ata-A_1", "ata-A_2"], {"ID_SERIAL": "A_1", "DEVLINKS": "*/dev/disk/by-id/ata-A_2*"}),
         (["nvme-A_1", "wwn-0x5"], {"ID_SERIAL": "A_1*", "ID_WWN_WITH_EXTENSION": "0x5"}),
         (["scsi-SACME_1", "scsi-35000"], {"ID_SERIAL": "35000", "DEVLINKS": "*/dev/disk/by-id/scsi-SACME_1*"}),
+        (["nvme-nvme.8086-42-00000001", "ata-A"], {"ID_WWN": "nvme.8086-42-00000001", "ID_SERIAL": "A"}),
+        (["nvme-uuid.12-34", "ata-A"], {"ID_WWN": "uuid.12-34", "ID_SERIAL": "A"}),
         (["nvme-eui.0025", "nvme-eui.0026"], {"ID_WWN": "eui.0025", "DEVLINKS": "*/dev/disk/by-id/nvme-eui.0026*"}),
     ],
 )
@@ -122,6 +125,10 @@ CASES: list[tuple[dict[str, Any], str]] = [
         {"pve_install_serial": "", "pve_install_mac": "", "pve_network_interfaces": BOND},
         "pve_install_serial: required to recognize the machine",
     ),
+    ({"pve_install_dns": "dns.example.org"}, "pve_install_dns: expected one IP address"),
+    ({"pve_install_dns": "192.0.2.1,192.0.2.2"}, "pve_install_dns: expected one IP address"),
+    ({"pve_host_name": "101"}, "pve_host_name: the installer refuses a name that has only digits"),
+    ({"pve_install_disks": ["/dev/disk/by-id/ata-A-part1"]}, "pve_install_disks[0]: expected a whole disk"),
     ({"pve_install_mac": "52:54"}, "pve_install_mac: expected a MAC address"),
     ({"pve_install_mac": ""}, "pve_install_mac: required, because pve_network_interfaces has no NIC for 192.0.2.11"),
     ({"pve_networks": {}}, "pve_networks: no gateway for 192.0.2.11"),
@@ -185,3 +192,45 @@ def test_keys_of_whoever_runs_ansible(monkeypatch: pytest.MonkeyPatch, tmp_path:
     (tmp_path / ".ssh").mkdir()
     (tmp_path / ".ssh/id_ed25519.pub").write_text("ssh-ed25519 BBBB me\n")
     assert answer({**HOST, "pve_install_ssh_keys": ""})["global"]["root-ssh-keys"] == ["ssh-ed25519 BBBB me"]
+
+
+@pytest.mark.parametrize(
+    "filesystem, options, problem",
+    [
+        ("zfs", "global: {keyboard: us}", "global.keyboard: expected one of de, de-ch, dk, en-gb, en-us"),
+        ("zfs", "global: {country: DE}", "global.country: expected a lowercase country code"),
+        ("zfs", "global: {country: uk}", "global.country: expected a lowercase country code"),
+        ("zfs", "global: {mailto: root}", "global.mailto: expected an email address"),
+        ("zfs", "global: {mailto: mail@example.invalid}", "global.mailto: expected an email address"),
+        ("zfs", "global: {subscription-key: canary}", "global.subscription-key: expected a Proxmox VE subscription"),
+        ("zfs", "disk-setup: zfs", "disk-setup: expected a dictionary"),
+        ("zfs", "disk-setup: {zfs: {raid: mirror}}", "disk-setup.zfs.raid: expected one of raid0, raid1"),
+        ("zfs", "disk-setup: {zfs: {raid: raid1}}", "disk-setup.zfs.raid: raid1 needs at least 2 disks"),
+        ("zfs", "disk-setup: {zfs: {ashift: 4096}}", "disk-setup.zfs.ashift: expected an integer from 9 to 16"),
+        ("zfs", "disk-setup: {zfs: {copies: 2.0}}", "disk-setup.zfs.copies: expected 1, 2 or 3"),
+        ("zfs", "disk-setup: {zfs: {hdsize: 80G}}", "disk-setup.zfs.hdsize: expected a number of GiB"),
+        ("zfs", "disk-setup: {zfs: {checksum: 'off'}}", "disk-setup.zfs.checksum: expected one of"),
+        ("zfs", "disk-setup: {lvm: {swapsize: 8}}", "disk-setup.lvm: not valid for the file system zfs"),
+        ("zfs", "disk-setup: {filter-match: all}", "disk-setup.filter-match: all could select other disks"),
+        ("xfs", "disk-setup: {zfs: {}}", "disk-setup.zfs: not valid for the file system xfs"),
+        ("ext4", "disk-setup: {lvm: {hdsize: 15, swapsize: 8}}", "disk-setup.lvm.swapsize: expected at most half"),
+        ("btrfs", "disk-setup: {btrfs: {compress: lz4}}", "disk-setup.btrfs.compress: expected one of"),
+        ("zfs", "first-boot: {}", "first-boot.source: required"),
+        ("zfs", "first-boot: {source: from-url}", "first-boot.url: required"),
+        ("zfs", "first-boot: {source: from-url, url: canary}", "first-boot.url: expected an HTTP"),
+    ],
+)
+def test_options_that_the_installer_rejects(filesystem: str, options: str, problem: str) -> None:
+    (found,) = problems({**HOST, "pve_install_filesystem": filesystem, "pve_install_answer": yaml.safe_load(options)})
+    assert str(found).startswith(f"pve_install_answer.{problem}")
+    assert "canary" not in str(found)
+
+
+def test_options_that_the_installer_accepts() -> None:
+    options = {
+        "global": {"keyboard": "no", "country": "gb", "mailto": "it+pve@example.org"},
+        "disk-setup": {"filter": {"ID_MODEL": "A[12]*"}, "zfs": {"raid": "RAIDZ-2", "hdsize": 80.5, "compress": "on"}},
+        "first-boot": {"source": "from-url", "url": "https://example.org/a", "cert-fingerprint": ":".join(["AB"] * 32)},
+    }
+    given = {**HOST, "pve_install_disks": [], "pve_install_dns": "2001:db8::1", "pve_install_answer": options}
+    assert list(problems(given)) == []
