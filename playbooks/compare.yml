@@ -79,7 +79,7 @@
     __pve_backups: "{{ hostvars[__pve_first].pve_backup_storages }}"
     __pve_backup_definitions: >-
       {{ __pve_backups | baremetal.proxmox.backup_definitions(hostvars=hostvars, user=pve_backup_user, servers=__pve_pins,
-         known=__pve_known, accounts=[]) }}
+         known=__pve_known, accounts=[]) if __pve_accounts.findings | length == 0 else [] }}
     __pve_account_steps:
       - step: resources
         modules: "{{ __pve_kept_accounts.servers[inventory_hostname] | default({}) }}"

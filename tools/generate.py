@@ -451,7 +451,7 @@ QUESTIONS = {
 
 
 def surveys() -> str:
-    """Variables without a default are no questions, because AWX would pass empty texts."""
+    """Questions are optional and have no default: AWX passes it as an extra variable, which overrides the inventory."""
     found = {
         name: {"name": "", "description": "", "spec": [*map(question, names)]} for name, names in QUESTIONS.items()
     }
@@ -465,9 +465,8 @@ def question(variable: str) -> dict[str, Any]:
     text = re.sub(r"\b[VCO]\(([^)]*)\)", r"\1", " ".join(as_list(option["description"])))
     answers = ["true", "false"] if option["type"] == "bool" else option.get("choices", [])
     kind = {"type": "multiplechoice", "choices": answers} if answers else {"type": {"int": "integer"}[option["type"]]}
-    default = str(option["default"]).lower() if option["type"] == "bool" else option["default"]
-    asked = {"question_name": variable, "question_description": text, "variable": variable, "required": True}
-    return {**asked, **kind, "default": default}
+    text += " Without an answer, the inventory decides."
+    return {"question_name": variable, "question_description": text, "variable": variable, "required": False, **kind}
 
 
 def markdown(text: str) -> str:

@@ -6,41 +6,39 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_upgrade_reboot
-        question_description: auto reboots the node if the upgrade requires it. never only says so.
+        question_description: auto reboots the node if the upgrade requires it. never only says so. Without an answer, the
+          inventory decides.
         variable: pve_upgrade_reboot
-        required: true
+        required: false
         type: multiplechoice
         choices:
           - auto
           - never
-        default: auto
       - question_name: pve_upgrade_quorum
         question_description: Refuse the upgrade if the other nodes have no quorum without the one that is upgraded. Two
-          nodes without a QDevice require false.
+          nodes without a QDevice require false. Without an answer, the inventory decides.
         variable: pve_upgrade_quorum
-        required: true
+        required: false
         type: multiplechoice
         choices:
           - 'true'
           - 'false'
-        default: 'true'
       - question_name: pve_upgrade_patience
         question_description: Seconds to wait for running tasks, and for Ceph to be healthy, before and after the upgrade
-          of a node.
+          of a node. Without an answer, the inventory decides.
         variable: pve_upgrade_patience
-        required: true
+        required: false
         type: integer
-        default: 600
   plan:
     name: ''
     description: ''
     spec:
       - question_name: pve_plan_fail
         question_description: Whether plan.yml fails if there is something to do, so that ansible-playbook exits with 2.
+          Without an answer, the inventory decides.
         variable: pve_plan_fail
-        required: true
+        required: false
         type: multiplechoice
         choices:
           - 'true'
           - 'false'
-        default: 'false'

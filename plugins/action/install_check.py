@@ -11,6 +11,8 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils import awx
+
 SPEC = {
     "known_hosts": {"type": "path", "required": True},
     "interrupted": {"type": "bool", "default": False},
@@ -31,6 +33,8 @@ class ActionModule(ActionBase):
         _result, given = self.validate_argument_spec(SPEC)
         self.members: list[str] = []
         system = self._answer(given["interrupted"]) or self._known(given["known_hosts"])
+        if not system and awx.disposable():
+            system = "a job in an execution environment does not remember which machines were installed"
         install = not system or given["reinstall"]
         return result | {"changed": False, "system": system, "install": install, "members": self.members}
 

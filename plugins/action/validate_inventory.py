@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
-from ..plugin_utils import ip
+from ..plugin_utils import awx, ip
 from ..plugin_utils.validation.validate import PREFIXES, Source, validate
 
 SPEC = {
@@ -62,6 +62,11 @@ class ActionModule(ActionBase):
             verdict.warnings.append(
                 "inject_facts_as_vars is enabled, so a compromised host can override variables. Set it to false in ansible.cfg"
                 " (or ANSIBLE_INJECT_FACT_VARS=False)."
+            )
+        if awx.ignores_host_keys(hostvars[name] for name in variables["groups"]["all"]):
+            verdict.warnings.append(
+                "This job does not check SSH host keys, so another machine can pose as a host and receive its secrets."
+                " Set ansible_host_key_checking and provide the keys, see docs/awx.md."
             )
         result.update(
             changed=False,

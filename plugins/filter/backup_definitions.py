@@ -38,7 +38,12 @@ options:
     description: Results of M(baremetal.proxmox.resources) for all servers, with the secrets of new tokens.
     type: list
     elements: dict
-    required: true
+  tokens:
+    description:
+      - Results of M(baremetal.proxmox.pbs_token) for all servers.
+      - Deprecated, use O(accounts) instead. One of the two is required.
+    type: list
+    elements: dict
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -63,6 +68,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
+from ..plugin_utils import key_files
 from ..plugin_utils.backups import Storage
 from .backup_plan import fingerprints, read
 
@@ -73,19 +79,24 @@ def backup_definitions(
     user: str,
     servers: Sequence[Mapping[str, Any]],
     known: Mapping[str, Any],
-    accounts: Sequence[Mapping[str, Any]],
+    accounts: Sequence[Mapping[str, Any]] | None = None,
+    tokens: Sequence[Mapping[str, Any]] | None = None,
+    decrypt: key_files.Decrypt | None = None,
 ) -> list[dict[str, Any]]:
+    if accounts is None and tokens is None:
+        raise AnsibleFilterError("backup_definitions: accounts is required.")
     pins = fingerprints(servers)
     secrets = {
         (str(one["item"]), token): secret
-        for one in accounts
-        for token, secret in one["modules"]["pbs_token"].get("secrets", {}).items()
+        for one in (*(accounts or ()), *(tokens or ()))
+        # by their form, because both may be passed in the same position
+        for token, secret in ((one["modules"]["pbs_token"] if "modules" in one else one).get("secrets") or {}).items()
     }
     return [
         one.definition(pins.get(one.server.name))
         | _secret(secrets.get((one.server.name, one.token)))
         | _keys(one, known.get(one.name) or {})
-        for one in read(config, hostvars, user)
+        for one in read(config, hostvars, user, decrypt=decrypt)
     ]
 
 
@@ -97,20 +108,19 @@ def _keys(one: Storage, known: Mapping[str, Any]) -> dict[str, str]:
     """Existing encryption keys are never replaced."""
     found = {}
     if one.key_file and not known.get("encryption_key"):
-        found["encryption_key"] = one.key() or "autogen"
+        found["encryption_key"] = one.first_key()
     if one.get("master_pubkey_file") and not known.get("defined"):
-        found["master_pubkey"] = _encoded(one.get("master_pubkey_file"))
+        found["master_pubkey"] = _encoded(one.get("master_pubkey_file"), one.decrypt)
     return found
 
 
-def _encoded(path: str) -> str:
-    try:
-        with open(os.path.expanduser(path), "rb") as file:
-            return base64.b64encode(file.read()).decode()
-    except OSError as error:
-        raise AnsibleFilterError(f"master_pubkey_file: {path} cannot be read: {error.strerror}") from error
+def _encoded(path: str, decrypt: key_files.Decrypt | None) -> str:
+    text = key_files.read(os.path.expanduser(path), decrypt)
+    if text is None:
+        raise AnsibleFilterError(f"master_pubkey_file: {path} cannot be read: No such file or directory")
+    return base64.b64encode(text.encode()).decode()
 
 
 class FilterModule:
     def filters(self) -> dict[str, Any]:
-        return {"backup_definitions": backup_definitions}
+        return {"backup_definitions": key_files.with_vault(backup_definitions)}

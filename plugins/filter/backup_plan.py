@@ -37,7 +37,6 @@ options:
   known:
     description: RV(baremetal.proxmox.storage_pbs_info#module:storages), if available.
     type: dict
-    default: {}
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -57,9 +56,10 @@ _value:
 """
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
-from ..plugin_utils import backups
+from ..plugin_utils import awx, backups, key_files
 
 
 def backup_plan(
@@ -69,9 +69,10 @@ def backup_plan(
     user: str,
     servers: Sequence[Mapping[str, Any]] = (),
     known: Mapping[str, Any] | None = None,
+    decrypt: key_files.Decrypt | None = None,
 ) -> dict[str, Any]:
     variables = hostvars[host]
-    wanted = read(config, hostvars, user, str(variables.get("pve_cluster_name") or host))
+    wanted = read(config, hostvars, user, str(variables.get("pve_cluster_name") or host), decrypt)
     jobs = {"pve_backup_jobs": variables.get("pve_backup_jobs")}
     states = {name: one for name, one in (known or {}).items() if isinstance(one, Mapping)}
     tokens = {str(one["item"]): one.get("tokens") or {} for one in servers}
@@ -81,6 +82,9 @@ def backup_plan(
         for one in wanted
         for finding in backups.live_findings(host, one, states.get(one.name, {}), tokens.get(one.server.name, {}))
     ]
+    for one in wanted:
+        if one.key_file:
+            found += backups.key_findings(host, one, None if known is None else states.get(one.name, {}))
     pins = fingerprints(servers)
     new = [one.name for one in wanted if states.get(one.name, {}).get("secret") != "works"]
     return {
@@ -99,11 +103,15 @@ def backup_plan(
             for one in wanted
         ],
         "new": new,
-        "save": [{"storage": one.name, "path": one.key_file} for one in wanted if one.key_file and one.key() is None],
+        "save": [
+            {"storage": one.name, "path": one.key_file} for one in wanted if one.key_missing and not awx.disposable()
+        ],
     }
 
 
-def read(config: Any, hostvars: Mapping[str, Any], user: str, cluster: str = "") -> list[backups.Storage]:
+def read(
+    config: Any, hostvars: Mapping[str, Any], user: str, cluster: str = "", decrypt: key_files.Decrypt | None = None
+) -> list[backups.Storage]:
     rows = [one for one in config if isinstance(one, Mapping)]
     names = {str(one["host"]) for one in rows if one.get("host")}
     # hostvars has an undefined value, and no KeyError, for a host that there is not
@@ -111,7 +119,7 @@ def read(config: Any, hostvars: Mapping[str, Any], user: str, cluster: str = "")
         name: backups.Server.read(name, hostvars[name] if name in hostvars else None)  # noqa: SIM401
         for name in names
     }
-    return backups.storages(rows, servers, user, cluster)
+    return [replace(one, decrypt=decrypt) for one in backups.storages(rows, servers, user, cluster)]
 
 
 def fingerprints(servers: Sequence[Mapping[str, Any]]) -> dict[str, str | None]:
@@ -144,4 +152,4 @@ def _needs(wanted: Sequence[backups.Storage], jobs: Mapping[str, Any], new: Sequ
 
 class FilterModule:
     def filters(self) -> dict[str, Any]:
-        return {"backup_plan": backup_plan}
+        return {"backup_plan": key_files.with_vault(backup_plan)}

@@ -13,6 +13,7 @@ version_added: 0.1.0
 description:
   - A machine has one if it answers on SSH, even if it refuses the login, or if its SSH host key is known. In that case, it may be
     off.
+  - In AWX and other execution environments, every machine may have one, because host keys do not survive a job.
   - Connects like any other task, so that proxies and ports of the inventory count.
 options:
   known_hosts:

@@ -12,8 +12,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ansible.errors import AnsibleFilterError
+
 from ..module_utils.core.findings import Finding
 from ..module_utils.core.kinds import PRUNE, option_name
+from . import awx, key_files
 from .findings import Place, missing_reference
 from .switches import read_switch
 
@@ -67,6 +70,7 @@ class Storage:
     server: Server
     user: str
     cluster: str = ""
+    decrypt: key_files.Decrypt | None = None
 
     def get(self, key: str) -> str:
         return str(self.item.get(key) or "")
@@ -98,7 +102,24 @@ class Storage:
 
     def key(self) -> str | None:
         """The encryption key from the file on the controller."""
-        return _text(self.key_file) if self.key_file else None
+        text = key_files.read(self.key_file, self.decrypt) if self.key_file else None
+        return text and text.strip()
+
+    @property
+    def key_missing(self) -> bool:
+        return bool(self.key_file) and not os.path.exists(self.key_file)
+
+    def first_key(self) -> str:
+        """The key for a storage that has none. Proxmox VE only generates one that the controller can keep."""
+        text = self.key()
+        if text is None and (reason := key_files.why_not_kept(self.key_file)):
+            raise AnsibleFilterError(
+                f"{self.key_file} does not exist, and a new key could not be kept: {reason}."
+                " Provide the key, see docs/backup.md"
+            )
+        if text is not None and _fingerprint(text) is None:
+            raise AnsibleFilterError(f"{self.key_file} contains no Proxmox key")
+        return text or "autogen"
 
     def grants(self, role: str) -> list[dict[str, Any]]:
         """For the user as well, because a token has no more rights. In the root namespace they do not propagate to others."""
@@ -143,14 +164,6 @@ def storages(config: Any, servers: Mapping[str, Server], user: str, cluster: str
 
 def _list(value: Any) -> list[Mapping[str, Any]] | None:
     return [one for one in value if isinstance(one, Mapping)] if isinstance(value, (list, tuple)) else None
-
-
-def _text(path: str) -> str | None:
-    try:
-        with open(path, encoding="utf-8") as file:
-            return file.read().strip()
-    except FileNotFoundError:
-        return None
 
 
 # -- retention
@@ -219,6 +232,14 @@ def _of_storage(host: str, one: Storage, defined: Iterable[str]) -> Iterator[Fin
         path = one.get(key)
         if path and not os.path.isabs(os.path.expanduser(path)):
             yield place.inside(key).finding(f"expected an absolute path or ~/… on the controller, found '{path}'")
+        elif path and os.path.basename(path) in ("", ".", ".."):
+            yield place.inside(key).finding(f"expected a file, found the directory '{path}'")
+    if one.key_missing and awx.disposable():
+        yield place.inside("encryption_key_file").finding(
+            f"{one.key_file} does not exist, and this job cannot keep a copy of the key",
+            f"If the cluster has /etc/pve/priv/storage/{one.name}.enc, put it in a vault now. See docs/backup.md",
+            warning=True,
+        )
 
 
 def _of_server(host: str, one: Storage) -> Iterator[Finding]:
@@ -263,14 +284,22 @@ def live_findings(host: str, one: Storage, known: Mapping[str, Any], tokens: Map
     if known.get("secret") == "unreachable":
         reason = str(known.get("reason") or "no answer").rstrip(".")
         yield place.inside("server").finding(f"cannot reach the backup server at {one.address}: {reason}")
-    text = one.key()
-    if text is not None and known.get("encryption_key"):
-        own = _fingerprint(text)
-        if own != str(known["encryption_key"]):
-            yield place.inside("encryption_key_file").finding(
-                f"expected the cluster's encryption key {known['encryption_key']}, found {own or 'no Proxmox key'}",
-                "The key is never replaced, because existing backups could not be restored with another one",
-            )
+
+
+def key_findings(host: str, one: Storage, known: Mapping[str, Any] | None) -> Iterator[Finding]:
+    """Findings in the key file. C(known): from M(storage_pbs_info), None if the cluster has not been asked yet."""
+    place = Place(host, f"{STORAGES}[{one.name}]").inside("encryption_key_file")
+    theirs = (known or {}).get("encryption_key")
+    try:
+        text = one.key() if theirs or known is None else one.first_key()
+    except AnsibleFilterError as error:
+        yield place.finding(error.message)
+        return
+    if text is not None and theirs and (own := _fingerprint(text)) != str(theirs):
+        yield place.finding(
+            f"expected the cluster's encryption key {theirs}, found {own or 'no Proxmox key'}",
+            "The key is never replaced, because existing backups could not be restored with another one",
+        )
 
 
 def _fingerprint(key: str) -> str | None:

@@ -19,7 +19,9 @@ import installer
 import pytest
 import redfish
 import yaml
+from ansible_collections.baremetal.proxmox.plugins.module_utils.bmc import Bmc
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils import install_server
+from fileserver import FileServer
 
 ROOT = Path(__file__).parents[2]
 ROOT_PASSWORD = "correct-horse-battery"
@@ -244,3 +246,36 @@ def test_a_machine_with_a_system_is_not_erased(site: Site) -> None:
     assert code == 0, output
     assert machine.installed
     assert (site.directory / "known_hosts").read_text() == "192.0.2.11 ssh-ed25519 AAAAC3N\n"
+
+
+@pytest.mark.parametrize("site", [3], indirect=True)
+def test_running_machines_survive_foreign_images_and_switches_as_text(site: Site) -> None:
+    site.state.mkdir()
+    (site.state / "url").write_text("https://127.0.0.1:8443/secret/proxmox.iso")
+    with FileServer({"esxi.iso": b"foreign", "proxmox.iso": b"foreign"}) as server:
+        for serial, name in (("S1", "esxi.iso"), ("S2", "proxmox.iso")):
+            Bmc({**site.bmc.login, "serial": serial, "validate_certs": True, "timeout": 10}).insert(
+                f"{server.url}/{name}"
+            )
+    for machine in site.machines:
+        machine.running = True
+    site.hosts["pve3"]["pve_install_reinstall"] = True
+    code, output = site.run("-e", "pve_allow_reinstall=false")
+    assert (code != 0, site.bmc.writes) == (True, []), output
+    for host in site.hosts:
+        assert f"{host} is on, but does not answer on SSH" in " ".join(output.split())
+
+
+def test_awx_needs_consent_for_a_machine_that_is_off(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", str(site.directory))
+    monkeypatch.setenv("ANSIBLE_HOST_KEY_CHECKING", "False")
+    code, output = site.run()
+    assert (code, site.bmc.writes) == (0, []), output
+    assert "does not remember which machines were installed" in " ".join(output.split())
+    assert "This job does not check SSH host keys" in output
+
+    code, output = site.run(
+        "-e", "pve_install_reinstall=yes pve_allow_reinstall=y pve_install_disks=/dev/disk/by-id/ata-A"
+    )
+    assert code == 0, output
+    assert site.machines[0].installed["disk-setup"]["filter"] == {"ID_SERIAL": "A"}

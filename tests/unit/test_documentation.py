@@ -57,7 +57,8 @@ def _options(program: Any, words: list[str]) -> Any:
 
 def _tags(playbook: Path) -> Iterator[str]:
     for play in yaml.safe_load(playbook.read_text()):
-        yield from play.get("tags", [])
+        for part in (play, *play.get("tasks", [])):
+            yield from part.get("tags", [])
         if imported := play.get("ansible.builtin.import_playbook"):
             yield from _tags(playbook.parent / imported)
 

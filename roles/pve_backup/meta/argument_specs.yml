@@ -54,8 +54,9 @@ argument_specs:
             type: str
             no_log: false
             description: >-
-              Encrypt backups with the key in this file on the controller. If the file does not exist, Proxmox VE generates a
-              key and the role saves it there. Without the key, the backups cannot be restored.
+              Encrypt backups with the key in this file on the controller, which may be encrypted with Ansible Vault. If the
+              file does not exist, Proxmox VE generates a key and the role saves it there, except in AWX.
+              Without the key, the backups cannot be restored.
           master_pubkey_file:
             type: str
             no_log: false

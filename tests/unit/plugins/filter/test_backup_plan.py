@@ -237,3 +237,53 @@ def test_retention_in_two_places_is_refused():
 def test_a_host_that_there_is_not():
     (told,) = plan({**STORAGE, "host": "pbs9"})["findings"]
     assert told == "pve1: pve_backup_storages[pbs].host: no host `pbs9` in the inventory"
+
+
+@pytest.mark.parametrize(
+    "name, value", [("AWX_PRIVATE_DATA_DIR", "/tmp/awx_1"), ("AWX_ISOLATED_DATA_DIR", "/runner/artifacts/1")]
+)
+def test_a_disposable_job_generates_no_key(name: str, value: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setenv(name, value)
+    storage = {**STORAGE, "encryption_key_file": str(tmp_path / "rack.key")}
+    (told,) = plan(storage, known={})["findings"]
+    assert "a new key could not be kept: the files of this job are deleted" in told
+    with pytest.raises(AnsibleFilterError, match="could not be kept"):
+        definitions(storage)
+    # a cluster that has a key keeps working, with a warning
+    for known in (None, {"pbs": {"secret": "works", "encryption_key": "e5:99"}}):
+        found = plan(storage, known=known)
+        assert (found["findings"], found["save"]) == ([], [])
+    findings = backups.findings("pve1", backups.storages([storage], {}, "rack@pbs"), {})
+    assert [one.warning for one in findings if "pbs.enc" in str(one)] == [True]
+
+
+@pytest.mark.parametrize(
+    "name, problem",
+    [("empty", "contains no Proxmox key"), ("unmounted/key", "is not writable"), (".", "Is a directory")],
+)
+def test_an_unusable_key_file_generates_no_key(name: str, problem: str, tmp_path: Path):
+    (tmp_path / "empty").touch()
+    (tmp_path / "unmounted").symlink_to(tmp_path / "missing")
+    storage = {**STORAGE, "encryption_key_file": str(tmp_path / name)}
+    (told,) = plan(storage, known={})["findings"]
+    assert problem in told
+    with pytest.raises(AnsibleFilterError, match=problem):
+        definitions(storage)
+
+
+def test_the_deprecated_option_tokens_provides_secrets():
+    arguments = ([STORAGE], hosts(), "rack@pbs", PIN, {})
+    tokens = [{"item": "pbs1", "secrets": {"rack@pbs!pbs": "new"}}, {"item": "pbs2"}]
+    assert backup_definitions(*arguments, tokens=tokens)[0]["password"] == "new"
+    assert backup_definitions(*arguments, tokens)[0]["password"] == "new"
+
+
+def test_switches_as_text():
+    assert "fingerprint" not in plan({**STORAGE, "pin": "false"}, servers=PIN)["asked"][0]
+    assert backups.Server("pbs1", prune_jobs=[{**PRUNE, "disable": "yes"}]).pruning("store1", "") == []
+
+
+@pytest.mark.parametrize("end", ["/", "/.", "/.."])
+def test_a_key_file_needs_a_file_name(end: str, tmp_path: Path):
+    (told,) = plan({**STORAGE, "encryption_key_file": f"{tmp_path}/keys{end}"})["findings"]
+    assert "expected a file, found the directory" in told

@@ -1,0 +1,33 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How a job of AWX differs from a run on a controller.
+
+Sources: build_env in awx/main/tasks/jobs.py, and ansible_runner/config/_base.py.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Mapping
+
+from .switches import read_switch
+
+# In the order of precedence of the connection plugin ssh
+_HOST_KEY_VARIABLES = ("ansible_ssh_host_key_checking", "ansible_host_key_checking")
+
+
+def disposable() -> bool:
+    """Whether this run is in a container of AWX or ansible-runner, whose files are deleted afterwards."""
+    return "AWX_PRIVATE_DATA_DIR" in os.environ or os.environ.get("AWX_ISOLATED_DATA_DIR", "").startswith("/runner/")
+
+
+def ignores_host_keys(hosts: Iterable[Mapping[str, object]]) -> bool:
+    """Whether a job has turned off host key checking for any host. Its environment overrides ansible.cfg."""
+    if not disposable() and "AWX_ISOLATED_DATA_DIR" not in os.environ:
+        return False
+    default = next((os.environ[name.upper()] for name in _HOST_KEY_VARIABLES if name.upper() in os.environ), True)
+    return not all(
+        read_switch(next((host[name] for name in _HOST_KEY_VARIABLES if name in host), default)) for host in hosts
+    )

@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Surveys, host keys and backup keys in AWX."""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils import awx
+from site_playbook import ROOT, Play
+
+PLAYBOOK = """
+- hosts: pve1
+  gather_facts: false
+  vars:
+    good: [{storage: pbs, host: pbs1, datastore: a, encryption_key_file: "{{ playbook_dir }}/right.key"}]
+    bad: [{storage: pbs, host: pbs1, datastore: a, encryption_key_file: "{{ playbook_dir }}/wrong.key"}]
+    known: {pbs: {encryption_key: 'e5:99'}}
+    new: "{{ good | baremetal.proxmox.backup_definitions(hostvars, 'a@pbs', [], {}, []) }}"
+  tasks:
+    - assert:
+        that:
+          - (new[0].encryption_key | from_json).fingerprint == 'e5:99'
+          - (good | baremetal.proxmox.backup_plan('pve1', hostvars, 'a@pbs', known=known)).findings == []
+    - debug:
+        msg: "{{ (bad | baremetal.proxmox.backup_plan('pve1', hostvars, 'a@pbs')).findings }}"
+"""
+
+
+def test_surveys_do_not_override_the_inventory() -> None:
+    surveys = yaml.safe_load((ROOT / "playbooks/awx/surveys.yml").read_text())["awx_surveys"]
+    questions = [one for survey in surveys.values() for one in survey["spec"]]
+    assert {(one["required"], "default" in one) for one in questions} == {(False, False)}
+
+
+def test_host_key_checking_needs_a_variable_on_every_host(monkeypatch: pytest.MonkeyPatch) -> None:
+    checked = {"ansible_host_key_checking": "true"}
+    monkeypatch.setenv("ANSIBLE_HOST_KEY_CHECKING", "False")
+    assert not awx.ignores_host_keys([{}])
+    monkeypatch.setenv("AWX_ISOLATED_DATA_DIR", "/srv/job/artifacts/1")
+    assert not awx.disposable()
+    assert awx.ignores_host_keys([checked, {}])
+    assert not awx.ignores_host_keys([checked])
+    monkeypatch.setenv("ANSIBLE_HOST_KEY_CHECKING", "True")
+    assert not awx.ignores_host_keys([{}])
+
+
+def test_a_key_file_may_be_in_a_vault(play: Play, tmp_path: Path) -> None:
+    key = json.dumps({"kdf": None, "data": "canary", "fingerprint": "e5:99"})
+    for password in ("right", "wrong"):
+        (tmp_path / f"{password}.key").write_bytes(VaultLib().encrypt(key, VaultSecret(password.encode())))
+    for name, text in {"password": "right", "hosts": "pve1\npbs1\n", "play.yml": PLAYBOOK}.items():
+        (tmp_path / name).write_text(text)
+    playbook = os.path.relpath(tmp_path / "play.yml", ROOT / "playbooks")
+    run = play(tmp_path / "hosts", "-vvvv", f"--vault-password-file={tmp_path}/password", playbook=playbook)
+    assert run.code == 0, run.output
+    assert "wrong.key cannot be decrypted. Provide its vault password" in " ".join(run.output.split())
+    assert "canary" not in run.output
