@@ -14,6 +14,7 @@ bugfixes:
     pbs_datastore - refuse to remove a datastore that is in use, and to reuse an S3 bucket over local chunks, which the server
     erases. ``replaced`` keeps the notification mode, and a maintenance mode that the server has set.
   - pbs_s3_endpoint - changing ``put_rate_limit`` requires ``recreate``, because the server ignores an update.
-  - pbs_sync_job - a push job accepts ``resync_corrupt=false``. Updating a sync or verification job no longer skips an overdue run.
+  - pbs_sync_job - a push job accepts ``resync_corrupt=false``.
+  - pbs_sync_job, pbs_verify_job - updating a job no longer skips an overdue run.
   - pbs_traffic_control - refuse API tokens in ``users``, as the server does.
   - Options that came after Proxmox Backup Server 4.0 name the version that they require.
