@@ -82,6 +82,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     ceph_health:
       action_plugin: baremetal.proxmox.node_module
+    ceph_info:
+      action_plugin: baremetal.proxmox.node_module
     ceph_init:
       action_plugin: baremetal.proxmox.node_module
     ceph_mds:
@@ -149,6 +151,8 @@ plugin_routing:
     hardware_mapping:
       action_plugin: baremetal.proxmox.node_module
     inventory_info:
+      action_plugin: baremetal.proxmox.node_module
+    kernel_command_line:
       action_plugin: baremetal.proxmox.node_module
     metric_server:
       action_plugin: baremetal.proxmox.node_module

@@ -169,6 +169,9 @@
     # A host that could not be compared may need any step
     - name: Skip the steps before the first difference
       ansible.builtin.set_fact:
+        # Deprecated results of phases that may be skipped
+        pve_access_tokens_made: {changed: false, changes: []}
+        pbs_server_tokens_made: {changed: false, changes: []}
         __pve_plan: "{{ __pve_changes }}"
         __pve_settled: "{{ __pve_before | difference(__pve_changes | map(attribute='step')) }}"
       when: __pve_all | selectattr('__pve_compared.planned', 'undefined') | length == 0

@@ -114,6 +114,10 @@
       when: __pve_resources_phases | length > 0
       tags: [always]
 
+    - name: Set deprecated results
+      ansible.builtin.import_tasks: ../roles/pve_access/tasks/deprecated.yml
+      tags: [access]
+
     - name: Release the addresses of removed guests
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_guest

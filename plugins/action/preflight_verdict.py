@@ -60,7 +60,11 @@ class ActionModule(ActionBase):
             "refusals": [str(finding) for finding in (*outcome.errors, *outcome.failures)],
             "preflight": answer,
             # like set_stats; AWX stores it as job artifacts
-            "ansible_stats": {"data": {"proxmox_preflight": answer}, "per_host": False, "aggregate": False},
+            "ansible_stats": {
+                "data": {"proxmox_preflight": answer, "pve_preflight": answer},
+                "per_host": False,
+                "aggregate": False,
+            },
         }
         return result
 

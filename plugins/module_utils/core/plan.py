@@ -292,7 +292,8 @@ class Planner:
                 continue
             product, hint = self.resource.product, ""
             if subject.since and version < subject.since:
-                problem = f"requires {product} {_dotted(subject.since)} or later, this is {_dotted(version[:2])}"
+                present = _dotted(version[: max(2, len(subject.since))])
+                problem = f"requires {product} {_dotted(subject.since)} or later, this is {present}"
             else:
                 problem = f"removed in {product} {_dotted(subject.until or ())}"
             if isinstance(subject, Field) and subject.instead:

@@ -299,7 +299,10 @@ ARGUMENTS: dict[str, Any] = {
 
 def converge(module: Options) -> dict[str, Any]:
     """The module C(node_settings)."""
+    return ensure(module.params["config"], check=module.check_mode)
+
+
+def ensure(config: Given, *, check: bool) -> dict[str, Any]:
     require_root()
     machine = Machine()
-    wanted = build_settings(module.params["config"], Context(machine, module.check_mode))
-    return Configuration(machine, wanted).result(check=module.check_mode)
+    return Configuration(machine, build_settings(config, Context(machine, check))).result(check=check)

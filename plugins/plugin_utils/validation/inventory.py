@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible.template import Templar
 
+from ...module_utils.core import deprecated
 from ...module_utils.core.findings import Finding, did_you_mean
 from ...module_utils.core.masking import masked
 from ...module_utils.resources.all import RESOURCES
@@ -237,8 +238,9 @@ def other_names() -> dict[str, str]:
 def unknown_variables(name: str, variables: Iterable[str], specs: Specs, prefixes: Sequence[str]) -> Iterator[Finding]:
     """Variables with a prefix of the collection that no role reads."""
     others = other_names()
+    known = {*specs.options, *deprecated.VARIABLES, *deprecated.RESULTS, *deprecated.RESULTS.values()}
     for variable in variables:
         if variable in others:
             yield Finding(variable, f"unknown variable (did you mean `{others[variable]}`?)", host=name)
-        elif variable.startswith(tuple(prefixes)) and variable not in specs.options:
+        elif variable.startswith(tuple(prefixes)) and variable not in known:
             yield Finding(variable, f"unknown variable{did_you_mean(variable, specs.options)}", host=name)

@@ -15,7 +15,7 @@ from typing import Any
 from ...module_utils.core.findings import Finding, did_you_mean
 from ..findings import sentences
 from ..preflight.limits import Rules
-from . import resources
+from . import renamed, resources
 from .files import orphans, unquoted
 from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
@@ -93,12 +93,14 @@ def validate(source: Source) -> Verdict:
     misread = list(unquoted(source.variables, tuple(source.prefixes)))
     for name, variables in source.variables.items():
         findings += unknown_variables(name, variables, specs, source.prefixes)
-    hosts = {name: reader.host(name, source.variables[name]) for name in source.hosts}
+        findings += renamed.deprecations(name, variables)
+    hosts = {name: reader.host(name, renamed.with_new_names(source.variables[name])) for name in source.hosts}
     servers = Reader(specs.of(SERVER), source.loader, _common(source))
     backup = {name: hosts.get(name) or servers.host(name, source.variables[name]) for name in _servers(source)}
     findings += examine(Inventory(source.pattern, hosts, specs, servers=backup, everyone=frozenset(source.variables)))
     reader.secrets |= servers.secrets
     findings = reader.without_secrets([*reader.findings, *servers.findings, *findings])
+    findings = [renamed.as_written(one, source.variables.get(one.host, {})) for one in findings]
     # a misread number causes other findings as well
     said = {_INDEX.sub("", one.path) for one in misread}
     findings = [*misread, *(one for one in findings if _INDEX.sub("", one.path) not in said)]

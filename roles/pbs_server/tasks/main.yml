@@ -20,3 +20,8 @@
   no_log: >-
     {{ ansible_version.full is version('2.17.6', '<')
        and pbs_server_tokens | default([]) | rejectattr('secret_file', 'defined') | length > 0 }}
+
+- name: Set the deprecated result pbs_server_tokens_made
+  ansible.builtin.set_fact:
+    pbs_server_tokens_made: "{{ pbs_server_result.modules.pbs_token | default({'changed': false, 'changes': []}) }}"
+  no_log: true

@@ -6,3 +6,6 @@
   register: pve_access_result
   no_log: "{{ __pve_access_hidden }}"
   run_once: true
+
+- name: Set deprecated results
+  ansible.builtin.import_tasks: deprecated.yml

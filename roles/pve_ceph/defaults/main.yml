@@ -26,7 +26,7 @@ pve_ceph_rgw_port: 7480
 pve_ceph_rgw_memory: 2G
 pve_ceph_rgw_users: []
 pve_ceph_rgw_buckets: []
-pve_ceph_settings: []
+pve_ceph_settings: "{{ pve_ceph_config | default([]) }}"
 pve_ceph_health_accept: []
 pve_ceph_health_timeout: 600
 pve_ceph_external: []

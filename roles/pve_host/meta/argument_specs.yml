@@ -131,3 +131,8 @@ argument_specs:
     description:
       - For other roles that may be the first to run on a bare host.
     options: {}
+  dpkg:
+    short_description: Finish interrupted package installations (deprecated)
+    description:
+      - Deprecated, use M(baremetal.proxmox.packages), which does this before every installation.
+    options: {}

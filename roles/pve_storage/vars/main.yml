@@ -2,7 +2,7 @@
 # playbooks/resources.yml loads this file, too, and without the defaults of the role
 __pve_storage_resources:
   storage:
-    config: "{{ pve_storage_definitions | default([]) }}"
+    config: "{{ pve_storage_definitions | default(pve_storage_config | default([])) }}"
     state: "{{ pve_storage_state | default(omit) }}"
     keep: "{{ __pve_storage_elsewhere }}"
 # Storages that other variables define or use. The state overridden keeps them.

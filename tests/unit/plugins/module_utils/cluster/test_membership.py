@@ -154,6 +154,8 @@ def test_facts(world: World) -> None:
         "corosync_conf_local": True,
         "authkey_sha256": sha(KEY),
         "unfinished": None,
+        "half": None,
+        "half_joined": False,
         "votes": {"expected": 2, "total": 2},
         "qdevice": None,
     }
@@ -168,6 +170,8 @@ def test_facts_of_a_bare_machine(world: World) -> None:
         "nodeid": None,
         "nodes": [],
         "unfinished": None,
+        "half": None,
+        "half_joined": False,
         "votes": {"expected": None, "total": None},
     }
 

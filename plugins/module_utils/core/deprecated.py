@@ -1,0 +1,50 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The names of earlier releases, and what they are called today. They are deprecated, and stay.
+
+docs/deprecated.md lists them for users, together with the deprecated modules, filters and entry points.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from .findings import Finding
+
+# The role defaults of the new names fall back to the old ones
+VARIABLES = {
+    "pve_ceph_config": "pve_ceph_settings",
+    "pve_mapping_config": "pve_mapping_resources",
+    "pve_storage_config": "pve_storage_definitions",
+}
+# What a run leaves behind, as variables or as artifacts that AWX passes to the next job
+RESULTS = {
+    "pbs_server_tokens_made": "pbs_server_result",
+    "pve_access_tokens_made": "pve_access_result",
+    "pve_preflight": "proxmox_preflight",
+}
+
+
+def ceph_keys(ceph: Mapping[str, Any]) -> dict[str, object]:
+    """Of M(baremetal.proxmox.ceph_info)."""
+    half_made = {
+        kind: [{"name": one["name"], "lacks": one["missing"]} for one in daemons]
+        for kind, daemons in ceph["incomplete"].items()
+    }
+    return {"initialised": ceph["initialized"], "half_made": half_made}
+
+
+def cluster_keys(unfinished: str | None) -> dict[str, object]:
+    """Of C(node.cluster) of M(baremetal.proxmox.node_info)."""
+    return {"half_joined": unfinished is not None, "half": unfinished}
+
+
+def finding_keys(finding: Finding) -> dict[str, str]:
+    """Of C(findings) of M(baremetal.proxmox.validate_inventory)."""
+    parts = re.fullmatch(r"expected (.+?), found (.+)", finding.problem, re.DOTALL)
+    expected, found = parts.groups() if parts else ("a valid value", finding.problem)
+    return {"variable": finding.path, "expected": expected, "found": found, "advice": finding.hint}

@@ -1,0 +1,4 @@
+---
+- name: Finish interrupted package installations
+  baremetal.proxmox.packages:
+    name: []
