@@ -23,6 +23,7 @@ def test_conversion_requires_the_installation(cluster, tmp_path):
         guests.append({"name": f"t{vmid}", "kind": "vm", "vmid": vmid, "template": True, "packages": ["vim"]})
         guests.append({"name": f"c{vmid}", "kind": "vm", "vmid": vmid - 800, "clone": vmid, "running": False})
     node = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "pve_guests": guests}
+    node["pve_guest_defaults"] = {"storage": "local"}
     systems = {f"t{vmid}-{vmid}": {"__pve_guest_vmid": vmid, **result} for vmid, result in RESULTS.items()}
     (tmp_path / "hosts.json").write_text(
         json.dumps({"pve": {"hosts": {"pve1": node}}, "guest_system": {"hosts": systems}})
