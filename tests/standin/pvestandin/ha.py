@@ -143,9 +143,9 @@ def lrm(ready: Callable[[], None]) -> None:
     ready()
     while True:
         own = paths.node_name()
-        # /etc/pve cannot be read at every moment
+        # /etc/pve cannot be read at every moment, and .members may grow between two reads
         for work in (report, migration.carry_out, maintenance.carry_out, _migrate_groups):
-            with contextlib.suppress(ApiError, OSError):
+            with contextlib.suppress(ApiError, OSError, json.JSONDecodeError):
                 work(own)
         time.sleep(5)
 
