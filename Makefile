@@ -16,6 +16,8 @@ export HOME := $(STATE)/home
 export PATH := $(VENV)/bin:$(PATH)
 export PYTHONPATH := $(CURDIR)/tests:$(STATE)/collections
 export PYTHONPYCACHEPREFIX := $(STATE)/pycache
+# with it, every process would compile its imports again
+unexport PYTHONDONTWRITEBYTECODE
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 export ANSIBLE_COLLECTIONS_PATH := $(STATE)/collections
 
@@ -41,17 +43,19 @@ $(STATE)/packages $(STATE)/metal-packages $(STATE)/browser-packages: Makefile
 	fi
 	touch $@
 
+# Debian's build is optimized. One that pyenv has compiled is not.
+PYTHON ?= $(shell /usr/bin/python3 -c 'import ensurepip, tomllib' 2>/dev/null && echo /usr/bin/python3 || echo python3)
 COLLECTION := $(STATE)/collections/ansible_collections/baremetal/proxmox
 $(VENV)/bin/ansible-playbook: requirements.txt
 	@mkdir -p $(dir $(COLLECTION)) $(HOME)
 	rm -rf $(COLLECTION)
 	ln -s $(CURDIR) $(COLLECTION)
-	python3 -m venv $(VENV)
-	$(VENV)/bin/pip install -q -r requirements.txt
+	$(PYTHON) -m venv $(VENV)
+	$(VENV)/bin/pip install -q --no-compile -r requirements.txt
 	touch $@
 
 $(VENV)/tests: $(VENV)/bin/ansible-playbook tests/requirements.txt
-	@$(VENV)/bin/pip install -q -r tests/requirements.txt
+	@$(VENV)/bin/pip install -q --no-compile -r tests/requirements.txt
 	touch $@
 
 .PHONY: venv
@@ -139,20 +143,32 @@ check: setup $(STATE)/browser-packages ## lint and the unit tests of what has ch
 
 SCENARIOS := $(notdir $(patsubst %/,%,$(dir $(wildcard molecule/*/molecule.yml))))
 # the longest first
-PARTS := unit $(SCENARIOS:%=molecule-%) sanity docs lint build
+PARTS := molecule-default unit sanity lint docs build
+LONG_PARTS := $(filter-out $(PARTS),$(SCENARIOS:%=molecule-%))
 JOBS ?= 2
+check $(PARTS) $(LONG_PARTS): export PYTHONPATH := $(PYTHONPATH):$(CURDIR)/tests/startup
+
+# $(call parts,NAMES,JOBS)
+define parts
+rm -f $(STATE)/times
+code=0
+$(MAKE) --no-print-directory --keep-going --jobs=$(2) --output-sync=recurse $(1:%=timed-%) || code=$$?
+printf '\n%s\n' "$(words $(1)) parts in $$((SECONDS / 60)) min:"
+cat $(STATE)/times
+exit $$code
+endef
 
 .PHONY: test
-test: metal ## lint, unit tests, sanity, documentation, build, Molecule on the rack; side by side
-	@rm -f $(STATE)/times
-	code=0
-	$(MAKE) --no-print-directory --keep-going --jobs=$(JOBS) --output-sync=recurse $(PARTS:%=timed-%) || code=$$?
-	printf '\n%s\n' "$(words $(PARTS)) parts in $$((SECONDS / 60)) min:"
-	cat $(STATE)/times
-	exit $$code
+test: setup $(STATE)/browser-packages ## lint, types, unit tests, sanity, documentation, build, the Molecule scenario default
+	@$(call parts,$(PARTS),$(JOBS))
 
-.PHONY: $(PARTS:%=timed-%)
-$(PARTS:%=timed-%): timed-%:
+.PHONY: test-long
+test-long: metal ## the Molecule scenarios eight (Proxmox VE 8.4 and upgrades) and metal (QEMU), one rack at a time
+	@$(call parts,$(LONG_PARTS),1)
+
+TIMED := $(addprefix timed-,$(PARTS) $(LONG_PARTS))
+.PHONY: $(TIMED)
+$(TIMED): timed-%:
 	@code=0 result=passed
 	mkdir -p $(STATE)/logs
 	$(MAKE) --no-print-directory $* > $(STATE)/logs/$* 2>&1 || { code=$$? result=FAILED; echo "---- $*"; cat $(STATE)/logs/$*; }
@@ -168,6 +184,7 @@ lint: setup
 	@python3 tools/generate.py --check
 	ruff check .
 	ruff format --check .
+	$(MAKE) --no-print-directory types
 	# the copy that it made of the collection the last time
 	rm -rf $(HOME)/.ansible/collections
 	ansible-lint --offline --profile production
@@ -175,10 +192,17 @@ lint: setup
 	  ansible-playbook -i $$inventory playbooks/validate.yml
 	done
 
+# All sources but those in tools/untyped.txt, which is closed
+.PHONY: types
+types: setup
+	@files=$$(git ls-files -co --exclude-standard 'plugins/*.py' 'tools/*.py' | grep -vxFf tools/untyped.txt)
+	mypy --cache-dir $(STATE)/mypy $$files
+
 # No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time
 .PHONY: unit
 unit: setup $(STATE)/browser-packages
-	@RES_OPTIONS='timeout:1 attempts:1' python3 -m pytest -q -n 2 --dist loadfile --no-loadscope-reorder tests/conformance tests/unit
+	@RES_OPTIONS='timeout:1 attempts:1' python3 -m pytest -q -n 2 --dist loadfile --no-loadscope-reorder --durations=40 \
+	  tests/conformance tests/unit
 
 SANITY := $(STATE)/sanity/ansible_collections/baremetal/proxmox
 .PHONY: sanity
@@ -207,7 +231,8 @@ build: setup
 molecule: $(SCENARIOS:%=molecule-%) ## all scenarios, or SCENARIOS=metal
 
 .PHONY: $(SCENARIOS:%=molecule-%)
-$(SCENARIOS:%=molecule-%): molecule-%: metal
+molecule-metal: metal
+$(SCENARIOS:%=molecule-%): molecule-%: setup
 	@ANSIBLE_CALLBACK_RESULT_FORMAT=yaml molecule test -s $*
 
 .PHONY: acceptance

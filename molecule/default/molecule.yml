@@ -11,6 +11,8 @@ platforms:
 provisioner:
   name: ansible
   env:
+    # as in ansible.cfg, which Molecule does not read
+    ANSIBLE_PIPELINING: "true"
     RACK_NAME: molecule-default
     RACK_RELEASE: trixie
   inventory:

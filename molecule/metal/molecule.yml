@@ -10,6 +10,8 @@ platforms:
 provisioner:
   name: ansible
   env:
+    # as in ansible.cfg, which Molecule does not read
+    ANSIBLE_PIPELINING: "true"
     RACK_NAME: molecule-metal
     RACK_RELEASE: trixie
     RACK_SPEC: metal.yml

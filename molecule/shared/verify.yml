@@ -7,6 +7,6 @@
   tasks:
     - name: Run the tests
       ansible.builtin.command:
-        argv: [python3, -m, pytest, -q, "{{ root }}/tests/infra"]
+        argv: [python3, -m, pytest, -q, --durations=10, "{{ root }}/tests/infra"]
         chdir: "{{ root }}"
       changed_when: false

@@ -1,4 +1,4 @@
-"""Upgrades, which come last, because they move guests: of one node within its release, or of the whole rack to the next one."""
+"""Upgrades, which come last, because they move guests: of the whole rack to the next release, then of one node within it."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.tests.infra.run import ansible, raw
 
 NODE = "pve3"
-OLD = os.environ["RACK_RELEASE"] == "bookworm"
+pytestmark = pytest.mark.skipif(os.environ["RACK_RELEASE"] != "bookworm", reason="upgrades run in the scenario eight")
 # As if an older version was installed
 OUTDATE = r"sed -i '/^Package: pve-manager$/,/^$/ s/^Version: .*/Version: 1.0/' /var/lib/dpkg/status"
 
@@ -28,22 +28,6 @@ def upgrade(**variables: Any) -> str:
     return ansible("ansible-playbook", "playbooks/upgrade.yml", "-e", given, callback="baremetal.proxmox.phases")
 
 
-@pytest.mark.skipif(OLD, reason="the whole rack is upgraded")
-def test_guests_leave_and_return() -> None:
-    # as if it was on all nodes
-    raw("pve1", "pvesm set guests --shared 1")
-    before = guests()
-    running = {vmid for vmid, (node, state, _tags) in before.items() if (node, state) == (NODE, "running")}
-    assert running
-    raw(NODE, OUTDATE)
-    output = upgrade()
-    for vmid in running:
-        assert f"{NODE}: migrate guest {vmid} " in output
-    assert f"{NODE}: upgrade 1 package" in output
-    assert guests() == before
-
-
-@pytest.mark.skipif(not OLD, reason="there is no newer release")
 def test_the_next_release() -> None:
     before = guests()
     raw("pve1", "pvesm add glusterfs old --server 10.99.0.1 --volume old --disable 1")
@@ -58,3 +42,17 @@ def test_the_next_release() -> None:
     assert re.findall(r"(?m)^(\d+)\.\d+\r?$", versions) == ["13"] * 4
     recap = ansible("ansible-playbook", "playbooks/site.yml")
     assert set(re.findall(r"(?m)^\S+ +: ok=\d+ +changed=(\d+) ", recap)) == {"0"}, recap
+
+
+def test_guests_leave_and_return() -> None:
+    # as if it was on all nodes
+    raw("pve1", "pvesm set guests --shared 1")
+    before = guests()
+    running = {vmid for vmid, (node, state, _tags) in before.items() if (node, state) == (NODE, "running")}
+    assert running
+    raw(NODE, OUTDATE)
+    output = upgrade()
+    for vmid in running:
+        assert f"{NODE}: migrate guest {vmid} " in output
+    assert f"{NODE}: upgrade 1 package" in output
+    assert guests() == before

@@ -86,7 +86,6 @@ def run(root: Path, *command: str) -> str:
         **os.environ,
         "PYTHONPATH": f"{root / 'tests'}:{place}",
         "ANSIBLE_COLLECTIONS_PATH": place,
-        "PYTHONDONTWRITEBYTECODE": "1",
     }
     done = subprocess.run([sys.executable, *command], cwd=root, env=environment, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -62,6 +63,7 @@ def known_to_proxmox(method: str, path: str, params: Mapping[str, Any]) -> None:
             _allowed(rules[name], name, str(int(value) if isinstance(value, bool) else value))
 
 
+@functools.cache
 def _operation(release: str, method: str, path: str) -> tuple[str, Mapping[str, Any]]:
     for template, operations in schema(release).items():
         pattern = re.sub(r"\\{[^}]*\\}", "[^/]+", re.escape(template))

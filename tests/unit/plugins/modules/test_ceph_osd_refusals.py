@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import uuid
 from collections.abc import Callable
 from pathlib import Path
@@ -120,7 +119,7 @@ WIPEABLE = [
 @pytest.mark.parametrize(("prepare", "found"), WIPEABLE, ids=[one[0].__name__ for one in WIPEABLE])
 def test_both_words_and_no_less(world: OsdWorld, tmp_path: Path, prepare: Callable[..., None], found: str) -> None:
     prepare(world, tmp_path)
-    before = hashlib.sha256(world.bytes("sda")).hexdigest()
+    before = world.digest("sda")
     for entry, run, said in (
         ({}, {}, "set wipe: true on this entry and allow_wipe: true"),
         ({}, {"allow_wipe": True}, "set wipe: true on this entry and allow_wipe: true"),
@@ -132,11 +131,11 @@ def test_both_words_and_no_less(world: OsdWorld, tmp_path: Path, prepare: Callab
         assert found in result["msg"]
         assert said in result["msg"]
         assert world.writes == []
-        assert hashlib.sha256(world.bytes("sda")).hexdigest() == before
+        assert world.digest("sda") == before
     planned = world.run({"device": A, "wipe": True}, allow_wipe=True, check=True)
     assert [one["action"] for one in planned["changes"]] == ["wipe", "create"]
     assert found.removeprefix("found ") in planned["diff"]["before"]["/dev/sda"]["contents"]
-    assert hashlib.sha256(world.bytes("sda")).hexdigest() == before
+    assert world.digest("sda") == before
     if prepare is not partitions:  # the fake leaves the partition there
         world.run({"device": A, "wipe": True}, allow_wipe=True)
         torn = ["vgchange --activate n data"] if prepare is held_group else []
@@ -281,14 +280,14 @@ def test_never(world: OsdWorld, tmp_path: Path, prepare: Callable[..., None], wh
     ours = prepare in (unknown_cluster, unknown_volume, untagged_volume_with_something)
     if ours:
         world.tree.write("/var/lib/baremetal-proxmox/ceph-osd.json", "{}")
-    before = hashlib.sha256(world.bytes("sda")).hexdigest()
+    before = world.digest("sda")
     for check in (True, False):
         result = world.run({"device": A, "wipe": True}, allow_wipe=True, check=check)
         assert result["failed"]
         assert "It is never wiped:" in result["msg"]
         assert why in result["msg"]
         assert world.writes == []
-    assert hashlib.sha256(world.bytes("sda")).hexdigest() == before
+    assert world.digest("sda") == before
 
 
 def test_everything_that_is_wrong_is_told_at_once(world: OsdWorld, tmp_path: Path) -> None:

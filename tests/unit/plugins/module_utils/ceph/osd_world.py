@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import errno
+import hashlib
 import json
 import os
 import struct
@@ -154,6 +155,20 @@ class OsdWorld:
 
     def bytes(self, name: str) -> bytes:
         return (self.tree.root / "dev" / name).read_bytes()
+
+    def digest(self, name: str) -> str:
+        """Of the whole disk, without reading the holes of its sparse file."""
+        with (self.tree.root / "dev" / name).open("rb", buffering=0) as file:
+            found, end = hashlib.sha256(b"%d" % file.seek(0, os.SEEK_END)), 0
+            while True:
+                try:
+                    start = file.seek(end, os.SEEK_DATA)
+                except OSError as error:
+                    if error.errno != errno.ENXIO:
+                        raise
+                    return found.hexdigest()
+                end = file.seek(start, os.SEEK_HOLE)
+                found.update(b"%d" % start + os.pread(file.fileno(), end - start, start))
 
     def put(self, name: str, content: bytes, size: int = 64 * MIB) -> None:
         self.tree.image(name, content, size)

@@ -164,7 +164,10 @@ def test_facts(world: World) -> None:
 def test_facts_of_a_bare_machine(world: World) -> None:
     bare(world)
     facts = membership.cluster_info(read(world), [], None)
-    assert {name: facts[name] for name in ("member", "name", "nodeid", "nodes", "unfinished", "votes")} == {
+    assert {
+        name: facts[name]
+        for name in ("member", "name", "nodeid", "nodes", "unfinished", "half", "half_joined", "votes")
+    } == {
         "member": False,
         "name": None,
         "nodeid": None,
