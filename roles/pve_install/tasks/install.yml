@@ -27,7 +27,8 @@
 
 - name: Show what would be installed
   ansible.builtin.debug:
-    msg: "Would install {{ inventory_hostname }} on {{ [pve_install_disks | default('selected disks')] | flatten | join(' and ') }}"
+    msg: >-
+      Would install {{ inventory_hostname }} on {{ [pve_install_disks | default('selected disks')] | flatten | join(' and ') }}
   when: ansible_check_mode
 
 - name: Install
