@@ -42,15 +42,19 @@ def _storage(wanted: Mapping[str, Any], row: Mapping[str, Any] | None, machine: 
 
 def _login(wanted: Mapping[str, Any], secret: str) -> tuple[str, str | None]:
     host, pin = wanted["server"], wanted.get("fingerprint")
+    token = "!" in wanted["username"]
     session = HttpSession(
         f"[{host}]" if ":" in host and not host.startswith("[") else host,
         wanted["port"],
-        Token(wanted["username"], secret, BACKUP_SERVER),
+        Token(wanted["username"], secret, BACKUP_SERVER) if token else None,
         fingerprint=pin.replace(":", "").lower().__str__ if pin else None,
         product=BACKUP_SERVER,
     )
     try:
-        session.send("GET", "/version", {}, _SECONDS)
+        if token:
+            session.send("GET", "/version", {}, _SECONDS)
+        else:
+            session.send("POST", "/access/ticket", {"username": wanted["username"], "password": secret}, _SECONDS)
     except AuthError as error:
         return "refused", error.message
     except NotInstalled:

@@ -99,3 +99,11 @@ def test_none_is_kept_and_nobody_is_asked(
 
 def test_before_there_is_a_cluster(tmp_path: Path, asked: dict[str, Any]):
     assert read(tmp_path, [], installed=False)["defined"] is False
+
+
+def test_user_logs_in_with_its_password(tmp_path, monkeypatch):
+    sent = []
+    monkeypatch.setitem(ASKED, "username", "rack@pbs")
+    monkeypatch.setattr(backup_storage.HttpSession, "send", lambda _self, *call: sent.append(call[:3]))
+    assert read(tmp_path, DEFINED)["secret"] == "works"
+    assert sent == [("POST", "/access/ticket", {"username": "rack@pbs", "password": "canary"})]

@@ -249,7 +249,9 @@ class OsdWorld:
 
     def _zero(self, device: str) -> None:
         path = self._file(device)
-        path.write_bytes(path.read_bytes()[:0].ljust(path.stat().st_size, b"\0"))
+        size = path.stat().st_size
+        os.truncate(path, 0)
+        os.truncate(path, size)
 
     def _label(self, device: str, content: bytes) -> None:
         with self._file(device).open("r+b") as file:
@@ -296,7 +298,9 @@ class OsdWorld:
         self.step()
         if params.get("cleanup"):
             for path in (self.tree.root / "dev").glob("sd?"):
-                if row["uuid"].encode() in path.read_bytes()[:4096]:
+                with path.open("rb") as file:
+                    head = file.read(4096)
+                if row["uuid"].encode() in head:
                     self._zero(f"/dev/{path.name}")
 
     # -- its commands
