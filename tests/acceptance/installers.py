@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections.abc import Sequence
 
 from rack.provision import proxy_url
@@ -32,14 +33,17 @@ sed -e 's,debian/pve,debian/ceph-squid,' -e 's/pve-enterprise/enterprise/' pve-e
 """
 _IFUPDOWN = r"""
 apt-get -q update
-apt-get -qy install --purge ifupdown dhcpcd-base ifupdown2-
+apt-get -qy purge ifupdown2
+apt-get -qy install ifupdown dhcpcd-base
 printf '%s\n' 'source /etc/network/interfaces.d/*' '' 'auto lo' 'iface lo inet loopback' '' \
     "allow-hotplug $1" "iface $1 inet dhcp" > /etc/network/interfaces
 systemctl enable networking
 rm -f /run/network/ifstate*
 ip -4 address flush scope global
-# as udev does on a real machine
-systemctl start "ifup@$1"
+# a container has no udev, which would announce the interface and bring it up
+echo nodev >> /etc/dhcpcd.conf
+systemd-run --unit hotplug --service-type oneshot --remain-after-exit ifup --allow=hotplug "$1" ||
+    { journalctl --unit hotplug; false; }
 """
 _DNSMASQ = r"""
 apt-get -q update
@@ -64,7 +68,11 @@ def first_nic(site: Site, node: str) -> str:
 
 def debian_on_dhcp(site: Site, node: str) -> None:
     """ifupdown and dhcpcd, with one interface."""
-    shell(site, node, _IFUPDOWN, first_nic(site, node))
+    nic = first_nic(site, node)
+    # dhcpcd insists on this setting of the container's interface, where /proc/sys is read-only
+    setting = f"echo 1 > /proc/sys/net/ipv4/conf/{nic}/promote_secondaries"
+    subprocess.run(["nsenter", f"--target={site.rack.leader(node)}", "--net", "sh", "-c", setting], check=True)
+    shell(site, node, _IFUPDOWN, nic)
 
 
 def dhcp_server(site: Site, node: str, clients: Sequence[str]) -> None:
