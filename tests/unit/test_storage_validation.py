@@ -39,6 +39,12 @@ def test_one_lun_under_different_names_and_variables(verdict):
     assert hosts_with(same, found.errors) == ["pbs1", "pve2", "pve3"]
 
 
+def test_one_wwn_for_osds_is_left_to_preflight(verdict):
+    osds = {"pve_ceph_osds": [{"device": f"/dev/disk/by-id/wwn-0x{WWN}"}]}
+    found = verdict(pve1=osds, pve2=osds)
+    assert [hosts_with("the same disk", one) for one in (found.errors, found.warnings)] == [[], ["pve2"]]
+
+
 @pytest.mark.parametrize(
     ("device", "warned"),
     [

@@ -16,7 +16,7 @@ all:
         pve_ceph_mons: "{{ groups['pve'][:3] }}"
         pve_ceph_network: "{{ site.prefix }}.0/24"
         pve_ceph_osds: [{device: "{{ '/dev/disk/by-id/' ~ disk }}"}]
-        disk: wwn-0x5000c500a1b2c3d4
+        disk: wwn-0x5000c500a1b2c3{{ addresses[inventory_hostname] }}
         pve_storage_definitions:
           - {storage: nas, type: nfs, server: "{{ hostvars[first].ansible_host }}", export: /export, prune-backups: keep-last=3}
         unused: "{{ no_such_variable }}"

@@ -24,3 +24,11 @@ def test_lun_of_two_hosts(transport, wwn, refused):
             "pve_storage_local": [{"name": "thin", "devices": ["/dev/disk/by-path/pci-sdb"]}]
         }
     assert rack.found() == [("fail", host, "disk_unique") for host in refused]
+
+
+def test_lun_as_an_osd_of_all_hosts():
+    rack = Rack()
+    rack.everywhere(ceph_osds=[{"device": "/dev/disk/by-path/pci-sdb"}])
+    for host in HOSTS:
+        rack.facts[host]["disks"][1].update(transport="sas", wwn=f"0x{WWN}")
+    assert rack.found() == [("fail", host, "disk_unique") for host in HOSTS]
