@@ -32,7 +32,9 @@ options:
       - Guests of a dead node to keep, by VMID. They are not started.
       - A guest whose disks are all on shared storages moves to this node.
       - A replicated guest moves to a node that has replicas of all its local disks, this one if possible. It loses what it wrote
-        after the last replication.
+        after the last replication. With several replicas, run the module on the node with the latest one. Those of disabled jobs
+        are only used if there is no other job.
+      - A guest with a path or a PCI address of the dead node is refused, unless the path has C(shared=1).
     type: list
     elements: int
     default: []

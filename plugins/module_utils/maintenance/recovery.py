@@ -28,6 +28,16 @@ def config_path(guest: Guest, node: str) -> str:
     return f"/etc/pve/nodes/{node}/{kind}/{guest['vmid']}.conf"
 
 
+def _of_host(slot: str, value: str) -> bool:
+    """Whether a setting names something by its path or bus address on the node."""
+    if slot.startswith("hostpci"):
+        return "mapping=" not in value
+    disk = re.fullmatch(r"rootfs|(?:mp|scsi|virtio|ide|sata)\d+", slot)
+    # an ID names the same disk everywhere, or none
+    path = value.startswith("/") and not value.startswith("/dev/disk/by-id/")
+    return bool(disk) and path and {"shared=1", "media=cdrom"}.isdisjoint(value.split(","))
+
+
 class Recovery:
     """C(homes): by VMID, the new node of each guest that C(place) found one for."""
 
@@ -37,19 +47,28 @@ class Recovery:
 
     def place(self, guest: Guest) -> Iterator[Finding]:
         vmid, title, path = int(guest["vmid"]), located.title(guest), config_path(guest, guest["node"])
-        volumes = self._local_volumes(path)
+        # snapshots follow
+        current = (self.machine.read(path) or "").partition("\n[")[0]
+        settings = dict(re.findall(r"^(\w+): *(?:file=|volume=)?(.+)$", current, re.MULTILINE))
+        if bound := [slot for slot, value in settings.items() if _of_host(slot, value)]:
+            problem = f"{listed(bound)} of {title} would be a different disk, directory or device on another node"
+            yield Finding("recover", problem, f"Copy {path} to a safe place, remove these lines from it, and run again")
+            return
+        volumes = self._local_volumes(settings)
         if not volumes:
             self.homes[vmid] = self.machine.hostname
             return
         jobs = [job for job in self.api.get("/cluster/replication") if int(job["guest"]) == vmid]
-        targets = {str(job["target"]) for job in jobs} - {guest["node"]}
+        # the replica of a stopped job may be months old, and would overwrite the others
+        active = [job for job in jobs if not (int(job.get("disable") or 0) or job.get("remove_job"))]
+        targets = {str(job["target"]) for job in active or jobs} - {guest["node"]}
         online = {str(row["node"]) for row in self.api.get("/nodes") if row["status"] == "online"}
         lacking = {node: self._lacking(node, vmid, volumes) for node in sorted(targets & online)}
         best = min(lacking, key=lambda node: (len(lacking[node]), node != self.machine.hostname), default=None)
         if best and not lacking[best]:
             self.homes[vmid] = best
             problem = f"{title} continues from its replica on {best}, without what it wrote after the last replication"
-            yield Finding("recover", problem, warning=True)
+            yield Finding("recover", problem, "" if active else "Its job is disabled: check its age", warning=True)
         elif away := sorted(targets - online):
             yield Finding("recover", f"{title} is replicated to {listed(away)}, which is offline", "Start it first")
         elif best and len(lacking[best]) < len(volumes):
@@ -68,12 +87,12 @@ class Recovery:
         old, new = config_path(guest, guest["node"]), config_path(guest, self.homes[int(guest["vmid"])])
         self.machine.path(old).rename(self.machine.path(new))
 
-    def _local_volumes(self, path: str) -> dict[str, str]:
-        """Volume IDs by slot, without those of snapshots."""
+    def _local_volumes(self, settings: Mapping[str, str]) -> dict[str, str]:
+        """Volume IDs by slot."""
         shared = {str(row["storage"]) for row in self.api.get("/storage") if int(row.get("shared") or 0)}
-        current = (self.machine.read(path) or "").partition("\n[")[0]
-        settings = re.findall(r"^(\w+): *(?:file=|volume=)?(.+)$", current, re.MULTILINE)
-        return {slot: value.partition(",")[0] for slot, value in settings if storages_of([(slot, value)]) - shared}
+        return {
+            slot: value.partition(",")[0] for slot, value in settings.items() if storages_of([(slot, value)]) - shared
+        }
 
     def _lacking(self, node: str, vmid: int, volumes: Mapping[str, str]) -> list[str]:
         """The slots whose volumes a node does not have. A job proves nothing: it may never have run."""

@@ -236,3 +236,24 @@ def test_guest_that_arrives_during_the_removal_is_kept(api, monkeypatch):
     monkeypatch.setattr(removal.Removal, "_strike", lambda *_arguments: api.write("nodes/pve3/lxc/140.conf", "a: 1"))
     assert "/etc/pve/nodes/pve3 was kept" in run(api, recover=[130])["msg"]
     assert api.read("nodes/pve3/lxc/140.conf") == "a: 1"
+
+
+def test_replica_of_a_disabled_job_is_passed_over(api, monkeypatch):
+    replicated(api, monkeypatch, pve1=[0, 1], pve2=[0, 1])
+    api.write("replication.cfg", api.read("replication.cfg").replace("pve1\n", "pve1\n\tdisable 1\n"))
+    assert run(api, recover=[130])["changes"][0]["to"] == "pve2"
+
+
+@pytest.mark.parametrize(
+    ("line", "refused"),
+    [
+        ("scsi1: /dev/sdb", True),
+        ("hostpci0: 01:00", True),
+        ("scsi1: /dev/a,shared=1", False),
+        ("hostpci0: mapping=gpu", False),
+    ],
+)
+def test_guest_gets_no_disk_of_the_surviving_node(api, line, refused):
+    api.write("nodes/pve3/qemu-server/130.conf", f"name: shop\n{line}\n")
+    result = run(api, recover=[130])
+    assert ("would be a different disk" in result.get("msg", ""), api.writes == []) == (refused, refused)
