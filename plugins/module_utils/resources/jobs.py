@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ..core.effects import DESTROYS
 from ..core.findings import Finding, Invalid, missing
 from ..core.kinds import (
     BOOL,
@@ -33,6 +34,7 @@ from ..core.kinds import (
     within,
 )
 from ..core.resource import Field, Item, Reference, Resource, Variant
+from . import retention
 from .access.pools import Pool
 from .cluster import Guest, Node
 from .storage import Storage
@@ -133,6 +135,12 @@ class BackupJob(Resource):
         Field("dumpdir", f"Directory for the backups. {_ROOT}", PATH),
         Field("script", f"Hook script. {_ROOT}", PATH),
     )
+
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        # without its own, the retention of the storage applies, which may be shorter
+        if retention.is_shortened(change) or "prune-backups" in change.to_unset:
+            yield DESTROYS
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         """One way to select guests takes the place of another, as the API does it."""

@@ -15,11 +15,11 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ..core.effects import INTERRUPTS
+from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid
 from ..core.kinds import BOOL, BWLIMIT, DIRECTORIES, FINGERPRINT, HOSTS, INT, JSON, PATH, PRUNE, SET, SIZE, SWITCH, TEXT
 from ..core.resource import Field, Item, Reference, Resource, Variant
-from . import cluster
+from . import cluster, retention
 from .cluster import Node
 
 # What each plugin of PVE::Storage declares in plugindata(). Anything else it drops with a warning in a log.
@@ -506,6 +506,8 @@ class Storage(Resource):
 
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
+        if retention.is_shortened(change):
+            yield DESTROYS
         if change.action == "update":
             old, new = change.present.values.get("nodes"), change.to_set.get("nodes")
             if change.to_set.get("disable") or (new and (not old or set(old) - set(new))):

@@ -14,6 +14,7 @@ from ...core.effects import DESTROYS
 from ...core.findings import Finding
 from ...core.kinds import BOOL, CALENDAR, INT, option_name
 from ...core.resource import Field, Item
+from ..retention import keeps_fewer
 from .common import (
     AUTHID,
     COMMENT,
@@ -97,7 +98,7 @@ class PruneJob(BackupServerResource):
         """Whether the job removes backups that it has kept so far."""
         before, after = _before_and_after(change)
         old, new = ({} if job.get("disable") else _retention(job) for job in (before, after))
-        if new and (not old or _moved(before, after) or any(new.get(name, 0) < count for name, count in old.items())):
+        if keeps_fewer(old, new) or (new and _moved(before, after)):
             yield DESTROYS
 
 

@@ -73,3 +73,15 @@ def test_removed_zone(api, monkeypatch):
     api.call("PUT", "/cluster/sdn")
     step = {"step": "sdn", "modules": {"sdn": {"zones": [{"zone": "lab"}], "state": "deleted"}}}
     assert planned(api, monkeypatch, step) == [("sdn", "change", "delete sdn lab destroys")]
+
+
+@pytest.mark.parametrize(
+    ("keep", "effect"), [({"keep_last": 1}, " destroys"), ({"keep_last": 60}, ""), ({"keep_all": True}, "")]
+)
+@pytest.mark.parametrize("module", ["storage", "backup_job"])
+def test_shorter_retention_destroys(api, monkeypatch, module, keep, effect):
+    old = "\tprune-backups keep-last=30\n"
+    api.write("storage.cfg", f"dir: data\n\tpath /srv\n\tcontent backup\n{old}")
+    api.write("jobs.cfg", f"vzdump: data\n\tall 1\n\tschedule daily\n\tstorage data\n{old}")
+    step = {"step": "all", "modules": {module: {"config": [{"name": "data", "prune_backups": keep}]}}}
+    assert planned(api, monkeypatch, step) == [("all", "change", f"update {module} data: prune_backups{effect}")]
