@@ -139,7 +139,14 @@ class Devices:
         stated = {key: value for key, value in settings.items() if key != "bridge" or key in self.stated}
         self._first("networks", "net0", {**implied, "bridge": settings["bridge"]}, stated, fallback={})
         table = self.values.get("networks", {})
-        if isinstance(table, Mapping) and "net0" not in table and (self._copied or NETWORK & set(self.stated)):
+        if not isinstance(table, Mapping):
+            return
+        if "net0" in table:
+            own = table["net0"]
+            loose = isinstance(own, Mapping) and "address" in self.entry and not {"bridge", "ip", "ip6"} & own.keys()
+        else:
+            loose = self._copied or not NETWORK.isdisjoint(self.stated)
+        if loose:
             self.adapt.add("net0")
 
     def _first(self, option: str, slot: str, implied: Item, stated: Item, fallback: Item) -> None:
@@ -157,6 +164,10 @@ class Devices:
         if not short and {"bridge", "ip", "ip6"} & own.keys():
             # it is complete, and may be in another network than the default one
             stated = {}
+        if option in self.entry:
+            # its own bridge may carry the VLAN already, and its own address may have another gateway
+            apart = {key for key, owner in (("tag", "bridge"), ("gw", "ip"), ("gw6", "ip6")) if owner in own}
+            stated = {key: value for key, value in stated.items() if key not in apart}
         stated = {**own, **stated} if short and option not in self.entry else {**stated, **own}
         if not stated and slot not in table:
             self.create_only.add(place)

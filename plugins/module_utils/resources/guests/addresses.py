@@ -22,7 +22,9 @@ def drop_stale(values: Item, present: Item, untag: Collection[str]) -> None:
                     continue
                 before, after, via = _fixed(old.get(address)), _fixed(entry[address]), _fixed(old.get(gateway))
                 # a routed address has its gateway outside of the subnet, before and afterwards
-                routed = before and after and via and via.ip not in before.network
+                outside = before and via and via.ip not in before.network
+                same = before and after and after.network == before.network
+                routed = outside and after and via and (same or after.network.num_addresses == 1 or via.is_link_local)
                 if via and not routed and not (after and via.ip in after.network):
                     entry.setdefault(gateway, None)
                 moved = before and not routed and not (after and after.network.overlaps(before.network))

@@ -260,9 +260,11 @@ class ManagedGuest(Guest):
         actual = hardware.actual_slots(values, present)
         for part in (one for one in self.parts if values.get(one.option)):
             now, devices = part.by_slot(present.get(part.option)), {}
-            for slot, entry in part.by_slot(values[part.option]).items():
+            # what names a slot itself comes last, and wins
+            for slot, entry in sorted(part.by_slot(values[part.option]).items(), key=lambda one: one[0] not in actual):
                 found = actual.get(slot, slot)
-                devices[found] = entry and creation.device(entry, now.get(found), part.place(slot), paths)
+                device = entry and creation.device(entry, now.get(found), part.place(slot), paths)
+                devices[found] = None if device is None else {**(devices.get(found) or {}), **device}
             values[part.option] = devices[part.slot] if part.single else devices
         # a new clone stays in the VLAN of its source
         addresses.drop_stale(values, present, () if unfinished else [actual.get(slot, slot) for slot in loose])

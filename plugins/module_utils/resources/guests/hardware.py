@@ -35,9 +35,11 @@ def actual_slots(values: Item, present: Item) -> dict[str, str]:
     found = _drives(values.get("disks") or {}, loose, present)
     networks = values.get("networks") or {}
     for slot in (one for one in loose if one.startswith("net") and one not in present.get("networks", ())):
-        others = set(present.get("networks", ())) - {*networks, *found.values()}
-        if others:
-            found[slot] = _in_order(others)[0]
+        first = next(iter(_in_order(set(present.get("networks", ())) - {*found.values()})), "")
+        own = networks.get(first, {})
+        # an interface that the item removes or connects by its slot is another one
+        if first and own is not None and not {"bridge", "ip", "ip6"} & own.keys():
+            found[slot] = first
             found[slot.replace("net", "ipconfig")] = found[slot].replace("net", "ipconfig")
     return found
 
@@ -50,7 +52,9 @@ def _drives(wanted: Mapping[str, Entry | None], loose: Collection[str], present:
     found = {slot: inserted[one["file"]] for slot, one in drives.items() if one.get("file") in inserted}
     for slot in [one for one in drives if one not in found]:
         taken = {*fixed, *found.values()}
-        order = (one for one in (slot, *present.get("boot", ()), *_in_order(now)) if one in now and one not in taken)
+        # the boot disk stays the boot disk when the item lists its slot, too
+        others = taken - given(wanted).keys() | {*found.values()} if media(drives[slot]) == "disk" else taken
+        order = (one for one in (slot, *present.get("boot", ()), *_in_order(now)) if one in now and one not in others)
         same = next((one for one in order if media(now[one]) == media(drives[slot])), None)
         found[slot] = same or free_drive(slot, {*taken, *now})
     return found

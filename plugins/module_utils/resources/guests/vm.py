@@ -320,7 +320,7 @@ class VirtualMachine(ManagedGuest):
         Field("hugepages", "Size of hugepages in MiB.", choices=["any", "2", "1024"]),
         Field("balloon", "Minimum memory in MiB with ballooning. V(0) disables ballooning.", INT, limits=(0, 2**31)),
         Field("ostype", "Operating system, such as V(l26) for Linux or V(win11).", generated=True),
-        Field("bios", "Firmware.", default="seabios", choices=["seabios", "ovmf"]),
+        Field("bios", "Firmware.", default="seabios", choices=["seabios", "ovmf"], generated=True),
         Field(
             "machine",
             "Machine type, such as V(q35). Without a version, Windows VMs keep the one that they were created with.",

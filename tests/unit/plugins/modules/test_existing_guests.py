@@ -7,6 +7,7 @@
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import ISO, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import APP, ERP, IMAGE, WEB, Node
 
@@ -143,3 +144,36 @@ def test_mistyped_boolean_is_an_error(value):
 def test_mistyped_options_are_errors(node):
     assert "discard: expected a boolean" in node.refusal(ERP | {"disks": {"ide0": {"discard": "no!"}}})
     assert "create_only: no option" in node.refusal(ERP | {"cores": 1, "create_only": ["core"]})
+
+
+def test_disk_grows_the_boot_disk_whose_slot_is_listed_too(node):
+    writes = node.apply(ERP | {"disk": "100G", "disks": {"ide0": {"ssd": True}}})
+    assert [(call, list(params)) for call, params in writes] == [("resize", ["disk", "size"]), ("config", ["ide0"])]
+    assert writes[0][1] == {"disk": "ide0", "size": "100G"}
+
+
+def test_vlan_goes_to_the_first_interface_whose_slot_is_listed_too(node):
+    node.of(ERP, "config", "PUT", net2="virtio,bridge=vmbr2")
+    writes = node.apply(ERP | {"vlan": 8, "networks": {"net1": {"firewall": True}}})
+    assert writes == config(net1="bridge=vmbr1,firewall=1,macaddr=BC:24:11:00:00:01,model=e1000,tag=8")
+
+
+def test_tag_is_removed_from_an_interface_with_other_settings(node):
+    edit = {"address": "dhcp", "networks": {"net0": {"firewall": True}}}
+    assert node.apply(APP | edit) == interface("firewall=1,ip=dhcp")
+
+
+def test_routed_guest_loses_gateway_and_tag_in_an_ordinary_subnet(node):
+    node.of(APP, "config", "PUT", **interface("ip=10.2.0.5/32,gw=10.1.0.1,tag=5")[0][1])
+    assert node.apply(APP | {"address": "10.3.0.5/24"}) == interface("ip=10.3.0.5/24")
+
+
+def test_complete_interface_gets_no_tag_or_gateway(node):
+    node.of(APP, "config", "PUT", **interface("ip=192.168.30.5/24")[0][1])
+    own = {"name": "lan0", "bridge": "vmbr1", "ip": "192.168.30.5/24"}
+    assert node.apply(APP | {"address": "192.168.30.5", "vlan": 30, "networks": {"net0": own}}) == []
+
+
+def test_module_keeps_the_firmware_when_it_replaces(node):
+    assert node.module(VirtualMachine, config=[{"vmid": 200, "name": "erp"}], state="replaced")["changed"]
+    assert node.of(ERP, "config")["bios"] == "ovmf"
