@@ -116,6 +116,12 @@ changes:
   elements: dict
   sample:
     - {name: tank, devices: [/dev/disk/by-id/nvme-SAMSUNG_S5Y1NX0], filesystem: zfs, raidlevel: single}
+wwns:
+  description: World Wide Names of the listed disks that other nodes may see, too. Without SATA, NVMe and USB disks.
+  returned: success
+  type: list
+  elements: str
+  sample: [600144f028f88a0000005037a95d0001]
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -11,17 +11,11 @@ from collections.abc import Iterator, Mapping
 
 from ..module_utils.resources.file_systems import CLASSES
 
-HINT = "Only one host can use a disk. For a LUN that nodes share, see SAN in the README of the role pve_storage"
 _OPTIONS = {
     "pve_storage_local": ("devices", *CLASSES),
     "pbs_server_disks": ("devices", *CLASSES),
     "pve_ceph_osds": ("device", "db_device", "wal_device"),
 }
-# As udev, multipath and sysfs write it. The digit 2 or 3 in front is the type of the identifier.
-_WWN = re.compile(
-    r"(?:(?:wwn-)?0x|(?:scsi-|dm-name-|dm-uuid-mpath-)[23]|(?:nvme-|wwn-|dm-name-|dm-uuid-mpath-)?(?:naa|eui|uuid)\.)"
-    r"([0-9a-f][0-9a-f-]{15,})"
-)
 # Without the initiator's own adapter. Arrays may map another LUN to this number for each host.
 _TARGET = re.compile(r"/by-path/.*?-((?:iscsi|fc)-.+-lun-\w+)$")
 
@@ -34,12 +28,6 @@ def claims(variables: Mapping[str, object]) -> Iterator[tuple[str, str]]:
                 place = f"{variable}[{item.get('name') or index}]"
                 yield from ((f"{place}.{option}", str(one)) for option in options for one in _list(item.get(option)))
     yield from (("pve_install_disks", str(one)) for one in _list(variables.get("pve_install_disks")))
-
-
-def wwn(name: str) -> str | None:
-    """The digits of a World Wide Name, also of one in a device path. Other names may repeat on different disks."""
-    match = _WWN.fullmatch(name.rpartition("/")[2].lower())
-    return match[1] if match and match[1].strip("0-") else None
 
 
 def san_path(device: str) -> str | None:

@@ -24,7 +24,7 @@ from ..core.changes import refuse
 from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
 from ..node.machine import Machine
-from . import btrfs, zpool
+from . import btrfs, luns, zpool
 from .file_systems import DATASTORE_SPEC, MOUNTS, NODE_MOUNTS, STORAGE_SPEC, FileSystem, check, unusable
 
 if TYPE_CHECKING:
@@ -225,6 +225,11 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
             if one.kind == "zfs" and any(one.on(disk) for disk in present.all.values() if disk.facts["boot"])
         }
         added = unlisted(client.node if api else "", [one for one in wanted if one.name not in boot], known)
+        if api:
+            joined = [one for one in wanted if one.name in known and one in (*added, *planned.missing)]
+            refuse(
+                [found.inside("config") for one in joined for found in luns.taken(api, present, one, known[one.name])]
+            )
         if api and not module.check_mode:
             create(api, present, planned.missing)
             for step in planned.steps:
@@ -232,4 +237,5 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
             publish(api, added, known)
     created = [one.summary() for one in [*planned.missing, *planned.steps]]
     created += [{**one.summary(), "action": "add"} for one in added if one not in planned.missing]
-    return {"changed": bool(created), "changes": created, "diff": {"before": [], "after": created}}
+    wwns = {} if client.product is BACKUP_SERVER else {"wwns": luns.claimed(present, wanted)}
+    return {"changed": bool(created), "changes": created, **wwns, "diff": {"before": [], "after": created}}

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
+from ...module_utils.resources import luns
 from .. import disk_claims
 from . import network
 from .limits import Machine, number
@@ -213,15 +214,13 @@ def ceph(machines: Sequence[Machine]) -> Iterator[Finding]:
 
 def shared_disks(machines: Sequence[Machine]) -> Iterator[Finding]:
     """One LUN that several hosts take for their own, under any name."""
-    yield from _shared(machines, "disk_unique", "disk (WWN)", _claimed, disk_claims.HINT)
+    yield from _shared(machines, "disk_unique", "disk (WWN)", _claimed, luns.HINT)
 
 
 def _claimed(machine: Machine) -> set[str]:
-    """Cheap disks and USB adapters repeat their WWNs, and cannot be shared anyway."""
     variables = {"pve_ceph_osds": machine.osds, **machine.declared.get("disks", {})}
     disks = [find(machine, device) for _place, device in disk_claims.claims(variables)]
-    names = [disk.get("wwn") or "" for disk in disks if disk and disk["transport"] not in ("sata", "nvme", "usb")]
-    return set(filter(None, map(disk_claims.wwn, names)))
+    return luns.shareable(filter(None, disks))
 
 
 CHECKS: tuple[Check, ...] = (clones, skew, clocks, names, ceph, shared_disks)

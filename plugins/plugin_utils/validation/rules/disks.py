@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
+from ....module_utils.resources import luns
 from ....module_utils.resources.file_systems import CLASSES, FileSystem, check
 from ... import disk_claims
 from ...findings import Place
@@ -42,13 +43,13 @@ def shared_disks(inventory: Inventory) -> Iterator[Finding]:
     owners: dict[str, Place] = {}
     for host in inventory.all():
         for path, device in disk_claims.claims(host.values):
-            place, wwn = Place(host.name, path), disk_claims.wwn(device)
+            place, wwn = Place(host.name, path), luns.wwn(device)
             identity = wwn or disk_claims.san_path(device)
             if identity and (other := owners.setdefault(identity, place)).host != host.name:
                 problem = f"{device} {'is' if wwn else 'may be'} the same disk as in {other.path} on {other.host}"
                 # released inventories have this. Preflight refuses it if the hosts really share the disk.
                 osds = all(one.path.startswith("pve_ceph_osds") for one in (place, other))
-                yield place.finding(problem, disk_claims.HINT, warning=osds or not wwn)
+                yield place.finding(problem, luns.HINT, warning=osds or not wwn)
 
 
 RULES = (local_storages, shared_disks)
