@@ -248,7 +248,7 @@ class Machine:
         """{name: version}, None if not installed. Names are as in apt; with C(NAME=VERSION), other versions do not count."""
         if not names:
             return {}
-        asked = [re.split("[=/]", name, maxsplit=1)[0] for name in names]
+        asked = [re.split("[=/]", name, maxsplit=1)[0] or name for name in names]
         installed = {}
         for line in self.cli.run(commands.DPKG_QUERY, packages=asked).stdout.splitlines():
             package, version, status = line.split("\t")

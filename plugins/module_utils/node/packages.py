@@ -53,7 +53,7 @@ KEEP = Command(("apt-mark", "manual"), rest="packages")
 
 # apt-get removes a package whose name ends in a dash, and takes other texts for options or patterns
 _FORMS = {
-    "name": (r"[a-z0-9][a-z0-9+.-]+(?::[a-z0-9-]+)?(?:[=/][\w.+:~*-]+)?(?<!-)", "a package name"),
+    "name": (r"/.+\.deb|[a-z0-9][a-z0-9+.*?-]+(?::[a-z0-9-]+)?(?:[=/][\w.+:~*-]+)?(?<!-)", "a package name"),
     "reload": (r"\w[\w@:.\\-]*", "a service name"),
     "answers": (r" *\S+\s+\S+\s+\S.*\n?", "PACKAGE QUESTION TYPE VALUE"),
 }
@@ -127,7 +127,7 @@ def converge(module: Options) -> dict[str, Any]:
     machine = Machine()
     # no error, because the same run may upgrade the node first
     if module.check_mode and module.params["ceph"] and (problem := ceph_keys.obstacle(machine, _ceph(machine))):
-        module.warn(f"{problem} If the node has guests or is in a cluster, run the playbook upgrade.yml first.")
+        module.warn(f"{problem} If the node is in service, run the playbook upgrade.yml first.")
     return ensure(machine, module.params, check=module.check_mode)
 
 

@@ -85,3 +85,9 @@ def test_dhclient_is_installed_before_ifupdown2(machine, monkeypatch, main, swap
     client = [Call(f"{APT} install isc-dhcp-client")] * swaps
     calls = [Call(DPKG), query("proxmox-ve"), Call(UPDATE), plan, *client, Call(f"{APT} install proxmox-ve")]
     assert run(machine, monkeypatch, *calls, name=["proxmox-ve"])["changed"] is True
+
+
+@pytest.mark.parametrize("name", ["zabbix-agent2-plugin-*", "/root/Agent_1.0~rc1_amd64.deb"])
+def test_patterns_and_files_reach_apt(machine, monkeypatch, name):
+    calls = [Call(DPKG), query(name), Call(UPDATE), Call(f"{APT} install {name}")]
+    assert run(machine, monkeypatch, *calls, name=[name])["installed"] == [name]
