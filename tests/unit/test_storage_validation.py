@@ -1,5 +1,9 @@
 """Validation of LUNs that several hosts claim, and of backup servers that would fill up or lose backups."""
 
+import json
+import re
+from pathlib import Path
+
 import pytest
 import yaml
 from validate_in_process import judge
@@ -72,3 +76,12 @@ def test_pull_job_above_the_namespace_of_a_cluster(verdict, more, warned):
     client = {"pve_backup_storages": [{"storage": "pbs", "host": "pbs1", "datastore": "store1", "namespace": "rack"}]}
     found = verdict(pve1=client, pve2=client, pve3=client, pbs1={"pbs_server_sync_jobs": [job]})
     assert (found.errors, hosts_with("can remove the namespace rack", found.warnings)) == ([], warned)
+
+
+@pytest.mark.parametrize("example", ["homelab", "single", "two_node"])
+def test_documented_recovery_validates_without_backup_jobs(example):
+    root = Path(__file__).parents[2]
+    ((tags, extra),) = re.findall(r"site\.yml --skip-tags (\S+) -e '(.+)'", (root / "docs/backup.md").read_text())
+    assert json.loads(extra) == {"pve_backup_jobs": []}
+    skipped = [f"--skip-tags={tag}" for tag in tags.split(",")]
+    assert judge(root / "inventories" / example, json.loads(extra), skipped).errors == []
