@@ -2,7 +2,7 @@
 bugfixes:
   - >-
     pve_host, pve_ceph - upgrade a fresh node from the ISO before it gets Ceph, whose new keys its packages reject. An outdated
-    node with guests or in a cluster stops the run until ``upgrade.yml`` has run.
+    node that is in service stops the run until ``upgrade.yml`` has run.
   - pve_host, pve_network - enterprise repositories no longer stop the run before the subscription key can be set.
   - pve_host, pve_network, pbs_server - a host on DHCP gets dhclient with ifupdown2, so that it has an address after a reboot.
   - apt_repositories - ``debian`` no longer adds components such as ``non-free-firmware`` to third-party repositories.

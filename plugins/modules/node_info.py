@@ -155,6 +155,9 @@ node:
     packages:
       description: Version of each package, null if not installed.
       type: dict
+    ceph_key_rejected:
+      description: Whether C(libpve-storage-perl) is too old for the key of the cluster's own Ceph. With V(ceph).
+      type: bool
     dpkg_unfinished:
       description: Whether an interrupted dpkg left packages half installed. With V(packages).
       type: bool
@@ -357,6 +360,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
+from ..module_utils.node import ceph_keys
 from ..module_utils.node.hardware import firmware
 from ..module_utils.node.machine import SERVICES, Machine, require_root
 
@@ -416,6 +420,7 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node["disabled"] = [name for name, (_state, disabled) in units.items() if disabled]
     if "ceph" in asked:
         node["ceph"] = _ceph(module, machine)
+        node["ceph_key_rejected"] = bool(node["ceph"]["initialized"]) and ceph_keys.rejected(machine)
     if asked & CALLS:
         node |= _api(module, machine, asked & CALLS)
     return {"changed": False, "node": node}

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ..core.errors import ApiError, ProxmoxError
+from ..node import ceph_keys
 from ..node.files import TimedCalls
 from ..node.machine import Machine
 from .certificates import fingerprint
@@ -50,10 +51,18 @@ def read_status(machine: Machine, readers: Mapping[str, Reader]) -> dict[str, An
         seconds = STORAGE_SECONDS if part == "storage" else CALL_SECONDS
         try:
             read |= reader(Client(session, timeout=seconds, local=True), machine.hostname)
+            if part == "storage":
+                _explain(machine, read["storage"])
         except ProxmoxError as error:
             errors.append(str(error))
     api |= {"answers": True, "error": "; ".join(errors) or None, "certificates": read.pop("certificates", {})}
     return {"api": api, **read}
+
+
+def _explain(machine: Machine, storages: Iterable[dict[str, Any]]) -> None:
+    for one in storages:
+        if one["error"]:
+            one["error"] = ceph_keys.storage_error(machine, one["storage"], one["type"]) or one["error"]
 
 
 def _certificates(client: Client, node: str) -> dict[str, Any]:

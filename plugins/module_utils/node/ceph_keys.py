@@ -36,11 +36,36 @@ class Versions:
         return cls(found.get("Installed", ""), found.get("Candidate", ""))
 
 
+def outdated(library: str | None) -> bool:
+    """Whether this version of the library is known to reject long keys."""
+    return (9,) <= _numbers(library or "") <= (9, 1, 7)
+
+
+def explain(reason: str) -> str | None:
+    if re.search(r"Not a proper \w+ authentication file", reason):
+        return f"If the key ends in a single '=', {LIBRARY} is too old for it. {HINT}"
+    return None
+
+
+def rejected(machine: Machine, path: str = _ADMIN_KEYRING) -> bool:
+    """Whether a keyring or a secret file has a long key that the installed library cannot read."""
+    long_key = re.search(r"^\s*(?:key\s*=\s*)?[A-Za-z0-9+/]+=$", machine.read(path) or "", re.MULTILINE)
+    return bool(long_key) and outdated(machine.packages([LIBRARY])[LIBRARY])
+
+
+def storage_error(machine: Machine, storage: str, kind: str) -> str | None:
+    """The list of storages does not say why one is inactive."""
+    suffix = {"rbd": "keyring", "cephfs": "secret"}.get(kind)
+    if suffix and rejected(machine, f"/etc/pve/priv/ceph/{storage}.{suffix}"):
+        return f"{LIBRARY} is too old for its key. {HINT.rstrip('.')}"
+    return None
+
+
 def obstacle(machine: Machine, ceph: Versions) -> str | None:
     """Why the node needs an upgrade first. Before Ceph is installed, any pending update of the library counts."""
     library = Versions.read(machine, LIBRARY)
     where, version = f"{machine.hostname}: {LIBRARY} {library.installed}", ceph.installed or ceph.candidate
-    if (9,) <= _numbers(library.installed) <= (9, 1, 7) and _long_keys(machine, _numbers(version)):
+    if outdated(library.installed) and _long_keys(machine, _numbers(version)):
         return f"{where} rejects the keys of Ceph {version}."
     if not ceph.installed and library.installed and library.candidate not in ("", library.installed):
         return f"{where} may reject the keys of a current Ceph, and {library.candidate} is available."

@@ -19,6 +19,7 @@ from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid
 from ..core.kinds import BOOL, BWLIMIT, DIRECTORIES, FINGERPRINT, HOSTS, INT, JSON, PATH, PRUNE, SET, SIZE, SWITCH, TEXT
 from ..core.resource import Field, Item, Reference, Resource, Variant
+from ..node import ceph_keys
 from . import cluster, retention
 from .cluster import Node
 
@@ -530,4 +531,4 @@ class Storage(Resource):
             return f"This node cannot reach {where}. Make it reachable, or set disable: true for now."
         if "no quorum" in reason:
             return "The cluster has no quorum, so its configuration is read-only. See 'pvecm status'."
-        return None
+        return ceph_keys.explain(reason)

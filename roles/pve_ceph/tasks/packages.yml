@@ -16,4 +16,6 @@
     record: ceph
     ceph: true
     background: "{{ __pve_ceph_background }}"
-  when: __pve_ceph_install or __pve_ceph_repository_result is changed or __pve_ceph_planned.new | default(false)
+  when: >-
+    __pve_ceph_install or __pve_ceph_repository_result is changed or __pve_ceph_planned.new | default(false)
+    or __pve_ceph_node.ceph_key_rejected | default(false)

@@ -114,6 +114,7 @@ __pve_ceph_step:
   modules: "{{ __pve_ceph_node_modules | combine(__pve_ceph_cluster_modules if __pve_ceph_administers else {}) }}"
   work: >-
     {{ (['install Ceph'] if __pve_ceph_install else [])
+       + (['stop until upgrade.yml has run'] if __pve_ceph_node.ceph_key_rejected | default(false) else [])
        + (['create the monitor'] if inventory_hostname in __pve_ceph_plan.mons else [])
        + (['create the manager'] if inventory_hostname in __pve_ceph_plan.mgrs else [])
        + (['create the metadata server'] if inventory_hostname in __pve_ceph_plan.mds else [])

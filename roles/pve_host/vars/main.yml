@@ -51,9 +51,10 @@ __pve_host_microcode: >-
      and not (__pve_host.node.cpu.virtual or __pve_host.node.container) }}
 # For pve_storage_local. Proxmox VE does not depend on them.
 __pve_host_disk_tools: {btrfs: btrfs-progs, xfs: xfsprogs, zfs: zfsutils-linux}
-# Required by the settings
+# Required by the settings, or read by host_upgrade_due
 __pve_host_asked_packages: >-
   {{ ['ceph-base', 'chrony', 'multipath-tools', 'open-iscsi', 'tzdata', 'unattended-upgrades']
+     + ['corosync-qnetd', 'libpve-storage-perl', 'proxmox-backup-server']
      + (__pve_host_microcodes.values() | list)
      + (__pve_host_disk_tools.values() | list) }}
 __pve_host_extra_packages: >-
@@ -102,12 +103,9 @@ __pve_host_missing: >-
      + (pve_host_packages | default([]) | union(__pve_host_extra_packages)
         | reject('in', __pve_host.node.packages | dict2items | selectattr('value') | map(attribute='key')) | list) }}
 __pve_host_key_first: "{{ pve_host_repository == 'enterprise' and not __pve_host_unfinished }}"
-# The packages of the ISO reject the keys of a current Ceph. Only a node that this role has never run on lacks proxmoxer.
 __pve_host_upgrade_due: >-
-  {{ not (__pve_host_unfinished or __pve_host.node.cluster.member) and __pve_host.node.guests == 0
-     and __pve_host.node.packages['ceph-base'] is none
-     and (pve_ceph_mons | default([], true) | length > 0
-          or (pve_ceph_external | default([], true) | length > 0 and not __pve_host.node.python.proxmoxer)) }}
+  {{ __pve_host.node | baremetal.proxmox.host_upgrade_due(mons=pve_ceph_mons | default([], true),
+     external=pve_ceph_external | default([], true) | length) }}
 __pve_host_settings_named: >-
   {{ query('ansible.builtin.varnames', '^pve_host_(timezone|ntp_servers|cmdline|cmdline_absent|modules|module_options'
      ~ '|module_blacklist|sysctl|swappiness|swap|zfs_arc_max|zfs_arc_min|watchdog|unattended_upgrades|iscsi_initiator'

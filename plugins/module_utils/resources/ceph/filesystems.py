@@ -23,6 +23,7 @@ from ...core.findings import Finding, Invalid, listed
 from ...core.kinds import BOOL, INT, SET
 from ...core.resource import Field, Item
 from ...core.wait import Deadline
+from ...node import ceph_keys
 from .common import CephResource, name_taken
 from .pool_defaults import completed, default_sizes
 from .pools import CephPool
@@ -182,7 +183,7 @@ class CephFs(CephResource):
                 f"The pools of a former file system {item['name']} still exist. Remove them (module ceph_pool), or choose"
                 " another name."
             )
-        return None
+        return ceph_keys.explain(reason)
 
     # -- writing
 
