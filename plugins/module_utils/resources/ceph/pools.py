@@ -21,13 +21,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
-from ...core.changes import refuse
+from ...core.changes import Change, Wanted, refuse
 from ...core.effects import MOVES_DATA
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import BOOL, INT, NUMBER, STR, Kind, properties
 from ...core.resource import Field, Item
+from ...node import ceph_keys
 from .common import CephResource, name_taken
 from .crush_rules import CrushRule
 from .pool_defaults import API_SIZES, AUTOSCALER_HINTS, completed, default_sizes
@@ -219,6 +221,7 @@ class CephPool(CephResource):
     }
     # Of new pools. Empty while there is no cluster to ask.
     sizes: Mapping[str, int] = {}
+    wanted: Sequence[Wanted] = ()
 
     # -- reading
 
@@ -274,9 +277,12 @@ class CephPool(CephResource):
             "target_size_ratio": options.get("target_size_ratio"),
             "application": next((one for one in self.field("application").choices if one in applications), None),
             "pools": names,
-            "metadata_hints": [
-                hint for hint in AUTOSCALER_HINTS if any(map(metadata.get("options", {}).get, (hint, f"{hint}_bytes")))
-            ],
+            "metadata_hints": {
+                hint: value
+                for hint in AUTOSCALER_HINTS
+                for value in map(metadata.get("options", {}).get, (hint, f"{hint}_bytes"))
+                if value
+            },
             "storages": found,
             "applications": sorted(applications),
             "half": name not in names and len(pools) == 1,
@@ -312,6 +318,7 @@ class CephPool(CephResource):
         given = {name: api.options[name] for name in self.options if api.options.get(name) is not None}
         refuse([Finding(name, f"expected 1 to 7, found {size}") for name, size in given.items() if not 1 <= size <= 7])
         self.sizes = default_sizes(given)
+        self.wanted = items
         return items
 
     def prepare(self, values: Item, present: Item | None) -> Item:
@@ -360,6 +367,29 @@ class CephPool(CephResource):
                 "add_storages", f"`{name}` is not a valid storage ID", "Rename the pool, or set this to false"
             )
 
+    def arrange(self, changes: Sequence[Any], present: Mapping[str, Any]) -> Sequence[Any]:
+        """The planner only sees the hints of the data. Another value on the metadata is a difference, too."""
+        found = {change.key: change for change in changes}
+        for item in self.wanted:
+            change = found.get(item.key) or Change("update", item.key, item, present.get(item.key))
+            if change.action == "update" and (stale := self._stale_hints(change)):
+                found[item.key] = replace(
+                    change,
+                    present=replace(change.present, values={**change.present.values, **stale}),
+                    to_set={**change.to_set, **{hint: item.values[hint] for hint in stale if item.values[hint]}},
+                    to_unset=(*change.to_unset, *(hint for hint in stale if not item.values[hint])),
+                )
+        return list(found.values())
+
+    def _stale_hints(self, change: Any) -> Item:
+        settled = set(change.wanted.values) - {*change.to_set, *change.to_unset}
+        hints = {
+            hint: self.field(hint).read(value)
+            for hint, value in change.present.raw["metadata_hints"].items()
+            if hint in settled
+        }
+        return {hint: value for hint, value in hints.items() if value != change.present.values.get(hint)}
+
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
         if change.action == "update" and _PLACEMENT & {*change.to_set, *change.to_unset}:
@@ -402,7 +432,7 @@ class CephPool(CephResource):
             return "Proxmox uses the storage to look for images. Enable it on this node until the pool is removed."
         if "yes-i-really-mean-it" in reason and "application" in reason:
             return "Ceph cannot change the application of a pool."
-        return None
+        return ceph_keys.explain(reason)
 
     # -- writing
 

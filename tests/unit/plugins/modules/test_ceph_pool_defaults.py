@@ -92,3 +92,14 @@ def test_metadata_keeps_no_old_autoscaler_setting(monkeypatch, option, value, me
     calls = [STORAGES, *put("ec-metadata", **{option: metadata}), *put("ec-data", **{option: data}), STORAGES]
     result = world(calls, [DATA | hints, METADATA | hints]).run(monkeypatch, config=[{**CODED, option: value}])
     assert result["changed"] is True
+
+
+@pytest.mark.parametrize(
+    ("wanted", "metadata", "changed"),
+    [(0.2, 0.8, True), (0.8, 0.8, True), (0.2, 0.2, False), (0.2, 0, False), (None, 0.8, False)],
+)
+def test_stale_ratio_of_the_metadata(monkeypatch, wanted, metadata, changed):
+    pools = [DATA | {"options": {"target_size_ratio": 0.2}}, METADATA | {"options": {"target_size_ratio": metadata}}]
+    writes = [*put("ec-metadata", target_size_ratio="0"), *put("ec-data", target_size_ratio=str(wanted)), STORAGES]
+    item = CODED | ({"target_size_ratio": wanted} if wanted else {})
+    assert world([STORAGES, *writes * changed], pools).run(monkeypatch, config=[item])["changed"] is changed
