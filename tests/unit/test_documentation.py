@@ -43,7 +43,8 @@ def _playbook(words: list[str]) -> Iterator[str]:
     for tag in ",".join([*given.tags, *given.skip_tags]).split(","):
         if tag and tag not in tags and not tag.isupper():
             yield f"no tag {tag}"
-    for variable in (name for text in given.extra_vars if text[0] != "@" for name in parse_kv(text)):
+    extra = [yaml.safe_load(text) if text[0] == "{" else parse_kv(text) for text in given.extra_vars if text[0] != "@"]
+    for variable in (name for variables in extra for name in variables):
         if variable not in _variables():
             yield f"no variable {variable}"
 
