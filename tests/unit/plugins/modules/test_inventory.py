@@ -191,7 +191,7 @@ def test_guests(cluster: Cluster) -> None:
 @pytest.mark.parametrize("name", sorted(contract_backup.CASES))
 def test_a_backup_server(name: str, tmp_path: Path, monkeypatch: Any) -> None:
     case, resource = contract_backup.CASES[name], contract.table(name)
-    server = BackupStandIn(tmp_path / "node", monkeypatch, "4.0")
+    server = BackupStandIn(tmp_path / "node", monkeypatch, "4.1")
     for file, text in case.files.items():
         server.write(file, text)
     for method, path, params in case.before:
