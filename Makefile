@@ -150,7 +150,9 @@ check $(PARTS) $(LONG_PARTS): export PYTHONPATH := $(PYTHONPATH):$(CURDIR)/tests
 
 # $(call parts,NAMES,JOBS)
 define parts
-rm -f $(STATE)/times
+export RACK_PAYLOADS=$(STATE)/payloads
+rm -rf $(STATE)/times $$RACK_PAYLOADS
+mkdir $$RACK_PAYLOADS
 code=0
 $(MAKE) --no-print-directory --keep-going --jobs=$(2) --output-sync=recurse $(1:%=timed-%) || code=$$?
 printf '\n%s\n' "$(words $(1)) parts in $$((SECONDS / 60)) min:"

@@ -31,5 +31,14 @@ def _cached(pathname, source, *more):
     return code
 
 
+def _share_payloads():
+    """Each ansible-playbook would build these ZIP files again, in a temporary directory of its own."""
+    own = getattr(sys.modules.get("ansible.constants"), "DEFAULT_LOCAL_TMP", None)
+    if own and os.path.isdir(own) and not os.path.lexists(f"{own}/ansiballz_cache"):
+        os.symlink(_payloads, f"{own}/ansiballz_cache")
+
+
+if _payloads := os.environ.get("RACK_PAYLOADS"):
+    os.register_at_fork(before=_share_payloads)
 if _compile and sys.pycache_prefix and os.access(sys.pycache_prefix, os.W_OK):
     zipimport._compile_source = _cached

@@ -153,7 +153,7 @@ class _Inspection:
         """Whether both ends of the disk are all zeros, None on read errors."""
         length = min(MARGIN, size)
         try:
-            return all(self.reader(path)(offset, length).count(0) == length for offset in (0, size - length))
+            return all(self.reader(path)(offset, length) == bytes(length) for offset in (0, size - length))
         except OSError as error:
             self.doubt(f"{path} cannot be read: {error.strerror}")
             return None
