@@ -54,7 +54,8 @@ def for_malformed(good, attempt, *, valid=()):
     valid: forms that are proper names here, with {} for the good one.
     """
     forms = ["", " ", ".", "..", "/", "{}/", "/{}", "../{}", "-{}", "--{}"]
-    parts = st.lists(st.sampled_from(["", ".", "..", good]) | st.text("abz019-%?#* ", max_size=4), max_size=3)
+    # at most one "..", so that a module that fails this test stays inside its temporary directory
+    parts = st.lists(st.sampled_from(["", ".", good]) | st.text("abz019-%?#* ", max_size=4), max_size=3)
     paths = st.builds(
         lambda before, dots, after: "/".join([*before, dots, *after]), parts, st.sampled_from([".", ".."]), parts
     )
