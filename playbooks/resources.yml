@@ -115,7 +115,10 @@
       tags: [always]
 
     - name: Set deprecated results
-      ansible.builtin.import_tasks: ../roles/pve_access/tasks/deprecated.yml
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_access
+        tasks_from: deprecated
+        apply: {tags: [access]}
       tags: [access]
 
     - name: Release the addresses of removed guests

@@ -119,10 +119,17 @@ class Servers:
             "    return answer.data\n"
             "made = call('/access/users/root@pam/token/cap', 'POST')\n"
             "call('/access/acl', 'PUT', {'path': '/', 'role': 'Admin', 'auth-id': 'root@pam!cap'})\n"
+            "call('/access/users', 'POST', {'userid': 'login@pbs', 'password': open(0).read()})\n"
+            "call('/access/acl', 'PUT', {'path': '/', 'role': 'Admin', 'auth-id': 'login@pbs'})\n"
             "print(made['value'])\n"
         )
         done = subprocess.run(
-            [sys.executable, "-c", code], env=self._environment, capture_output=True, text=True, check=False
+            [sys.executable, "-c", code],
+            env=self._environment,
+            input=PASSWORD,
+            capture_output=True,
+            text=True,
+            check=False,
         )
         assert done.returncode == 0, done.stderr
         return done.stdout.strip()
@@ -193,9 +200,9 @@ class Player:
         self.directory = directory
         self.connections = servers.connections()
 
-    def with_password(self) -> dict[str, Any]:
-        kept = {name: value for name, value in self.connections["pve"].items() if not name.startswith("api_token")}
-        return {**kept, "api_user": "login@pve", "api_password": "{{ password }}"}
+    def with_password(self, where: str = "pve") -> dict[str, Any]:
+        kept = {name: value for name, value in self.connections[where].items() if not name.startswith("api_token")}
+        return {**kept, "api_user": f"login@{where}", "api_password": "{{ password }}"}
 
     def play(
         self, calls: Sequence[tuple[Call, Mapping[str, Any]]], *options: str, rescue: bool = False
@@ -329,7 +336,8 @@ def test_in_check_mode_in_earnest_and_again(player: Player, servers: Servers) ->
     assert held.keys() - HOLD_THEM.keys() == set(), held
     assert HOLD_THEM.keys() - held.keys() == set(), "they hold nothing any more"
 
-    player.connections["pve"] = player.with_password()
+    # no token may change a password
+    player.connections |= {where: player.with_password(where) for where in ("pve", "pbs")}
     again = [
         (call, with_option(given, "update_password", "always") if _may(call) else given) for call, given in usual()
     ]

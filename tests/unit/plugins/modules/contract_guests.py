@@ -59,7 +59,6 @@ CASES = {
             "cores",
             "memory",
             "balloon",
-            "bios",
             "ciuser",
             "sshkeys",
             "agent",
