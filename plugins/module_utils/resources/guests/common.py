@@ -20,14 +20,13 @@ from functools import partial
 from typing import Any, ClassVar
 
 from ...core.changes import read_present
-from ...core.errors import ApiError, ProxmoxError, TaskError
 from ...core.findings import Finding, Invalid, missing
-from ...core.kinds import TAGS, option_name, parse_property_string, read_bool
+from ...core.kinds import TAGS, read_bool
 from ...core.plan import Planner
 from ...core.resource import Item, Reference, Resource
 from ...core.run import ResourceModule
 from ...core.wait import Deadline
-from ..cluster import KINDS, Guest, Node
+from ..cluster import KINDS, Node
 from ..mappings import HardwareMapping
 from ..sdn.objects import Vnet
 from ..storage import Storage
@@ -36,6 +35,7 @@ from .fields import CREATION, Part
 from .images import GuestImage, volume_id
 from .located import HOME_TAG, offline
 from .placement import Files, Placement
+from .reading import ExistingGuests, on_offline_node
 from .slots import Entry, given, merged, number_of_bytes
 
 # of a file system, ZFS and LVM
@@ -53,16 +53,14 @@ class GuestModule(ResourceModule):
         return found
 
 
-class ManagedGuest(Guest):
-    """C(type) is that of the API, C(title) the setting with the guest's name, C(parts) its devices.
+class ManagedGuest(ExistingGuests):
+    """C(title) is the setting with the guest's name.
 
     C(asynchronous): whether changes of the configuration are a task.
     """
 
     runner = "resources.guests.common.GuestModule"
-    type: ClassVar[str]
     title: ClassVar[str]
-    parts: ClassVar[Sequence[Part]]
     asynchronous: ClassVar[bool] = False
     # of a new volume, as in Proxmox's own dialog
     new_size: ClassVar[str]
@@ -103,10 +101,6 @@ class ManagedGuest(Guest):
 
     # -- what the subclasses know
 
-    def described(self, part: Part, text: str) -> Item:
-        """A device of a configuration, by Proxmox's names or those of its kind."""
-        return parse_property_string(text, part.short)
-
     def written(self, part: Part, entry: Entry, volume: str = "") -> str:
         """A device as Proxmox takes it. C(volume): the one that it has already."""
         return str(part.entry.write(entry))
@@ -118,94 +112,6 @@ class ManagedGuest(Guest):
     def advice(self, item: Item) -> Iterator[Finding]:
         """Warnings about a whole item."""
         yield from ()
-
-    # -- reading
-
-    def inventory_value(self, items: Sequence[Item]) -> Any:
-        """An inventory that somebody has gathered does not start and stop guests."""
-        return [{name: value for name, value in one.items() if name != "running"} for one in items]
-
-    def names(self, api: Any) -> set[str]:
-        return {str(row["vmid"]) for row in self._listed(api)}
-
-    def _listed(self, api: Any) -> list[Mapping[str, Any]]:
-        return [row for row in api.get("/cluster/resources", type="vm") if row["type"] == self.type]
-
-    def unreadable(self, api: Any) -> Iterable[str]:
-        return [_on_offline_node(self, row) for row in offline(api, self._listed(api))]
-
-    def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
-        return self.named(api, None if identity is None else [identity])
-
-    def named(self, api: Any, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:
-        found = [row for row in self._listed(api) if identities is None or str(row["vmid"]) in identities]
-        running: dict[str, set[str]] = {}
-        api.results.pop("pending", None)
-        away = offline(api, found)
-        if away and identities is not None:
-            raise ProxmoxError(
-                f"{'; '.join(_on_offline_node(self, row) for row in away)}. Nothing was changed.",
-                hint="Start the node, or leave its guests out.",
-            )
-        for row in (one for one in found if one not in away):
-            vmid, node = str(row["vmid"]), str(row["node"])
-            if node not in running:
-                states = api.get(f"/nodes/{node}/{self.type}")
-                running[node] = {str(one["vmid"]) for one in states if one["status"] == "running"}
-            settings = self._settings(api, vmid, node)
-            if settings is not None:
-                yield {**settings, "vmid": vmid, "location": node, "running": vmid in running[node]}
-
-    def _settings(self, api: Any, vmid: str, node: str) -> Item | None:
-        """The configuration with pending changes. None if the guest has been removed in the meantime."""
-        settings: Item = {}
-        waiting = []
-        try:
-            rows = self._created(api, vmid, node)
-        except ApiError as error:
-            if "does not exist" not in error.reason:
-                raise
-            return None
-        for row in rows:
-            if "pending" in row or row.get("delete"):
-                waiting.append(str(row["key"]))
-            if not row.get("delete"):
-                settings[row["key"]] = row.get("pending", row.get("value"))
-        if waiting:
-            api.results.setdefault("pending", {})[vmid] = sorted(waiting)
-        result = {**settings, "texts": {}, "unknown": {}, "waiting": waiting}
-        for part in self.parts:
-            known = {option_name(key) for key in part.entry.keys}
-            entries = {}
-            for slot in (slot for slot in settings if re.fullmatch(part.slot, slot)):
-                result["texts"][slot] = text = str(settings[slot])
-                entry = self.described(part, text)
-                if part.volume and "source" in entry:
-                    # Proxmox notes the size of a physical disk
-                    entry.pop("size", None)
-                if str(entry.get("size", "")).isdigit():
-                    # bytes, where they are no whole number of KiB (format_size in PVE/JSONSchema.pm)
-                    entry["size"] = f"{int(entry['size']) // 1024}K"
-                entries[slot] = {key: value for key, value in entry.items() if option_name(key) in known}
-                # keys of a later version stay as they are
-                result["unknown"][slot] = [f"{key}={value}" for key, value in entry.items() if key not in entries[slot]]
-            result[part.option] = entries.get(part.slot) if part.single else entries or None
-        return result
-
-    def _created(self, api: Any, vmid: str, node: str) -> list[Item]:
-        """Waits for a creation that an earlier run has started."""
-        path = f"/nodes/{node}/{self.type}/{vmid}/pending"
-        rows: list[Item] = api.get(path)
-        if not any(row["key"] == "lock" and row.get("value") in ("create", "clone") for row in rows):
-            return rows
-        for task in api.get(f"/nodes/{node}/tasks", source="active"):
-            # the task of a clone has the VMID of its source
-            if not task.get("endtime") and (task["id"] == vmid or task["type"] in ("qmclone", "vzclone")):
-                try:
-                    api.client.task(task["upid"], api.patience)
-                except TaskError:
-                    continue
-        return list(api.get(path))
 
     # -- planning
 
@@ -442,7 +348,7 @@ class ManagedGuest(Guest):
         for row in others:
             name = row.get("name")
             if name is None and row in away:
-                yield Finding("", f"{_on_offline_node(self, row)}, so a new one may have the same name", warning=True)
+                yield Finding("", f"{on_offline_node(self, row)}, so a new one may have the same name", warning=True)
                 continue
             # the list has the name of a new guest only after some seconds
             name = name or api.get(f"/nodes/{row['node']}/{self.type}/{row['vmid']}/config").get(self.title)
@@ -652,7 +558,3 @@ class ManagedGuest(Guest):
         """The volume ID in a disk or mount point, which comes first unless somebody has written the file."""
         named = re.search(r"(?:^|,)(?:volume|file)=([^,]+)", text)
         return named[1] if named else text.partition(",")[0]
-
-
-def _on_offline_node(guest: ManagedGuest, row: Mapping[str, Any]) -> str:
-    return f"{guest.name} {row['vmid']} is on the node {row['node']}, which is offline"
