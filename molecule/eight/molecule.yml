@@ -11,6 +11,8 @@ platforms:
 provisioner:
   name: ansible
   env:
+    # as in ansible.cfg, which Molecule does not read
+    ANSIBLE_PIPELINING: "true"
     RACK_NAME: molecule-eight
     RACK_RELEASE: bookworm
   inventory:
@@ -19,6 +21,7 @@ provisioner:
       group_vars: ../../inventories/rack/group_vars
   playbooks:
     create: ../shared/create.yml
+    prepare: ../shared/prepare.yml
     converge: ../shared/converge.yml
     verify: ../shared/verify.yml
     destroy: ../shared/destroy.yml
@@ -27,4 +30,4 @@ verifier:
 prerun: false
 scenario:
   # a test of verify.yml runs the playbook again
-  test_sequence: [destroy, create, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, verify, destroy]

@@ -1,6 +1,6 @@
 """Shortens the start of the thousands of Python processes in the tests. The Makefile puts it on their path.
 
-Benchmarks and the machines of a rack run without it.
+Molecule also copies it to the machines of its racks. The demo, the acceptance tests and the benchmarks run without it.
 """
 
 import gc
@@ -8,22 +8,24 @@ import marshal
 import os
 import sys
 import zipimport
-from importlib.util import source_hash
 
 # Imports and syntax trees allocate much and free little
 gc.set_threshold(50_000, 20, 100)
 
 _compile = getattr(zipimport, "_compile_source", None)
+_cache = sys.pycache_prefix or "/var/cache/rack-startup"
 
 
 def _cached(pathname, source, *more):
     """Ansible ships a module as a ZIP file of sources, which Python compiles twice in every task."""
+    from importlib.util import source_hash
+
     name = pathname.rpartition(".zip/")[2]
-    file = f"{sys.pycache_prefix}/zip-{source_hash(name.encode() + source).hex()}"
+    file = f"{_cache}/zip-{source_hash(name.encode() + source).hex()}"
     try:
         with open(file, "rb") as cached:
             return marshal.loads(cached.read())
-    except FileNotFoundError:
+    except (FileNotFoundError, EOFError):
         code = _compile(name, source, *more)
     with open(f"{file}.{os.getpid()}", "wb") as cached:
         marshal.dump(code, cached)
@@ -40,5 +42,5 @@ def _share_payloads():
 
 if _payloads := os.environ.get("RACK_PAYLOADS"):
     os.register_at_fork(before=_share_payloads)
-if _compile and sys.pycache_prefix and os.access(sys.pycache_prefix, os.W_OK):
+if _compile and os.access(_cache, os.W_OK):
     zipimport._compile_source = _cached
