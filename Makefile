@@ -148,25 +148,37 @@ LONG_PARTS := $(filter-out $(PARTS),$(SCENARIOS:%=molecule-%))
 JOBS ?= 2
 check $(PARTS) $(LONG_PARTS): export PYTHONPATH := $(PYTHONPATH):$(CURDIR)/tests/startup
 
-# $(call parts,NAMES,JOBS)
+# $(call parts,NAMES)
 define parts
 export RACK_PAYLOADS=$(STATE)/payloads
 rm -rf $(STATE)/times $$RACK_PAYLOADS
 mkdir $$RACK_PAYLOADS
 code=0
-$(MAKE) --no-print-directory --keep-going --jobs=$(2) --output-sync=recurse $(1:%=timed-%) || code=$$?
+$(MAKE) --no-print-directory --keep-going --jobs=$(JOBS) --output-sync=recurse RACKS='$(filter molecule-%,$(1))' \
+  timed-racks $(addprefix timed-,$(filter-out molecule-%,$(1))) || code=$$?
 printf '\n%s\n' "$(words $(1)) parts in $$((SECONDS / 60)) min:"
 cat $(STATE)/times
 exit $$code
 endef
 
+# `make test test-long` runs all parts together, because the upgrades leave a core free for the unit tests
+BOTH := $(and $(filter test,$(MAKECMDGOALS)),$(filter test-long,$(MAKECMDGOALS)))
+
 .PHONY: test
+test: $(if $(BOTH),metal)
 test: setup $(STATE)/browser-packages ## lint, types, unit tests, sanity, documentation, build, the Molecule scenario default
-	@$(call parts,$(PARTS),$(JOBS))
+	@$(call parts,$(if $(BOTH),$(LONG_PARTS)) $(PARTS))
 
 .PHONY: test-long
 test-long: metal ## the Molecule scenarios eight (Proxmox VE 8.4 and upgrades) and metal (QEMU), one rack at a time
-	@$(call parts,$(LONG_PARTS),1)
+	@$(if $(BOTH),true,$(call parts,$(LONG_PARTS)))
+
+# One job, so that one rack runs at a time, and the next one starts at once
+.PHONY: timed-racks
+timed-racks:
+	@code=0
+	for part in $(RACKS); do $(MAKE) --no-print-directory timed-$$part || code=$$?; done
+	exit $$code
 
 TIMED := $(addprefix timed-,$(PARTS) $(LONG_PARTS))
 .PHONY: $(TIMED)
