@@ -17,10 +17,9 @@ from ..core.errors import Timeout
 from ..core.findings import Finding
 from ..core.wait import Deadline
 from ..node.machine import Machine
-from ..resources.guests.actions import each
 from .ceph import Daemons
-from .guests import Guests, Step
-from .ha import Ha
+from .drain import Drain, Return
+from .guests import Step
 
 ARGUMENTS: dict[str, Any] = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -35,56 +34,41 @@ _CONSOLES = {"vncproxy", "vncshell", "termproxy", "spiceproxy", "spiceshell", "a
 
 
 def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
-    node = machine.hostname
-    guests, manager = Guests(api, node, module.params["guests"]), Ha(api, machine.cli, node)
-    daemons = Daemons(ceph, node) if ceph else None
+    daemons = Daemons(ceph, machine.hostname) if ceph else None
     work = _enter if module.params["state"] == "present" else _leave
-    return work(module, machine, guests, manager, daemons)
+    return work(module, api, machine, daemons)
 
 
-def _enter(module: Any, machine: Machine, guests: Guests, manager: Ha, daemons: Daemons | None) -> dict[str, Any]:
-    params, node = module.params, machine.hostname
-    closed = manager.closed() if manager.resources else []
-    _patiently(module, lambda deadline: _until_idle(guests.api, node, deadline))
-    steps, kept, findings = guests.leaving(closed, manager)
+def _enter(module: Any, api: Api, machine: Machine, daemons: Daemons | None) -> dict[str, Any]:
+    params = module.params
+    _patiently(module, lambda deadline: _until_idle(api, machine.hostname, deadline))
+    drain = Drain(api, machine, params["guests"])
     # without quorum, HA restarts the nodes
-    quorum = _quorum(machine, bool(manager.resources)) if params["quorum"] or manager.resources else ()
-    judge(module, [*quorum, *manager.findings(), *findings])
+    quorum = _quorum(machine, drain.ha) if params["quorum"] or drain.ha else ()
+    judge(module, [*quorum, *drain.findings])
     if daemons:
         _patiently(module, lambda deadline: daemons.can_stop(params["accept"], deadline))
-    enable = bool(manager.resources) and node not in closed
     held = daemons is not None and daemons.flagged
     hold = daemons is not None and bool(daemons.osds) and not held
     if not module.check_mode:
-        if enable:
-            manager.enable(Deadline(params["patience"]))
-        # a guest that ignores its shutdown should not keep the others from leaving
-        own = sorted((step for step in steps if not step.managed), key=lambda step: step.action == "stop")
-        each(own, lambda step: guests.leave(step, params["timeout"]))
-        guests.until_empty(kept, Deadline(params["timeout"]))
+        drain.carry_out(params["patience"], params["timeout"])
         if hold and daemons:
             daemons.hold()
-    return _result(enable or hold, steps, [int(row["vmid"]) for row in kept], active=node in closed or held)
+    return _result(drain.changed or hold, drain.steps, drain.kept, active=drain.active or held)
 
 
-def _leave(module: Any, machine: Machine, guests: Guests, manager: Ha, daemons: Daemons | None) -> dict[str, Any]:
+def _leave(module: Any, api: Api, machine: Machine, daemons: Daemons | None) -> dict[str, Any]:
     params = module.params
     # after a boot, Proxmox VE starts guests itself
-    _patiently(module, lambda deadline: _until_idle(guests.api, machine.hostname, deadline))
-    away = manager.away(manager.status()) if manager.resources else []
-    steps, findings = guests.returning()
-    judge(module, findings)
-    disable = bool(manager.resources) and machine.hostname in manager.closed()
+    _patiently(module, lambda deadline: _until_idle(api, machine.hostname, deadline))
+    back = Return(api, machine)
+    judge(module, back.findings)
     held = daemons is not None and daemons.flagged
     if not module.check_mode:
         if daemons:
             daemons.release(params["accept"], Deadline(params["patience"]))
-        if disable:
-            manager.ask("disable")
-        if manager.resources:
-            guests.fetch(manager.until_returned(Deadline(params["timeout"])), params["timeout"])
-        each(steps, lambda step: guests.come_back(step, params["timeout"]))
-    return _result(disable or held, steps, [], active=disable or held or bool(steps or away))
+        back.carry_out(params["timeout"])
+    return _result(back.changed or held, back.steps, [], active=back.active or held)
 
 
 def _patiently(module: Any, wait: Any) -> None:

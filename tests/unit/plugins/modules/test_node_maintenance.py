@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command, Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
@@ -52,6 +52,7 @@ def _machine(api: StandIn, tmp_path: Path, monkeypatch: Any) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(converge, "corosync_status", lambda _machine: ([], None))
     monkeypatch.setattr(converge, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
+    monkeypatch.setattr(drain, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
     api.write("storage.cfg", SHARED)
     for path in ALL:
         api.call("POST", f"/nodes/pve1/{path}/status/start")
