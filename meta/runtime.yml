@@ -108,6 +108,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     cluster:
       action_plugin: baremetal.proxmox.node_module
+    cluster_gate:
+      action_plugin: baremetal.proxmox.node_module
     cluster_join_info:
       action_plugin: baremetal.proxmox.node_module
     cluster_qdevice:

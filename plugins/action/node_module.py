@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from ansible.plugins.action.normal import ActionModule as Normal
 
+from ..plugin_utils.runs import PartOfRun
 from ..plugin_utils.untrusted_results import WithoutFacts
 
 
-class ActionModule(WithoutFacts, Normal):
+class ActionModule(WithoutFacts, PartOfRun, Normal):
     """Runs the modules of this collection that have no action of their own (plugin_routing in meta/runtime.yml)."""

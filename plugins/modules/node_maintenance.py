@@ -14,7 +14,9 @@ description:
   - Guests in the HA manager are moved by the HA manager, in its maintenance mode. The module migrates the others live.
   - While the node is in maintenance, Ceph does not copy the data of its OSDs (C(noout) for this host).
   - If the module was interrupted, it continues. The tag C(back-to-NODE) shows where a moved guest belongs.
+  - The maintenance is recorded in the cluster. The node takes no guests, and counts as away for quorum and Ceph.
 notes:
+  - The module is refused while another run holds the cluster, see M(baremetal.proxmox.cluster_gate).
   - Before the first guest moves, the module checks that the cluster keeps its quorum, that the other nodes have enough memory
     and all devices, storages and images of the guests, that no backup, migration or other task is running on the node, and that
     Ceph is healthy and can spare the node.
@@ -29,6 +31,16 @@ options:
     type: str
     choices: [present, absent]
     default: present
+  reason:
+    description: Why the node is in maintenance. Other runs show it, with the user and the time.
+    type: str
+    default: maintenance
+  temporary:
+    description:
+      - The maintenance only serves the work of this playbook, so that the next run of C(upgrade.yml) may end it.
+      - With O(state=absent), only such a maintenance is ended. What an administrator has begun stays.
+    type: bool
+    default: false
   guests:
     description:
       - What may happen to running guests, by VMID, name, tag, or C(*) for all others. The first entry that fits a guest counts.
@@ -93,6 +105,11 @@ active:
   description: Whether the node was already in maintenance, such as after an interrupted run.
   returned: success
   type: bool
+maintenance:
+  description: What the cluster has recorded about the node, or null.
+  returned: success
+  type: dict
+  sample: {owner: root@admin (process 4242), reason: new memory, since: "2026-03-01 09:30:00 UTC"}
 """
 
 from ..module_utils.maintenance.converge import ARGUMENTS, converge

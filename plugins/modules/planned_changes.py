@@ -135,6 +135,7 @@ WORK = {"change": {"type": "str", "required": True}, "effects": {**TEXTS, "choic
 NODE = {
     "apt_repositories": True,
     "node_network": True,
+    "cluster_gate": True,
     "subscription": False,
     "node_settings": True,
     "cluster": True,
@@ -153,6 +154,8 @@ def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, An
         from ..module_utils.node.repositories import ARGUMENTS, converge
     elif name == "node_network":
         from ..module_utils.network.change import ARGUMENTS, converge
+    elif name == "cluster_gate":
+        from ..module_utils.gate.converge import ARGUMENTS, converge
     elif name == "subscription":
         from ..module_utils.node.subscription import ARGUMENTS, converge
     elif name == "node_settings":

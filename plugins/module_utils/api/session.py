@@ -346,3 +346,15 @@ class PveshReader:
         except CliError as error:
             raise ApiError(500, method, path, (error.stderr.strip() or "pvesh failed").splitlines()[-1]) from error
         return json.loads(done.stdout) if done.stdout.strip() else None
+
+
+class Pvesh(PveshReader):
+    """Also sends POST, for calls without secrets or answers. pvesh returns when their task has ended."""
+
+    _CREATE = commands.Command(("pvesh", "create"), ("path",), {"options": commands.each("--")})
+
+    def send(self, method: str, path: str, params: Mapping[str, Any], timeout: float) -> Any:
+        if method != "POST":
+            return super().send(method, path, params, timeout)
+        commands.Cli().run(self._CREATE, path=path, options=params, timeout=600)
+        return None

@@ -61,7 +61,7 @@ def _change(one: Mapping[str, Any], module: str) -> str:
         return _on_disk(one, action)
     item = str(one["item"])
     # of some there is only one, which is called like its module
-    kind = "" if item.replace(" ", "_") == module else module
+    kind = "" if item.replace(" ", "_") == module or module == "cluster_gate" else module
     what = " ".join(word for word in (action, kind, item) if word)
     options = [str(option) for key in ("set", "unset") for option in one.get(key) or ()]
     return f"{what}: {', '.join(options)}" if options and action == "update" else what

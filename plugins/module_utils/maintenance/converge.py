@@ -6,104 +6,126 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import contextlib
+import time
+from collections.abc import Sequence
 from typing import Any
 
 from ..api.connection import Api
 from ..ceph.connection import Ceph
-from ..cluster.membership import await_quorum, corosync_status
 from ..core.changes import judge
-from ..core.errors import Timeout
 from ..core.findings import Finding
 from ..core.wait import Deadline
+from ..gate import away, checks, lock
+from ..gate import steps as open_steps
+from ..gate.arming import Arming
+from ..gate.ceph import Daemons
+from ..gate.identity import Run
+from ..gate.record import Maintenance, Record, moment
 from ..node.machine import Machine
-from .ceph import Daemons
-from .drain import Drain, Return
+from .drain import Drain, Return, Undone
 from .guests import Step
 
 ARGUMENTS: dict[str, Any] = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    "reason": {"type": "str", "default": "maintenance"},
+    "temporary": {"type": "bool", "default": False},
     "guests": {"type": "dict", "default": {}},
     "quorum": {"type": "bool", "default": True},
     "accept": {"type": "list", "elements": "str", "default": []},
     "patience": {"type": "int", "default": 600},
     "timeout": {"type": "int", "default": 3600},
 }
-# They harm nobody if they end
-_CONSOLES = {"vncproxy", "vncshell", "termproxy", "spiceproxy", "spiceshell", "aptupdate"}
+_SETTINGS = {"ha": "the maintenance mode of the HA manager", "noout": "the Ceph flag noout"}
 
 
 def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
-    daemons = Daemons(ceph, machine.hostname) if ceph else None
-    work = _enter if module.params["state"] == "present" else _leave
-    return work(module, api, machine, daemons)
+    record = Record(machine)
+    reason = f"{module.params['reason']} of {machine.hostname}"
+    with contextlib.nullcontext() if module.check_mode else lock.held(machine, reason, alone=True):
+        if not module.check_mode:
+            open_steps.finish_own(record, Deadline(module.params["patience"]))
+            checks.until_back(machine, None, Deadline(module.params["patience"]))
+            open_steps.await_others(record)
+            Arming(api, record).arm(Deadline(module.params["patience"]))
+        # after a boot, Proxmox VE starts guests itself
+        checks.patiently(module, lambda deadline: checks.until_idle(api, machine.hostname, deadline))
+        work = _enter if module.params["state"] == "present" else _leave
+        result = work(module, api, record, Daemons(ceph, machine.hostname) if ceph else None)
+    noted = record.read().nodes.get(machine.hostname)
+    return {
+        **result,
+        "maintenance": noted and {"owner": noted.owner, "reason": noted.reason, "since": moment(noted.since)},
+    }
 
 
-def _enter(module: Any, api: Api, machine: Machine, daemons: Daemons | None) -> dict[str, Any]:
-    params = module.params
-    _patiently(module, lambda deadline: _until_idle(api, machine.hostname, deadline))
-    drain = Drain(api, machine, params["guests"])
+def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> dict[str, Any]:
+    params, machine, node = module.params, record.machine, record.machine.hostname
+    others = {name: why for name, why in away.in_maintenance(api, machine).items() if name != node}
+    drain = Drain(api, machine, params["guests"], others)
+    hint = "remove their HA resources first" if drain.ha else "set quorum: false (pve_upgrade_quorum)"
+    hint = f"Bring the other nodes back. If there are only two, {hint}"
     # without quorum, HA restarts the nodes
-    quorum = _quorum(machine, drain.ha) if params["quorum"] or drain.ha else ()
+    quorum = checks.quorum(machine, others, hint) if params["quorum"] or drain.ha or others else ()
     judge(module, [*quorum, *drain.findings])
     if daemons:
-        _patiently(module, lambda deadline: daemons.can_stop(params["accept"], deadline))
+        checks.patiently(module, lambda deadline: daemons.can_stop(params["accept"], deadline, others))
     held = daemons is not None and daemons.flagged
     hold = daemons is not None and bool(daemons.osds) and not held
+    before = noted = record.read().nodes.get(node)
+    if noted is None or (noted.temporary and not params["temporary"]):
+        found = _set_by_hand(api, node, daemons) if noted is None else noted.found
+        noted = Maintenance(Run.current().owner, params["reason"], time.time(), params["temporary"], found)
     if not module.check_mode:
-        drain.carry_out(params["patience"], params["timeout"])
+        _note(record, noted)
+        try:
+            # a node that was in maintenance before may be half upgraded, or open on a workbench
+            drain.carry_out(params["patience"], params["timeout"], undo=before is None and not drain.active)
+        except Undone:
+            _note(record, None)
+            raise
         if hold and daemons:
             daemons.hold()
-    return _result(drain.changed or hold, drain.steps, drain.kept, active=drain.active or held)
+    active = drain.active or held or before is not None
+    return _result(drain.changed or hold or noted != before, drain.steps, drain.kept, active=active)
 
 
-def _leave(module: Any, api: Api, machine: Machine, daemons: Daemons | None) -> dict[str, Any]:
-    params = module.params
-    # after a boot, Proxmox VE starts guests itself
-    _patiently(module, lambda deadline: _until_idle(api, machine.hostname, deadline))
+def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> dict[str, Any]:
+    params, machine, node = module.params, record.machine, record.machine.hostname
+    noted, stays = record.read().nodes.get(node), []
+    if params["temporary"]:
+        if noted and not noted.temporary:
+            module.warn(f"{node} stays in maintenance ({noted}). End it with node_maintenance and state: absent.")
+            return _result(False, [], [], active=True)
+        stays = noted.found if noted else _set_by_hand(api, node, daemons)
+        for name in stays:
+            module.warn(f"{node} keeps {_SETTINGS[name]}. End it with node_maintenance and state: absent.")
     back = Return(api, machine)
-    judge(module, back.findings)
-    held = daemons is not None and daemons.flagged
+    release = daemons is not None and daemons.flagged and "noout" not in stays
+    changed = back.changed or release or noted is not None
+    unfinished = Finding("", f"{node} has half-installed packages", "Run upgrade.yml first", pending=True)
+    judge(module, [*back.findings, *([unfinished] if changed and machine.dpkg_unfinished() else [])])
     if not module.check_mode:
         if daemons:
-            daemons.release(params["accept"], Deadline(params["patience"]))
+            daemons.until_healthy(params["accept"], Deadline(params["patience"]), release=release)
         back.carry_out(params["timeout"])
-    return _result(back.changed or held, back.steps, [], active=back.active or held)
+        _note(record, None)
+    return _result(changed, back.steps, [], active=changed or back.active or bool(stays))
 
 
-def _patiently(module: Any, wait: Any) -> None:
-    """In check mode, there is no wait, and no error about what may be over when the run gets there."""
-    try:
-        wait(Deadline(0 if module.check_mode else module.params["patience"]))
-    except Timeout as error:
-        if not module.check_mode:
-            raise
-        module.warn(str(error))
+def _set_by_hand(api: Api, node: str, daemons: Daemons | None) -> list[str]:
+    """For a node that is not in the record. Tags show the work of a release that kept no record."""
+    found = {"ha": node in away.by_ha(api), "noout": daemons is not None and daemons.flagged}
+    return [] if node in away.by_tags(api) else [name for name, is_set in found.items() if is_set]
 
 
-def _until_idle(api: Api, node: str, deadline: Deadline) -> None:
-    """Backups, migrations and other tasks on the node."""
-
-    def running() -> tuple[bool, str]:
-        rows = api.client.get(f"/nodes/{node}/tasks", source="active")
-        # a task stays in this list for a moment after its end
-        rows = [row for row in rows if row["type"] not in _CONSOLES and not row.get("endtime")]
-        names = [f"{row['type']} {row.get('id') or ''}".strip() for row in rows]
-        return not rows, ", ".join(names)
-
-    deadline.until(f"the tasks on {node} to end", running, interval=2)
-
-
-def _quorum(machine: Machine, ha: bool) -> Iterator[Finding]:
-    conf, quorum = await_quorum(machine, 0).conf, corosync_status(machine)[1]
-    if conf is None or quorum is None or len(conf.nodes) < 2:
-        return
-    others = quorum["total"] - conf.nodes[machine.hostname].votes
-    needed = quorum["expected"] // 2 + 1
-    if others < needed:
-        problem = f"without {machine.hostname}, the cluster has {others} votes, and needs {needed} for quorum"
-        hint = "remove their HA resources first" if ha else "set quorum: false (pve_upgrade_quorum)"
-        yield Finding("", problem, f"Bring the other nodes back. If there are only two, {hint}")
+def _note(record: Record, maintenance: Maintenance | None) -> None:
+    with record.edit() as state:
+        lock.require(state)
+        if maintenance:
+            state.nodes[record.machine.hostname] = maintenance
+        else:
+            state.nodes.pop(record.machine.hostname, None)
 
 
 def _result(changed: bool, steps: Sequence[Step], kept: Sequence[int], *, active: bool) -> dict[str, Any]:

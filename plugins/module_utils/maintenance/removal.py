@@ -9,6 +9,7 @@ The order is that of Proxmox's manual (pve-docs, pvecm.adoc). C(pvecm delnode) c
 
 from __future__ import annotations
 
+import contextlib
 import re
 import shutil
 from collections.abc import Iterator
@@ -26,11 +27,13 @@ from ..core.changes import judge
 from ..core.errors import InputError, ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline
+from ..gate.ceph import Daemons
+from ..gate.lock import held
+from ..gate.record import Record
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.guests import located
 from . import references
-from .ceph import Daemons
 from .guests import Guests
 from .ha import Ha
 from .recovery import Recovery, config_path
@@ -141,6 +144,9 @@ class Removal:
     def apply(self) -> None:
         # a new node of this name would inherit it
         self.homecoming.forget()
+        with Record(self.machine).edit() as state:
+            state.nodes.pop(self.node, None)
+            state.steps.pop(self.node, None)
         if self.node in self.manager.closed():
             self.manager.ask("disable")
         for row in self.guests:
@@ -202,10 +208,15 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
     identifiers.require("name", module.params["name"], identifiers.NODE, f"a node name ({identifiers.NODE_MEANING})")
     if module.params["name"] == machine.hostname:
         raise InputError(f"name: a node cannot remove itself. Run the module on another node than {machine.hostname}.")
-    removal = Removal(api, machine, ceph, module.params)
-    if not removal.member and machine.lstat(removal.folder) is None:
-        return {"changed": False, "changes": []}
-    judge(module, removal.findings())
-    if not module.check_mode:
-        removal.apply()
+    with (
+        contextlib.nullcontext()
+        if module.check_mode
+        else held(machine, f"removal of {module.params['name']}", alone=True)
+    ):
+        removal = Removal(api, machine, ceph, module.params)
+        if not removal.member and machine.lstat(removal.folder) is None:
+            return {"changed": False, "changes": []}
+        judge(module, removal.findings())
+        if not module.check_mode:
+            removal.apply()
     return {"changed": True, "changes": removal.summary()}

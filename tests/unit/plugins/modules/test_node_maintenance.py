@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command, Output
@@ -50,7 +51,7 @@ def _machine(api: StandIn, tmp_path: Path, monkeypatch: Any) -> None:
     machine.hostname = "pve1"
     monkeypatch.setattr(flow, "Machine", lambda: machine)
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    monkeypatch.setattr(converge, "corosync_status", lambda _machine: ([], None))
+    monkeypatch.setattr(checks, "corosync_status", lambda _machine: ([], None))
     monkeypatch.setattr(converge, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
     monkeypatch.setattr(drain, "Deadline", functools.partial(Deadline, sleep=lambda _seconds: None))
     api.write("storage.cfg", SHARED)
@@ -95,7 +96,7 @@ def test_guests_leave_and_return(api: StandIn) -> None:
 
 def test_everything_is_refused_before_the_first_guest_moves(api: StandIn, monkeypatch: Any) -> None:
     quorum = {"total": 2, "expected": 3}
-    monkeypatch.setattr(converge, "corosync_status", lambda _machine: ([], quorum))
+    monkeypatch.setattr(checks, "corosync_status", lambda _machine: ([], quorum))
     api.write("corosync.conf", CONF)
     result = run(api)
     assert api.writes == []

@@ -31,17 +31,18 @@ class Daemons:
     def flagged(self) -> bool:
         return "noout" in (self.ceph.command("osd dump").get("crush_node_flags") or {}).get(self.node, ())
 
-    def can_stop(self, accept: Collection[str], deadline: Deadline) -> None:
-        """Waits until the cluster is healthy, and does not need these daemons."""
+    def can_stop(self, accept: Collection[str], deadline: Deadline, away: Collection[str] = ()) -> None:
+        """Waits until the cluster is healthy, and needs neither these daemons nor those of the nodes that are C(away)."""
         waits = CephWait(self.ceph, deadline)
         waits.health({*accept, _OWN_CHECK})
+        nodes = [self, *(Daemons(self.ceph, name) for name in sorted(away) if name != self.node)]
+        title = self.node + "".join(f" and {one.node} (in maintenance)" for one in nodes[1:])
+        osds, monitors = [osd for one in nodes for osd in one.osds], [one.node for one in nodes if one.monitor]
         if self.osds:
-            waits.until(
-                f"Ceph to spare the OSDs of {self.node}", lambda: self._needs("osd ok-to-stop", self.osds), interval=2
-            )
+            waits.until(f"Ceph to spare the OSDs of {title}", lambda: self._needs("osd ok-to-stop", osds), interval=2)
         if self.monitor:
             waits.until(
-                f"Ceph to spare the monitor {self.node}", lambda: self._needs("mon ok-to-stop", [self.node]), interval=2
+                f"Ceph to spare the monitor {title}", lambda: self._needs("mon ok-to-stop", monitors), interval=2
             )
 
     def _needs(self, command: str, names: Collection[Any]) -> str | None:
@@ -55,13 +56,16 @@ class Daemons:
         if self.osds:
             self.ceph.command("osd set-group", flags="noout", who=[self.node])
 
-    def release(self, accept: Collection[str], deadline: Deadline) -> None:
-        """Once all daemons and data are back."""
+    def until_healthy(self, accept: Collection[str], deadline: Deadline, *, release: bool = False) -> None:
+        """All daemons and data are back. C(release) undoes C(hold) as soon as the daemons are."""
         waits = CephWait(self.ceph, deadline)
-        inside = {int(one["osd"]) for one in self.ceph.command("osd dump")["osds"] if one["in"]}
+        dump = self.ceph.command("osd dump")
+        inside = {int(one["osd"]) for one in dump["osds"] if one["in"]}
         waits.osds([number for number in self.osds if number in inside])
-        waits.quorum()
-        if self.flagged:
+        waits.quorum([self.node] if self.monitor else [])
+        flagged = set(dump.get("crush_node_flags") or ())
+        if release and self.flagged:
             self.ceph.command("osd unset-group", flags="noout", who=[self.node])
+            flagged.discard(self.node)
         waits.pgs()
-        waits.health(accept)
+        waits.health({*accept, _OWN_CHECK} if flagged else accept)

@@ -1,0 +1,120 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Closes the watchdogs of HA, so that a node that loses quorum is not fenced, and opens them again.
+
+Proxmox VE 9.2 has a command for it (PVE/API2/HA/Status.pm). Before, all LRMs are stopped, which freezes their guests, and then
+all CRMs. The record is written first, so that the next run knows what to undo. What somebody else has disarmed stays so.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ..api.connection import Api
+from ..core.wait import Deadline
+from .record import Disarmed, Record
+
+_SERVICES = ("pve-ha-lrm", "pve-ha-crm")
+Rows = Sequence[Mapping[str, Any]]
+
+
+class Arming:
+    def __init__(self, api: Api, record: Record) -> None:
+        self.api, self.record = api, record
+
+    def _rows(self) -> Rows:
+        return list(self.api.get("/cluster/ha/status/current"))
+
+    def fences(self) -> bool:
+        """Whether a watchdog is open, or about to be. They stay open for some minutes after the last resource is removed."""
+        rows = self._rows()
+        return _state(rows) != "disarmed" and any(
+            row.get("state") == "queued" if row["type"] == "service" else "(active" in str(row["status"])
+            for row in rows
+        )
+
+    def disarm(self, deadline: Deadline) -> None:
+        done = self.record.read().ha
+        if done and done.arming:
+            # the request of a killed run may still be in the manager's queue
+            self.arm(deadline)
+            done = None
+        if done is None and _state(self._rows()) in ("disarming", "disarmed"):
+            self._until_disarmed(deadline)
+        elif done.services if done else self.fences() and not self._has_command():
+            self._stop_services(done.services if done else [], deadline)
+        elif done or self.fences():
+            self._note(Disarmed())
+            if _state(self._rows()) != "disarmed":
+                self.api.post("/cluster/ha/status/disarm-ha", **{"resource-mode": "freeze"})
+            self._until_disarmed(deadline)
+
+    def arm(self, deadline: Deadline) -> None:
+        done = self.record.read().ha
+        if done is None:
+            return
+        self._note(Disarmed(done.services, arming=True))
+        online = self._online()
+        for node, service in done.services:
+            if node in online:
+                self._switch(node, service, "start", deadline)
+        if not done.services:
+            self.api.post("/cluster/ha/status/arm-ha")
+        # a guest stays frozen while its LRM is stopped
+        working = [node for node in online if self._runs(node, _SERVICES[0])]
+
+        def armed() -> tuple[bool, str]:
+            rows = self._rows()
+            frozen = [row["sid"] for row in rows if row.get("state") == "freeze" and row["node"] in working]
+            return not frozen and not _state(rows).startswith("disarm"), f"{_state(rows)}; frozen: {', '.join(frozen)}"
+
+        deadline.until("HA to be armed", armed, interval=1)
+        members = {row["node"] for row in self.api.get("/nodes")}
+        left = [[node, service] for node, service in done.services if node in members and node not in online]
+        self._note(Disarmed(left, arming=True) if left else None)
+
+    def _until_disarmed(self, deadline: Deadline) -> None:
+        def disarmed() -> tuple[bool, str]:
+            state = _state(self._rows())
+            return state == "disarmed", state
+
+        deadline.until("HA to be disarmed", disarmed, interval=1)
+
+    def _stop_services(self, stopped: list[list[str]], deadline: Deadline) -> None:
+        online = self._online()
+        running = [[node, service] for service in _SERVICES for node in online if self._runs(node, service)]
+        if running:
+            self._note(Disarmed([*stopped, *(one for one in running if one not in stopped)]))
+        for node, service in running:
+            self._switch(node, service, "stop", deadline)
+
+    def _has_command(self) -> bool:
+        """An older LRM would ignore it."""
+        releases = (str(self.api.get(f"/nodes/{node}/version")["release"]) for node in self._online())
+        return all(tuple(map(int, release.split(".")[:2])) >= (9, 2) for release in releases)
+
+    def _online(self) -> list[str]:
+        rows = self.api.get("/cluster/status")
+        return sorted(str(row["name"]) for row in rows if row["type"] == "node" and row.get("online"))
+
+    def _runs(self, node: str, service: str) -> bool:
+        """One that is still stopping has its watchdog open."""
+        state = self.api.get(f"/nodes/{node}/services/{service}/state")
+        return state.get("active-state") in ("active", "activating", "deactivating", "reloading")
+
+    def _switch(self, node: str, service: str, verb: str, deadline: Deadline) -> None:
+        self.api.post(f"/nodes/{node}/services/{service}/{verb}")
+        deadline.until(
+            f"{service} on {node} to {verb}", lambda: (self._runs(node, service) == (verb == "start"), None), interval=1
+        )
+
+    def _note(self, done: Disarmed | None) -> None:
+        with self.record.edit() as state:
+            state.ha = done
+
+
+def _state(rows: Rows) -> str:
+    return next((str(row["armed-state"]) for row in rows if row["type"] == "fencing"), "armed")

@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the live cluster says about a step on this node, before and after it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+
+from ..api.connection import Api
+from ..cluster.membership import corosync_status, read_membership
+from ..core.errors import Timeout
+from ..core.findings import Finding
+from ..core.run import Options
+from ..core.wait import Deadline
+from ..node.machine import Machine
+from .links import links
+from .record import Step
+
+# They harm nobody if they end
+_CONSOLES = {"vncproxy", "vncshell", "termproxy", "spiceproxy", "spiceshell", "aptupdate"}
+
+
+def patiently(module: Options, wait: Callable[[Deadline], None]) -> None:
+    """In check mode, there is no wait, and no error about what may be over when the run gets there."""
+    try:
+        wait(Deadline(0 if module.check_mode else module.params["patience"]))
+    except Timeout as error:
+        if not module.check_mode:
+            raise
+        module.warn(str(error))
+
+
+def until_idle(api: Api, node: str, deadline: Deadline) -> None:
+    """Backups, migrations and other tasks on the node."""
+
+    def running() -> tuple[bool, str]:
+        rows = api.client.get(f"/nodes/{node}/tasks", source="active")
+        # a task stays in this list for a moment after its end
+        rows = [row for row in rows if row["type"] not in _CONSOLES and not row.get("endtime")]
+        names = [f"{row['type']} {row.get('id') or ''}".strip() for row in rows]
+        return not rows, ", ".join(names)
+
+    deadline.until(f"the tasks on {node} to end", running, interval=2)
+
+
+def quorum(machine: Machine, away: Mapping[str, str], hint: str, *, strict: bool = True) -> Iterator[Finding]:
+    """Whether the others keep it, without those that are C(away). Unless C(strict), a complete cluster may be too small."""
+    local, votes = read_membership(machine), corosync_status(machine)[1]
+    if local.conf is None or votes is None or len(local.conf.nodes) < 2:
+        return
+    nodes = local.conf.nodes
+    away = {name: why for name, why in away.items() if name in nodes and name != machine.hostname}
+    voting = [name for name in away if name in local.members and local.members[name].online]
+    others = votes["total"] - sum(nodes[name].votes for name in (machine.hostname, *voting))
+    needed = votes["expected"] // 2 + 1
+    if others >= needed or (not strict and not away and votes["total"] == votes["expected"]):
+        return
+    problem = f"without {machine.hostname}, the cluster has {others} votes, and needs {needed} for quorum"
+    if away:
+        problem += "".join(f". {name} is in maintenance ({why})" for name, why in sorted(away.items()))
+        hint = "End that first: with node_maintenance and state: absent, or with upgrade.yml if that was interrupted"
+    yield Finding("", problem, hint)
+
+
+def until_back(machine: Machine, step: Step | None, deadline: Deadline) -> None:
+    """Quorum, and the members and links that were up before the step and are still configured."""
+
+    def back() -> tuple[bool, str]:
+        local = read_membership(machine)
+        if not local.writable or (local.listed and not local.online):
+            return False, "no quorum"
+        if step is None or local.conf is None:
+            return True, ""
+        nodes, now = local.conf.nodes, links(machine)
+        names = {node.nodeid: name for name, node in nodes.items()}
+        online = {name for name, member in local.members.items() if member.online}
+        missing = [f"{name} is offline" for name in step.members if name in nodes and name not in online]
+        missing += [
+            f"corosync link {number} to {names[peer]} is down"
+            for peer, number in step.links
+            if peer in names and number in nodes[names[peer]].links and not now.get((peer, number))
+        ]
+        return not missing, "; ".join(missing)
+
+    deadline.until(f"{machine.hostname} to be back in its cluster", back, interval=1)

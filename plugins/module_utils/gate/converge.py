@@ -1,0 +1,233 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(cluster_gate)."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Callable, Iterator
+from functools import cached_property
+from typing import Any
+
+from ..api.client import Client, local_session
+from ..api.connection import Api
+from ..api.session import HttpSession, Pvesh
+from ..ceph.connection import Ceph
+from ..cluster.membership import await_quorum, read_membership
+from ..core.changes import judge
+from ..core.errors import InputError, Timeout
+from ..core.findings import Finding, listed
+from ..core.run import Options
+from ..core.wait import Deadline
+from ..node.machine import Machine, require_root
+from . import checks, lock, steps
+from .arming import Arming
+from .away import in_maintenance
+from .ceph import Daemons
+from .identity import Run
+from .links import links
+from .record import Record, State, Step
+
+ARGUMENTS: dict[str, Any] = {
+    "state": {"type": "str", "choices": ["locked", "entered", "left", "unlocked"], "required": True},
+    "step": {"type": "str", "choices": ["network", "reboot", "restart"]},
+    "reason": {"type": "str", "default": "maintenance"},
+    "accept": {"type": "list", "elements": "str", "default": []},
+    "force": {"type": "bool", "default": False},
+    "patience": {"type": "int", "default": 600},
+    "timeout": {"type": "int", "default": 900},
+}
+REQUIRED_IF = [("state", "entered", ["step"])]
+# In C(Holder.holds), from entered to left
+_STEP = "(step)"
+_QUORUM_SECONDS = 60
+
+
+def converge(module: Any) -> dict[str, Any]:
+    require_root()
+    machine, params = Machine(), module.params
+    if not machine.has_proxmox:
+        return _result(False, False)
+    asks = params["state"] in ("entered", "left") and not params["force"]
+    if asks and params["state"] == "left" and not module.check_mode:
+        # Ceph's configuration is in /etc/pve
+        checks.until_back(machine, None, Deadline(params["patience"]))
+    ceph = Ceph.from_module(module) if asks else None
+    with contextlib.closing(ceph) if ceph else contextlib.nullcontext():
+        return Gate(module, machine, _connect, ceph).run()
+
+
+def _connect() -> Client:
+    """The network is changed before the role pve_host installs the HTTP library."""
+    return Client(Pvesh() if HttpSession.missing_library() else local_session(), local=True)
+
+
+class Gate:
+    def __init__(self, module: Options, machine: Machine, connect: Callable[[], Client], ceph: Ceph | None) -> None:
+        self.module, self.params, self.machine, self.ceph = module, module.params, machine, ceph
+        self.node, self.record, self._connect = machine.hostname, Record(machine), connect
+
+    @cached_property
+    def api(self) -> Api:
+        return Api(self._connect())
+
+    @property
+    def arming(self) -> Arming:
+        return Arming(self.api, self.record)
+
+    def _patience(self) -> Deadline:
+        return Deadline(self.params["patience"])
+
+    def run(self) -> dict[str, Any]:
+        before = self.record.read().ha is not None
+        if self.module.check_mode:
+            return _result(before, self._predict(before))
+        actions = {"locked": self.lock, "entered": self.enter, "left": self.leave, "unlocked": self.unlock}
+        actions[self.params["state"]]()
+        return _result(before, self.record.read().ha is not None)
+
+    def _predict(self, disarmed: bool) -> bool:
+        """Whether HA would be disarmed afterwards."""
+        if self.params["state"] != "entered":
+            return disarmed and self.params["state"] != "unlocked"
+        self._ask()
+        return self.params["step"] == "network" and (disarmed or (self.record.writable and self.arming.fences()))
+
+    @contextlib.contextmanager
+    def _edit(self) -> Iterator[State]:
+        """Without quorum, a repair goes on unrecorded."""
+        with self.record.edit() if self.record.writable else contextlib.nullcontext(State()) as state:
+            yield state
+
+    def lock(self) -> None:
+        with lock.held(self.machine, self.params["reason"]):
+            with self._edit() as state:
+                _hold(state, self.params["reason"])
+            steps.finish_own(self.record, self._patience(), force=True)
+
+    def enter(self) -> None:
+        kind, force, run = self.params["step"], self.params["force"], Run.current().id
+        if not force:
+            await_quorum(self.machine, min(self.params["patience"], _QUORUM_SECONDS))
+            judge(self.module, self._quorate())
+        with lock.held(self.machine, f"{kind} of {self.node}", alone=True):
+            for node, step in self.record.read().steps.items():
+                if step.run == run and node != self.node:
+                    hint = "Take one node at a time (serial: 1), and end each step with state: left."
+                    raise InputError(f"{self.node}: this run has not finished the {step.kind} of {node}.", hint=hint)
+            steps.finish_own(self.record, self._patience(), force=force)
+            if force and not self.record.writable:
+                self.module.warn(f"{self.node} has no quorum, so the cluster is not locked and HA is not disarmed.")
+                return
+            steps.await_others(self.record)
+            if kind == "reboot":
+                self.arming.arm(self._patience())
+            self._ask()
+            if kind == "network":
+                self.arming.disarm(self._patience())
+            members = [name for name, member in read_membership(self.machine).members.items() if member.online]
+            connected = [list(link) for link, up in links(self.machine).items() if up]
+            with self.record.edit() as state:
+                lock.require(state)
+                state.steps[self.node] = Step(kind, run, time.time() + self.params["timeout"], members, connected)
+                _hold(state, _STEP)
+
+    def _quorate(self) -> Iterator[Finding]:
+        local = read_membership(self.machine)
+        if local.listed and not local.online:
+            offline = [name for name, member in local.members.items() if not member.online]
+            problem = f"{self.node} has no quorum" + (f" (offline: {listed(offline)})" if offline else "")
+            yield Finding("", problem, self._hint())
+
+    def _hint(self) -> str:
+        if self.params["step"] == "network":
+            return (
+                "Bring the other nodes back first. If this change repairs that, set pve_network_wait_for_cluster: false"
+            )
+        return "Bring the other nodes back first. Two nodes with HA resources need a QDevice"
+
+    def _ask(self) -> None:
+        if self.params["force"]:
+            return
+        kind, accept = self.params["step"], self.params["accept"]
+        judge(self.module, self._quorate())
+        away = {node: why for node, why in in_maintenance(self.api, self.machine).items() if node != self.node}
+        # A cluster of two has to be able to change its network and to reboot, unless HA would then fence the other node
+        strict = kind == "reboot" and self.arming.fences()
+
+        def votes() -> None:
+            if kind != "restart":
+                judge(self.module, checks.quorum(self.machine, away, self._hint(), strict=strict))
+
+        votes()
+        if kind == "reboot":
+            checks.patiently(self.module, lambda deadline: checks.until_idle(self.api, self.node, deadline))
+        if self.ceph:
+            daemons = Daemons(self.ceph, self.node)
+            if away or (kind == "reboot" and len(read_membership(self.machine).members) > 2):
+                checks.patiently(self.module, lambda deadline: daemons.can_stop(accept, deadline, away))
+            else:
+                checks.patiently(self.module, lambda deadline: daemons.until_healthy(accept, deadline))
+        # a node may have failed during the waits
+        votes()
+
+    def leave(self) -> None:
+        with lock.held(self.machine, self.params["reason"]):
+            if not self.params["force"]:
+                checks.until_back(self.machine, self.record.read().steps.get(self.node), self._patience())
+            if self.ceph:
+                Daemons(self.ceph, self.node).until_healthy(self.params["accept"], self._patience())
+            with self._edit() as state:
+                state.steps.pop(self.node, None)
+                _drop(state, _STEP)
+            if state.ha and state.holder and not state.holder.holds:
+                self.arming.arm(self._patience())
+
+    def unlock(self) -> None:
+        found, reason = self.record.read(), self.params["reason"]
+        if not (found.ha or lock.own(found) or (found.holder is None and self.node in found.steps)):
+            return
+        try:
+            if found.ha or self.node in found.steps:
+                with lock.held(self.machine, reason):
+                    steps.finish_own(self.record, self._patience(), force=self.params["force"])
+            if found.ha:
+                self._arm()
+        finally:
+            with self._edit() as state:
+                _drop(state, reason, _STEP)
+                lock.release_if_idle(state)
+
+    def _arm(self) -> None:
+        """Not while the network of a node may still roll back."""
+        try:
+            with lock.held(self.machine, self.params["reason"]):
+                checks.until_back(self.machine, None, self._patience())
+                steps.await_others(self.record)
+            with lock.held(self.machine, self.params["reason"], alone=True):
+                self.arming.arm(self._patience())
+        except Timeout as error:
+            error.hint = "HA is still disarmed. The next run of site.yml or network.yml arms it."
+            raise
+
+
+def _hold(state: State, reason: str) -> None:
+    if (holder := lock.own(state)) and reason not in holder.holds:
+        holder.holds.append(reason)
+
+
+def _drop(state: State, *reasons: str) -> None:
+    if holder := lock.own(state):
+        holder.holds = [one for one in holder.holds if one not in reasons]
+
+
+def _result(before: bool, after: bool) -> dict[str, Any]:
+    """Whether HA is disarmed. The lock itself is no change of the cluster."""
+    return {
+        "changed": before != after,
+        "changes": [{"action": "disarm" if after else "arm", "item": "HA"}] if before != after else [],
+        "diff": {"before": {"ha_disarmed": before}, "after": {"ha_disarmed": after}},
+    }

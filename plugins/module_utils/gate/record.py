@@ -1,0 +1,134 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What runs tell each other: one JSON file in the cluster file system, which exists only while it has content.
+
+Times are seconds since the epoch, by the clock of the node that wrote them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import time
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass, field
+
+from ..core.errors import ProxmoxError
+from ..node import cfs
+from ..node.files import write
+from ..node.machine import Machine
+
+PATH = "/etc/pve/priv/baremetal-proxmox.json"
+FORMAT = 1
+
+
+def moment(seconds: float) -> str:
+    return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(seconds))
+
+
+@dataclass
+class Holder:
+    """The run that holds the cluster.
+
+    C(holds): the reasons for which it has locked it. C(workers): its running modules, each with its last sign of life.
+    """
+
+    id: str
+    owner: str
+    reason: str
+    since: float
+    renewed: float
+    controller: str = ""
+    process: str = ""
+    holds: list[str] = field(default_factory=list)
+    workers: dict[str, float] = field(default_factory=dict)
+
+
+@dataclass
+class Maintenance:
+    """C(temporary): a run has begun it for its own work. C(found): V(ha) and V(noout), if somebody else had set them."""
+
+    owner: str
+    reason: str
+    since: float
+    temporary: bool = False
+    found: list[str] = field(default_factory=list)
+
+    def __str__(self) -> str:
+        return f"{self.owner} since {moment(self.since)}: {self.reason}"
+
+
+@dataclass
+class Step:
+    """A disruptive step on a node, with the C(members) and C(links) ([node ID, link]) that have to be back afterwards."""
+
+    kind: str
+    run: str
+    until: float
+    members: list[str] = field(default_factory=list)
+    links: list[list[int]] = field(default_factory=list)
+
+
+@dataclass
+class Disarmed:
+    """C(services): [node, service] that were stopped, where the HA manager has no command. C(arming): it is being undone."""
+
+    services: list[list[str]] = field(default_factory=list)
+    arming: bool = False
+
+
+@dataclass
+class State:
+    holder: Holder | None = None
+    nodes: dict[str, Maintenance] = field(default_factory=dict)
+    steps: dict[str, Step] = field(default_factory=dict)
+    ha: Disarmed | None = None
+
+
+class Record:
+    def __init__(self, machine: Machine) -> None:
+        self.machine = machine
+
+    @property
+    def writable(self) -> bool:
+        """Whether pmxcfs is mounted and has quorum."""
+        local = self.machine.lstat("/etc/pve/local")
+        return local is not None and bool(local.st_mode & 0o200)
+
+    def read(self) -> State:
+        return _parse(self.machine.read(PATH))
+
+    @contextlib.contextmanager
+    def edit(self, timeout: float = 150.0) -> Iterator[State]:
+        """Reads and writes under the lock of pmxcfs. Unlike C(Machine.read), it can be used from a second thread."""
+        path = self.machine.path(PATH)
+        with cfs.locked(self.machine.root, "baremetal-proxmox", timeout):
+            text = path.read_text() if path.exists() else None
+            state = _parse(text)
+            yield state
+            if state == State():
+                path.unlink(missing_ok=True)
+            elif state != _parse(text):
+                write(path, json.dumps({"format": FORMAT, **asdict(state)}, indent=2) + "\n", 0o600)
+
+
+def _parse(text: str | None) -> State:
+    if not text:
+        return State()
+    try:
+        data = json.loads(text)
+        if data["format"] != FORMAT:
+            raise ProxmoxError(f"{PATH} has format {data['format']}.", hint="Use a newer release of this collection.")
+        return State(
+            holder=Holder(**data["holder"]) if data["holder"] else None,
+            nodes={name: Maintenance(**one) for name, one in data["nodes"].items()},
+            steps={name: Step(**one) for name, one in data["steps"].items()},
+            ha=Disarmed(**data["ha"]) if data["ha"] else None,
+        )
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        raise ProxmoxError(
+            f"{PATH} is damaged ({error}).",
+            hint="Remove it if no run is at work, no node is in maintenance, and HA is armed.",
+        ) from error
