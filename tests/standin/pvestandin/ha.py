@@ -21,6 +21,8 @@ RESOURCES, GROUPS, RULES, STATUS = (
     f"ha/{name}" for name in ("resources.cfg", "groups.cfg", "rules.cfg", "manager_status")
 )
 TYPES = {"qemu": "vm", "lxc": "ct"}
+# /etc/pve cannot be read at every moment, and .members may grow between two reads
+_UNREADABLE = (ApiError, OSError, json.JSONDecodeError)
 
 
 class Guests(SectionConfig):
@@ -119,35 +121,51 @@ def sid(text: str) -> tuple[str, str, str]:
     return text, kind, name
 
 
+def _write_lrm(node: str, mode: str) -> None:
+    status = {"state": "wait_for_agent_lock", "mode": mode, "results": {}, "timestamp": int(time.time())}
+    # the manager asks the cluster's file system for it
+    status["standin-release"] = paths.release()[0]
+    with contextlib.suppress(Failure, OSError):
+        if pvefiles.quorate():
+            pvefiles.write(_lrm_file(node), json.dumps(status))
+
+
+def turn(node: str) -> None:
+    """One round of the HA stack on a node."""
+    from . import maintenance  # which needs this module
+
+    def report(own: str) -> None:
+        _write_lrm(own, maintenance.mode(own))
+
+    for work in (maintenance.take_requests, report, migration.carry_out, maintenance.carry_out, _migrate_groups):
+        with contextlib.suppress(*_UNREADABLE):
+            work(node)
+
+
 def lrm(ready: Callable[[], None]) -> None:
     """The local resource manager, as far as others see it: it writes that it lives, and at its end that it restarts."""
     from . import maintenance  # which needs this module
 
-    def write_status(mode: str) -> None:
-        status = {"state": "wait_for_agent_lock", "mode": mode, "results": {}, "timestamp": int(time.time())}
-        # the manager asks the cluster's file system for it
-        status["standin-release"] = paths.release()[0]
-        with contextlib.suppress(Failure, OSError):
-            if pvefiles.quorate():
-                pvefiles.write(_lrm_file(paths.node_name()), json.dumps(status))
-
-    def report(own: str) -> None:
-        write_status("maintenance" if own in maintenance.notes()["nodes"] else "active")
-
     def end(*_: Any) -> None:
-        write_status("restart")
+        _write_lrm(paths.node_name(), "restart")
         raise SystemExit(0)
+
+    def orders() -> Any:
+        with contextlib.suppress(*_UNREADABLE):
+            return maintenance.requests(), maintenance.mode(paths.node_name())
+        return None
 
     signal.signal(signal.SIGTERM, end)
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     ready()
     while True:
-        own = paths.node_name()
-        # /etc/pve cannot be read at every moment, and .members may grow between two reads
-        for work in (report, migration.carry_out, maintenance.carry_out, _migrate_groups):
-            with contextlib.suppress(ApiError, OSError, json.JSONDecodeError):
-                work(own)
-        time.sleep(5)
+        seen = orders()
+        turn(paths.node_name())
+        # tests should not wait for a whole round
+        for _second in range(5):
+            time.sleep(1)
+            if orders() != seen:
+                break
 
 
 def _migrate_groups(own: str) -> None:
@@ -192,16 +210,22 @@ def manager_status() -> dict[str, Any]:
     status: dict[str, Any] = json.loads(text) if text.strip() else {}
     notes = maintenance.notes()
     runs = daemon.running(paths.at("/run/pve-ha-crm.pid")) is not None
-    if runs and pvefiles.quorate() and read(RESOURCES).ids:
+    if runs and pvefiles.quorate() and (read(RESOURCES).ids or notes["disarm"] or "disarm" in status):
+        was = status.get("disarm", {}).get("state")
         nodes = pvefiles.members().get("nodelist") or {paths.node_name(): {"online": 1}}
         online = sorted(name for name, entry in nodes.items() if entry.get("online"))
         status = {
             "master_node": status.get("master_node") or online[0],
             "node_status": {name: _node_state(name, name in online) for name in sorted(nodes)},
             **({"node_request": {name: {"maintenance": 1} for name in notes["nodes"]}} if notes["nodes"] else {}),
-            "service_status": _services(notes["services"]),
+            "service_status": _services(notes, online),
             "timestamp": int(time.time()),
         }
+        if notes["disarm"]:
+            modes = {lrm_status(name).get("mode") for name, state in status["node_status"].items() if state == "online"}
+            moving = any("target" in one for one in status["service_status"].values())
+            done = was == "disarmed" or (modes <= {"disarm"} and not moving)
+            status["disarm"] = {"mode": notes["disarm"], "state": "disarmed" if done else "disarming"}
         pvefiles.write(STATUS, json.dumps(status))
     return status
 
@@ -212,15 +236,17 @@ def _node_state(node: str, online: bool) -> str:
     return "online" if online else "unknown"
 
 
-def _services(moved: dict[str, str]) -> dict[str, Any]:
-    known = pvefiles.guests()
+def _services(notes: dict[str, Any], online: list[str]) -> dict[str, Any]:
+    known, moved = pvefiles.guests(), notes["services"]
     found = {}
     for name, section in read(RESOURCES).ids.items():
         if name.partition(":")[2] in known and section.get("state") != "ignored":
             node = known[name.partition(":")[2]]["node"]
-            frozen = lrm_status(node).get("mode") == "restart"
+            frozen = lrm_status(node).get("mode") == "restart" or notes["disarm"] == "freeze"
             found[name] = {"node": node, "state": "freeze" if frozen else section.get("state", "started")}
             found[name] |= {"maintenance_node": moved[name]} if name in moved else {}
+            move = notes["moving"].get(name)
+            found[name] |= move if move and move["node"] in online else {}
     return found
 
 
@@ -229,6 +255,7 @@ class Rule:
     resources: frozenset[str]
     nodes: dict[str, int]
     affinity: str
+    strict: bool = False
 
 
 def rules(sections: Sections) -> dict[str, Rule]:
@@ -241,7 +268,8 @@ def rules(sections: Sections) -> dict[str, Rule]:
         for word in split_list(str(section.get("nodes") or "")):
             node, _colon, priority = word.partition(":")
             nodes[node] = int(priority or 0)
-        found[name] = Rule(frozenset(split_list(section["resources"])), nodes, str(section.get("affinity") or ""))
+        affinity, strict = str(section.get("affinity") or ""), truth(section.get("strict"))
+        found[name] = Rule(frozenset(split_list(section["resources"])), nodes, affinity, strict)
     return found
 
 

@@ -1,4 +1,4 @@
-"""Node maintenance of the HA stack (PVE/HA/{Manager,NodeStatus,LRM}.pm).
+"""The rounds of the HA stack: node maintenance, disarming, and moving services (PVE/HA/{Manager,NodeStatus,LRM}.pm).
 
 The manager notes from where it has moved a guest, and moves it back after the maintenance. Here, each node does this for its own
 guests, and the notes are in a file of their own.
@@ -6,12 +6,14 @@ guests, and the notes are in a file of their own.
 
 from __future__ import annotations
 
+import contextlib
 import json
+import uuid
+from collections.abc import Iterator
 from typing import Any
 
-from . import guests, ha, migration, paths, pvefiles
+from . import guests, ha, ha_placement, migration, paths, pvefiles
 from .errors import Failure
-from .text import truth
 
 NOTES = "ha/standin-maintenance"
 _COMMAND = "-node-maintenance"
@@ -21,70 +23,114 @@ def ask(command: str, node: str) -> None:
     """C(command): enable or disable."""
     if node not in pvefiles.node_names():
         raise Failure(f"no such cluster node '{node}'")
+    queue(f"{command}{_COMMAND} {node}")
+
+
+def queue(line: str) -> None:
     with ha.lock("queue command failed"):
         paths.pve("ha").mkdir(exist_ok=True)
-        lines = pvefiles.read(migration.HA_COMMANDS)
-        pvefiles.write(migration.HA_COMMANDS, f"{lines}{command}{_COMMAND} {node}\n")
+        pvefiles.write(migration.HA_COMMANDS, f"{pvefiles.read(migration.HA_COMMANDS)}{line}\n")
 
 
 def notes() -> dict[str, Any]:
-    """The nodes, and where the guests come from that have left them."""
+    """The nodes, where the guests come from that have left them, migrations, and the resource mode while disarmed."""
     text = pvefiles.read(NOTES)
-    return json.loads(text) if text.strip() else {"nodes": [], "services": {}}
+    return {"nodes": [], "services": {}, "moving": {}, "disarm": None, **json.loads(text.strip() or "{}")}
 
 
-def _change(node: str, service: str | None = None, *, add: bool) -> None:
+def mode(node: str) -> str:
+    """What the manager wants of a node's LRM."""
+    found = notes()
+    return "maintenance" if node in found["nodes"] else "disarm" if found["disarm"] else "active"
+
+
+@contextlib.contextmanager
+def _changed() -> Iterator[dict[str, Any]]:
     with ha.lock("update maintenance failed"):
         found = notes()
-        if service:
-            found["services"].pop(service, None)
-            found["services"] |= {service: node} if add else {}
-        else:
-            found["nodes"] = sorted({*found["nodes"], node} if add else {*found["nodes"]} - {node})
+        yield found
         if any(found.values()):
             pvefiles.write(NOTES, json.dumps(found))
-        else:
+        elif pvefiles.read(NOTES):
             pvefiles.remove(NOTES)
 
 
+def _note(kind: str, service: str, value: Any) -> None:
+    if notes()[kind].get(service) != value:
+        with _changed() as found:
+            found[kind] = {name: one for name, one in {**found[kind], service: value}.items() if one}
+
+
+def requests() -> list[str]:
+    """The commands that any node may take."""
+    return [line for line in pvefiles.read(migration.HA_COMMANDS).splitlines() if not line.startswith("migrate ")]
+
+
+def take_requests(_node: str) -> None:
+    if not requests():
+        return
+    with _changed() as found:
+        taken = requests()
+        for line in taken:
+            verb, _space, word = line.partition(" ")
+            if verb == "disarm-ha":
+                found["disarm"] = found["disarm"] or word
+            elif verb == "arm-ha":
+                found["disarm"] = None
+            elif verb == f"disable{_COMMAND}":
+                found["nodes"] = sorted({*found["nodes"]} - {word})
+            elif not found["disarm"]:
+                found["nodes"] = sorted({*found["nodes"], word})
+        lines = pvefiles.read(migration.HA_COMMANDS).splitlines()
+        pvefiles.write(migration.HA_COMMANDS, "".join(f"{line}\n" for line in lines if line not in taken))
+
+
 def carry_out(node: str) -> None:
-    """What the manager was asked for about a node, and the guests that leave it or return from it."""
-    lines = pvefiles.read(migration.HA_COMMANDS).splitlines()
-    # nobody else does it for a node that was removed
-    away = {line.split()[1] for line in lines} - {*pvefiles.node_names()}
-    own = [line for line in lines if line.split()[0].endswith(_COMMAND) and line.split()[1] in {node, *away}]
-    for line in own:
-        _change(line.split()[1], add=line.startswith("enable"))
-    if own:
-        pvefiles.write(migration.HA_COMMANDS, "".join(f"{line}\n" for line in lines if line not in own))
-    found, states = notes(), ha.manager_status().get("node_status", {})
-    for service, section in ha.read(ha.RESOURCES).ids.items():
+    """What the manager was asked for, and the guests of a node that belong elsewhere."""
+    take_requests(node)
+    status, known = ha.manager_status(), pvefiles.guests()
+    own = {
+        service: known[service.partition(":")[2]]["type"]
+        for service, section in sorted(ha.read(ha.RESOURCES).ids.items())
+        if section.get("state", "started") == "started"
+        and known.get(service.partition(":")[2], {}).get("node") == node
+        and status.get("service_status", {}).get(service, {}).get("node") == node
+        and not status.get("disarm")
+    }
+    targets = _targets(node, list(own)) if own else {}
+    for service, move in notes()["moving"].items():
+        if move["node"] == node and service not in targets:
+            _note("moving", service, None)
+    for service, target in targets.items():
+        state = "migrate" if own[service] == "qemu" else "relocate"
+        _note("moving", service, {"state": state, "node": node, "target": target, "uid": uuid.uuid4().hex})
+        if notes()["services"].get(service) != node:
+            _note("services", service, None)
+    for service, kind in own.items():
         vmid = service.partition(":")[2]
-        known = pvefiles.guests().get(vmid)
-        if not known or known["node"] != node or section.get("state", "started") != "started":
-            continue
-        home = found["services"].get(service)
-        if node in found["nodes"]:
-            _change(node, service, add=True)
-            if target := _target(known["type"], node, vmid, states):
-                _move(known["type"], node, vmid, target)
-        elif home and home != node and states.get(home) == "online" and truth(section.get("failback", 1)):
-            _move(known["type"], node, vmid, home)
-            _change(home, service, add=False)
-        elif home == node:
-            _change(home, service, add=False)
-        elif not guests.running(vmid):
-            # such as after a migration whose node was switched off
-            migration.start(known["type"], node, vmid)
+        # the next round tries it again, so that others only see a new uid
+        with contextlib.suppress(Failure):
+            if service in targets:
+                migration.migrate(kind, node, vmid, targets[service], guests.running(vmid), True, None)
+                _note("moving", service, None)
+            elif not guests.running(vmid):
+                # such as after a migration whose node was switched off
+                migration.start(kind, node, vmid)
 
 
-def _target(of: str, node: str, vmid: str, states: dict[str, str]) -> str | None:
-    online = [name for name, state in states.items() if state == "online" and name != node]
-    if of == "qemu":
-        online = [name for name in online if name in migration.preconditions(node, vmid)["allowed_nodes"]]
-    used = [known["node"] for known in pvefiles.guests().values()]
-    return min(online, key=used.count, default=None)
-
-
-def _move(of: str, node: str, vmid: str, target: str) -> None:
-    migration.migrate(of, node, vmid, target, guests.running(vmid), True, None)
+def _targets(node: str, services: list[str]) -> dict[str, str]:
+    """The manager decides on all services before the first one moves. It knows nothing of storages, devices or memory."""
+    placement, found = ha_placement.current(), {}
+    closed = ha.lrm_status(node).get("mode") == "maintenance"
+    for service in (one for one in services if one in placement.services and (closed or node in placement.online)):
+        entry = placement.services[service]
+        entry.pop("target", None)
+        if closed:
+            entry["maintenance_node"] = node
+            _note("services", service, node)
+        target = placement.select(service, failback=ha_placement.fails_back(service))
+        if target != node:
+            entry["target"] = found[service] = target
+        elif not closed and entry.get("maintenance_node") == node:
+            _note("services", service, None)
+    return found

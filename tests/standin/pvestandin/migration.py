@@ -87,7 +87,7 @@ def unavailable_storages(sections: Sections, current: Config, node: str) -> list
     )
 
 
-def preconditions(node: str, vmid: str) -> dict[str, Any]:
+def preconditions(node: str, vmid: str, service: str | None = None) -> dict[str, Any]:
     guest, sections = guests.read(node, vmid), storage.read()
     running = guests.running(vmid)
     bound, mapped, lacking = resources(guest.current, running=running)
@@ -96,6 +96,8 @@ def preconditions(node: str, vmid: str) -> dict[str, Any]:
         storages = unavailable_storages(sections, guest.current, other)
         refused[other] = {"unavailable_storages": storages} if storages else {}
         refused[other] |= {"unavailable-resources": lacking[other]} if lacking[other] else {}
+    for other, reasons in blocked(service, node).items():
+        refused[other] |= reasons
     return {
         "running": int(running),
         "allowed_nodes": [name for name, reasons in refused.items() if not reasons],
@@ -112,7 +114,7 @@ def _log(text: str) -> None:
     print(f"{time.strftime('%Y-%m-%d %H:%M:%S')} {text}", flush=True)
 
 
-def _refusals(guest: Guest, running: bool, with_disks: bool) -> list[str]:
+def _refusals(guest: Guest, running: bool, with_disks: bool, replicated: bool) -> list[str]:
     found = []
     for volid, row in sorted(local_disks(guest).items()):
         if row["cdrom"] and not row["is_cloudinit"]:
@@ -120,14 +122,26 @@ def _refusals(guest: Guest, running: bool, with_disks: bool) -> list[str]:
         elif running and row["is_attached"] and not row["cdrom"] and not with_disks:
             reason = "can't live migrate attached local disks without with-local-disks option"
             found.append(f"can't migrate local disk '{volid}': {reason}")
+        elif running and row.get("referenced_in_snapshot") and not (replicated and row["replicate"]):
+            found.append(f"can't migrate local disk '{volid}': it has a snapshot and is not replicated")
     return found
+
+
+def _job(vmid: str, target: str) -> re.Match[str] | None:
+    """The replication job of a guest to a node, up to the name of that node."""
+    pattern = rf"^local: {vmid}-\d+\n(?:\t.*\n)*?\ttarget ({re.escape(target)})$"
+    return re.search(pattern, pvefiles.read("replication.cfg"), re.MULTILINE)
 
 
 def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disks: bool, storages: str | None) -> None:
     """C(running): whether it has to run on its new node, after a moment for a container."""
     guest = guests.read(node, vmid, of)
     _log(f"starting migration of {'CT' if of == 'lxc' else 'VM'} {vmid} to node '{target}'")
-    refusals = _refusals(guest, running, with_disks) if of == "qemu" else []
+    job = _job(vmid, target)
+    refusals = _refusals(guest, running, with_disks, bool(job)) if of == "qemu" else []
+    if of == "qemu" and not storages:
+        for name in unavailable_storages(storage.read(), guest.current, target):
+            raise Failure(f"storage '{name}' is not available on node '{target}'")
     bound = resources(guest.current, running=running)[0] if of == "qemu" else []
     for line in [*refusals, *([f"can't migrate VM which uses local devices: {', '.join(bound)}"] if bound else [])]:
         _log(line)
@@ -140,6 +154,9 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     new = paths.pve(guests.file(target, vmid, of))
     new.parent.mkdir(parents=True, exist_ok=True)
     paths.pve(guests.file(node, vmid, of)).rename(new)
+    if job:
+        # the replication changes its direction
+        pvefiles.write("replication.cfg", job.string[: job.start(1)] + node + job.string[job.end(1) :])
     if running:
         start(of, target, vmid)
     _log("migration finished successfully")
@@ -176,16 +193,27 @@ def start(of: str, target: str, vmid: str) -> None:
 
 def together(service: str) -> list[str]:
     """Other services that rules keep with this one."""
-    from . import ha  # which needs this module
+    from . import ha_placement  # which needs this module
 
-    rules = ha.rules(ha.read(ha.RULES)).values()
-    found = [rule.resources for rule in rules if rule.affinity == "positive" and service in rule.resources]
-    return sorted(frozenset().union(*found) - {service})
+    return sorted(ha_placement.current().bundle(service) - {service})
+
+
+def blocked(service: str | None, node: str) -> dict[str, dict[str, Any]]:
+    """The other nodes that rules close to a service."""
+    from . import ha_placement  # which needs this module
+
+    if service is None:
+        return {}
+    placement = ha_placement.current()
+    found = {other: placement.blockers(service, other) for other in placement.online - {node}}
+    return {other: {"blocking-ha-resources": causes} for other, causes in found.items() if causes}
 
 
 def ask_ha(service: str, target: str) -> None:
     """`ha-manager migrate` returns as soon as the manager knows of the wish."""
     print(f"Requesting HA migration for {service} to node {target}")
+    if target in blocked(service, paths.node_name()):
+        raise Failure(f"command 'ha-manager migrate {service} {target}' failed: exit code 2")
     paths.pve("ha").mkdir(exist_ok=True)
     wishes = "".join(f"migrate {one} {target}\n" for one in [service, *together(service)])
     pvefiles.write(HA_COMMANDS, pvefiles.read(HA_COMMANDS) + wishes)
@@ -195,7 +223,8 @@ def carry_out(node: str) -> None:
     """What the HA manager was asked for, as far as the guests are on this node."""
     lines = pvefiles.read(HA_COMMANDS).splitlines()
     known = pvefiles.guests()
-    own = [line for line in lines if known.get(line.split()[1].partition(":")[2], {}).get("node") == node]
+    wishes = [line for line in lines if line.startswith("migrate ")]
+    own = [line for line in wishes if known.get(line.split()[1].partition(":")[2], {}).get("node") == node]
     if not own:
         return
     pvefiles.write(HA_COMMANDS, "".join(f"{line}\n" for line in lines if line not in own))

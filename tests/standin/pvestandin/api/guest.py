@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from .. import configs, guests, ha, paths, pvefiles, states, tasks
+from .. import configs, guests, ha, maintenance, paths, pvefiles, states, tasks
 from ..configs import Sort
 from ..devices import Config
 from ..errors import ApiError, Failure
@@ -22,7 +22,9 @@ def managed(sort: Sort, vmid: str) -> str | None:
     """Its service in the HA manager, if that is responsible for it."""
     service = f"{ha.TYPES[sort.kind]}:{vmid}"
     known = ha.read(ha.RESOURCES).ids
-    return service if service in known and known[service].get("state") != "ignored" else None
+    if service not in known or known[service].get("state") == "ignored":
+        return None
+    return None if maintenance.notes()["disarm"] == "ignore" else service
 
 
 def wanted_change(params: dict[str, Any]) -> dict[str, Any]:

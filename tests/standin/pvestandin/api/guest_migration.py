@@ -19,7 +19,21 @@ def preconditions(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     configs.require_unlocked(MACHINE, guests.read(ctx.node, vmid).current)
     service = managed(MACHINE, vmid)
     dependent = {"dependent-ha-resources": migration.together(service)} if service else {}
-    return {**migration.preconditions(ctx.node, vmid), **dependent}
+    return {**migration.preconditions(ctx.node, vmid, service), **dependent}
+
+
+@endpoint("GET", "/nodes/{node}/lxc/{vmid}/migrate")
+def container_preconditions(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
+    vmid, sort = str(params["vmid"]), configs.SORTS["lxc"]
+    configs.require_unlocked(sort, guests.read(ctx.node, vmid, "lxc").current)
+    service = managed(sort, vmid)
+    refused = migration.blocked(service, ctx.node)
+    return {
+        "running": int(guests.running(vmid)),
+        "allowed-nodes": [node for node in pvefiles.node_names() if node not in (ctx.node, *refused)],
+        "not-allowed-nodes": refused,
+        **({"dependent-ha-resources": migration.together(service)} if service else {}),
+    }
 
 
 @endpoint("GET", "/nodes/{node}/capabilities/qemu/migration")

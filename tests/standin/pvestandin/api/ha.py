@@ -6,7 +6,7 @@ import re
 import time
 from typing import Any
 
-from .. import ha, paths, pvefiles
+from .. import ha, maintenance, paths, pvefiles
 from ..errors import Failure
 from ..registry import Context, endpoint
 from ..section import SectionConfig, Sections
@@ -205,14 +205,28 @@ def delete_group(ctx: Context, params: dict[str, Any]) -> None:
 
 @endpoint("GET", "/cluster/ha/status")
 def status(ctx: Context, params: dict[str, Any]) -> list[dict[str, str]]:
-    return [{"name": name} for name in ("current", "manager_status")]
+    arming = ("disarm-ha", "arm-ha") if paths.release()[0] >= 9 else ()
+    return [{"name": name} for name in ("current", "manager_status", *arming)]
+
+
+@endpoint("POST", "/cluster/ha/status/disarm-ha")
+def disarm(ctx: Context, params: dict[str, Any]) -> None:
+    maintenance.queue(f"disarm-ha {params['resource-mode']}")
+
+
+@endpoint("POST", "/cluster/ha/status/arm-ha")
+def arm(ctx: Context, params: dict[str, Any]) -> None:
+    maintenance.queue("arm-ha")
 
 
 @endpoint("GET", "/cluster/ha/status/manager_status")
 def manager_status(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     known = ha.manager_status()
     quorum = {"node": ctx.node, "quorate": "1" if pvefiles.quorate() else "0"}
-    return {"manager_status": {"node_status": {}, **known}, "quorum": quorum}
+    lrms = {node: ha.lrm_status(node) for node in known.get("node_status", {})}
+    for one in lrms.values():
+        one.pop("standin-release", None)
+    return {"manager_status": {"node_status": {}, **known}, "quorum": quorum, **({"lrm_status": lrms} if lrms else {})}
 
 
 @endpoint("GET", "/cluster/ha/status/current")
@@ -223,15 +237,21 @@ def current(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
         {"id": "quorum", "type": "quorum", "node": ctx.node, "status": text.format(ctx.node), "quorate": good}
     ]
     known = ha.manager_status()
+    disarmed = known.get("disarm")
+    how = f"{disarmed['state']}, resource mode: {disarmed['mode']}" if disarmed else ""
     if master := known.get("master_node"):
         state = ha.age(known["timestamp"])
         if good and state != "active" and not ha.read(ha.RESOURCES).ids:
             state = "idle"
-        text = f"{master} ({state}, {time.ctime(known['timestamp'])})"
+        text = f"{master} ({state}, {time.ctime(known['timestamp'])})" + (how and f" - {how}")
         answer.append(
             {"id": "master", "type": "master", "node": master, "status": text, "timestamp": known["timestamp"]}
         )
-    if paths.release()[0] >= 9:
+    if disarmed:
+        text = f"{how} (CRM watchdog {'released' if disarmed['state'] == 'disarmed' else 'active'})"
+        fencing = {"armed-state": disarmed["state"], "resource_mode": disarmed["mode"], "status": text}
+        answer.append({"id": "fencing", "type": "fencing", "node": master or ctx.node, **fencing})
+    elif paths.release()[0] >= 9:
         armed, text = (
             ("armed", "armed (CRM watchdog active)")
             if known.get("master_node")
@@ -252,13 +272,15 @@ def _lrm(node: str) -> dict[str, Any]:
     state = ha.age(status["timestamp"])
     if state == "active":
         state = "idle" if status["mode"] == "active" else f"{status['mode']} mode"
-    parts = [state, *(["watchdog standby"] if paths.release()[0] >= 9 else []), time.ctime(status["timestamp"])]
+    watchdog = "watchdog released" if status["mode"] == "disarm" else "watchdog standby"
+    parts = [state, *([watchdog] if paths.release()[0] >= 9 else []), time.ctime(status["timestamp"])]
     return {**entry, "status": f"{node} ({', '.join(parts)})", "timestamp": status["timestamp"]}
 
 
 def _service(name: str, section: dict[str, Any], known: dict[str, Any]) -> dict[str, Any]:
     guest = pvefiles.guests().get(name.partition(":")[2])
     state = known.get("service_status", {}).get(name, {}).get("state", "queued" if guest else "deleting")
+    state = "ignore" if known.get("disarm", {}).get("mode") == "ignore" else state
     node = guest["node"] if guest else None
     entry = {
         "id": f"service:{name}",
