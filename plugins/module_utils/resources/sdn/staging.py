@@ -13,7 +13,6 @@ from an interrupted run.
 from __future__ import annotations
 
 import contextlib
-import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -23,6 +22,7 @@ from ...core.changes import Present, Wanted, lenient, read_present
 from ...core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ...core.kinds import option_name
 from ...core.wait import Deadline
+from . import reloads
 from .objects import PATH, TABLES, Row, staged
 
 WORKERS = ("reloadnetworkall",)
@@ -154,7 +154,10 @@ class Stage:
         with self._locked() as along:
             self.refuse(self.others(View.read(self.api).leftovers()), _LEFT)
             upid = self._put(along)
-        self.warnings += self._failures(upid) if upid else []
+        failed, offline = reloads.failures(self.api, upid) if upid else ([], [])
+        if failed:
+            raise ProxmoxError("; ".join(failed), hint="Repair the cause. The next run applies SDN again.")
+        self.warnings += offline
 
     @contextlib.contextmanager
     def _locked(self) -> Iterator[dict[str, Any]]:
@@ -190,20 +193,6 @@ class Stage:
                 raise
             return None
 
-    def _failures(self, upid: str) -> list[str]:
-        """What failed on the nodes: the task succeeds nevertheless."""
-        rows = self.api.get(f"/nodes/{upid.split(':')[1]}/tasks/{upid}/log", start=0, limit=1000)
-        node, before, found = "", "", []
-        for line in (str(row["t"]).strip() for row in rows):
-            if match := re.fullmatch(r"(\S+): reloading network config", line):
-                node, before = match[1], ""
-            elif "failed: exit code" in line:
-                reason = f" ({before})" if before else ""
-                found.append(f"SDN was applied with errors on {node or 'a node'}: {line}{reason}")
-            else:
-                before = line
-        return found
-
     def lagging(self) -> list[str]:
         """Nodes that have not loaded the running configuration, because they were offline or failed when it was applied.
 
@@ -211,13 +200,16 @@ class Stage:
         """
         rows = self.api.get("/cluster/resources", **({} if self.locks else {"type": "sdn"}))
         nodes = {
-            row["node"] for row in rows if row.get("type") in ("sdn", "network") and row.get("status") == "pending"
+            row["node"]
+            for row in rows
+            if row.get("type") in ("sdn", "network") and row.get("status") in ("pending", "error")
         }
         return [node for node in sorted(nodes) if self._pending_on(node)]
 
     def _pending_on(self, node: str) -> bool:
         try:
-            return any(row["status"] == "pending" for row in self.api.get(f"/nodes/{node}/sdn/zones"))
+            states = {row["status"] for row in self.api.get(f"/nodes/{node}/sdn/zones")}
+            return "pending" in states or ("error" in states and bool(reloads.last_failure(self.api, node)))
         except ApiError:
             # it has just gone offline
             return False

@@ -9,7 +9,6 @@ from ..dispatch import Call, answer
 from ..errors import Failure
 from ..registry import Context, endpoint
 from ..text import truth
-from . import network
 
 _PATH = "/cluster/sdn"
 
@@ -68,9 +67,7 @@ def reload_all() -> None:
 
 
 def _reload(node: str) -> None:
-    if node == paths.node_name() and network.has_ifupdown2():
-        network.reload_work()
-        return
+    """Only a node that starts no task counts as failed."""
     done = answer(Call("PUT", f"/nodes/{node}/network", {}, "root@pam"))
     if done.status >= 400:
         print(done.message)

@@ -16,6 +16,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn import objects, staging
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_sdn import EVPN, VNETS, ZONES, files, run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn, network, peers
+from pvestandin import network_sdn
+from pvestandin.errors import Failure
 
 RELEASES = ("8.4", "9.2")
 SUBNETS: dict[str, dict[str, Any]] = {"inner-10.50.0.0-24": {"type": "subnet", "vnet": "lab"}}
@@ -428,13 +430,27 @@ def test_an_item_as_a_text(api: StandIn) -> None:
     assert result["after"]["zones"] == [{"zone": "lan", "type": "vlan", "bridge": "vmbr0"}]
 
 
+def failing_reload():
+    network_sdn.generate()
+    raise Failure("command 'ifreload -a' failed: exit code 1")
+
+
+def test_failed_reload_task_also_fails_the_next_run(api, monkeypatch):
+    lists = {"zones": [{"zone": "inner", "type": "simple"}]}
+    monkeypatch.setattr(network, "reload_work", failing_reload)
+    assert "errors on pve1: command 'ifreload -a' failed" in bad(api, **lists)["msg"]
+    monkeypatch.setattr(network_sdn, "zones", lambda _node: {"inner": "error"})
+    peers.forget()
+    assert "errors on pve1" in bad(api, **lists)["msg"]
+
+
 def test_a_node_that_cannot_load_it(api: StandIn, monkeypatch: Any) -> None:
     """Proxmox's task ends well all the same. The next run tries again."""
     lists = {"zones": [{"zone": "inner", "type": "simple"}]}
     with monkeypatch.context() as patch:
         patch.setattr(network, "has_ifupdown2", lambda: False)
-        result = good(api, **lists)
-    (text,) = result["warnings"]
+        result = bad(api, **lists)
+    text = result["msg"]
     assert "SDN was applied with errors on pve1" in text
     assert "you need ifupdown2" in text
     peers.forget()

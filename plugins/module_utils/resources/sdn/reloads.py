@@ -1,0 +1,50 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What became of the reload on each node. The task that applies SDN succeeds in any case (PVE/API2/Network/SDN.pm).
+
+Its log only shows the nodes that did not start their own task. The output of those tasks is discarded.
+"""
+
+from __future__ import annotations
+
+import re
+
+from ...api.connection import Api
+from ...core.errors import TaskError
+
+# Seconds by which the clocks of two nodes may differ
+_SKEW = 2
+
+
+def failures(api: Api, upid: str) -> tuple[list[str], list[str]]:
+    """Of the nodes that are online, and of the others."""
+    _prefix, source, _pid, _pstart, started, *_rest = upid.split(":")
+    node, before, found = source, "", {}
+    for row in api.get(f"/nodes/{source}/tasks/{upid}/log", start=0, limit=1000):
+        line = str(row["t"]).strip()
+        if match := re.fullmatch(r"(\S+): reloading network config", line):
+            node, before = match[1], ""
+        elif "failed: exit code" in line:
+            found[node] = f"{line} ({before})" if before else line
+        else:
+            before = line
+    online = {str(row["node"]) for row in api.get("/nodes") if row["status"] != "offline"}
+    for node in sorted(online - set(found)):
+        if reason := last_failure(api, node, int(started, 16) - _SKEW):
+            found[node] = reason
+    texts = {node: f"SDN was applied with errors on {node}: {reason}" for node, reason in sorted(found.items())}
+    return [texts[node] for node in texts if node in online], [texts[node] for node in texts if node not in online]
+
+
+def last_failure(api: Api, node: str, since: int | None = None) -> str | None:
+    """Why the newest reload of a node has failed. A token without Sys.Audit does not see these tasks."""
+    rows = api.get(f"/nodes/{node}/tasks", typefilter="srvreload", source="all", since=since)
+    reloads = [row for row in rows if row.get("id") == "networking"]
+    try:
+        if reloads:
+            api.client.task(max(reloads, key=lambda row: int(row["starttime"]))["upid"], api.patience)
+    except TaskError as error:
+        return error.reason
+    return None
