@@ -8,16 +8,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from typing import Any
 
 from ..ceph.osd.disks import Disk
 from ..node.commands import Command
+from ..node.files import write
 from ..node.hardware import firmware
-from ..node.machine import Machine
+from ..node.machine import MARKS, Machine
 
 COPY_PARTITIONS = Command(("sgdisk",), ("copy", "source"))
 NEW_IDENTITIES = Command(("sgdisk", "--randomize-guids"), ("disk",))
 SETTLE = Command(("udevadm", "settle"), ("partition",))
 BOOT_TOOL = Command(("proxmox-boot-tool",), ("verb",), rest="arguments")
+# Names the disk that was empty when its partitions were begun, until it is in the pool
+MARK = f"{MARKS}/boot_disk"
 
 
 @dataclass(frozen=True)
@@ -43,16 +47,39 @@ class BootDisk:
         if new.facts["sector"] != self.disk.facts["sector"]:
             yield f"{new.name} has another sector size than {self.disk.name}"
 
-    def prepare(self, machine: Machine, new: str) -> str:
+    def begun(self, machine: Machine, new: Disk | None) -> bool:
+        """Whether all that a disk holds comes from an interrupted C(prepare)."""
+        if new is None or new.empty is None or machine.read(MARK) != _identity(new):
+            return False
+        rest = [one for one in new.contents if one["what"] not in ("partition_table", "partition")]
+        return _layout(new) <= _layout(self.disk) and rest == self._formatted(new)
+
+    def _formatted(self, new: Disk) -> list[dict[str, Any]]:
+        """The file system on the ESP."""
+        esp = {one["device"] for one in new.contents if one["what"] == "partition" and one["number"] == self.esp}
+        return [one for one in new.contents if one["device"] in esp and one.get("type") == "vfat"]
+
+    def prepare(self, machine: Machine, new: str, disk: Disk) -> str:
         """Makes an empty disk bootable. Returns the partition for the pool."""
         cli = machine.cli
+        machine.path(MARKS).mkdir(parents=True, exist_ok=True)
+        write(machine.path(MARK), _identity(disk), 0o600)
         cli.run(COPY_PARTITIONS, copy=f"--replicate={new}", source=self.disk.path)
         cli.run(NEW_IDENTITIES, disk=new)
         esp, pool = f"{new}-part{self.esp}", f"{new}-part{self.pool}"
         for partition in (esp, pool):
             cli.run(SETTLE, partition=f"--exit-if-exists={partition}", timeout=180)
-        cli.run(BOOT_TOOL, verb="format", arguments=[esp])
+        if not self._formatted(disk):
+            cli.run(BOOT_TOOL, verb="format", arguments=[esp])
         mode = ["grub"] if firmware.boot(machine)["loader"] == "grub" else []
         # copies all kernels
         cli.run(BOOT_TOOL, verb="init", arguments=[esp, *mode], timeout=600)
         return pool
+
+
+def _identity(disk: Disk) -> str:
+    return f"{disk.name} {disk.facts.get('serial')} {disk.size}"
+
+
+def _layout(disk: Disk) -> set[tuple[int, str, int | None]]:
+    return {(one["number"], one["type"], one.get("size")) for one in disk.contents if one["what"] == "partition"}

@@ -17,7 +17,7 @@ from ..core.findings import Finding, listed
 from ..node.commands import Command
 from ..node.machine import Machine
 from ..node.zfs import Member, guid, members
-from .boot_disk import BootDisk
+from .boot_disk import MARK, BootDisk
 from .file_systems import FileSystem, unusable
 
 # Options, and what C(zpool status) calls their devices
@@ -35,6 +35,7 @@ class Step:
     devices: tuple[str, ...]
     old: Member | None = None
     model: BootDisk | None = None
+    disk: Disk | None = None
 
     def summary(self) -> dict[str, Any]:
         what = {"action": "replace", "replaces": self.old.disk} if self.old else {"action": "add", "class": self.option}
@@ -46,8 +47,10 @@ class Step:
         try:
             if self.old:
                 old, [new] = guid(machine, name, self.old), self.devices
-                new = self.model.prepare(machine, new) if self.model else new
+                new = self.model.prepare(machine, new, self.disk) if self.model and self.disk else new
                 machine.cli.run(REPLACE, pool=name, old=old, new=new)
+                if self.model:
+                    machine.path(MARK).unlink()
                 return
             mirror = ["mirror"] if len(self.devices) > 1 and self.option != "cache" else []
             # zpool accepts no mirror beside dRAID without it, whatever its redundancy (check_replication)
@@ -66,10 +69,12 @@ def added(pool: FileSystem) -> list[Step]:
 def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator[Step | Finding]:
     """What differs between a pool and its item. C(tree): see node/zfs.py."""
     found = [one for one in members(tree) if not one.leaving]
+    model = boot_disk(tree, disks)
+    begun = [device for device in pool.devices if model and model.begun(disks.machine, disks.find(device))]
     for option, devices in pool.groups.items():
         own = [one for one in found if one.section == SECTIONS[option]]
-        new, others, unlisted = _match(disks, pool, devices, own) if own else (list(devices), [], [])
-        refused = list(unusable(disks, pool, option, new))
+        new, others, unlisted = _match(disks, pool, devices, own, begun) if own else (list(devices), [], [])
+        refused = list(unusable(disks, pool, option, [device for device in new if device not in begun]))
         if refused:
             yield from refused
         elif not own or option == "cache":
@@ -84,7 +89,7 @@ def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator
 
 
 def _match(
-    disks: Disks, pool: FileSystem, devices: Sequence[str], own: Sequence[Member]
+    disks: Disks, pool: FileSystem, devices: Sequence[str], own: Sequence[Member], begun: Sequence[str]
 ) -> tuple[list[str], list[str], list[Member]]:
     """New disks, disks that do not exist or have left the pool, and disks of the pool that are not listed."""
     new, others, rest = [], [], list(own)
@@ -92,7 +97,7 @@ def _match(
         disk = disks.find(device)
         # a dead disk may still be listed, and a new one may have its name if that is the one of a slot
         known = next((one for one in rest if disk and _holds(disks, disk, one)), None) or next(
-            (one for one in rest if one.disk == device and not (disk and disk.empty)), None
+            (one for one in rest if one.disk == device and not (disk and (disk.empty or device in begun))), None
         )
         if known:
             rest.remove(known)
@@ -127,7 +132,7 @@ def _replaced(
             hint = "Follow 'Changing a failed bootable device' in the manual of Proxmox VE"
             yield pool.finding(option, f"the node boots from this pool, but {listed(problems)}", hint)
         else:
-            yield Step(pool, option, (device,), member, model)
+            yield Step(pool, option, (device,), member, model, disks.find(device))
     for device in new[len(old) :]:
         hint = "This module replaces disks, but does not extend pools"
         yield pool.finding(option, f"{device} is not part of the pool, and all disks of the pool are listed", hint)

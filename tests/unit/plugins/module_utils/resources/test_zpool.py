@@ -161,6 +161,33 @@ def test_a_disk_that_the_node_boots_from(tmp_path: Path):
     assert run(api, FakeDisks(BOOT, root=tmp_path), A, B) == []
 
 
+@pytest.mark.parametrize("formatted", [False, True])
+def test_interrupted_boot_disk_is_completed(tmp_path, monkeypatch, formatted):
+    api = mirror(vdev("5141213111023", state="UNAVAIL", msg=f"was {A}-part3"), vdev(f"{B}-part3"))
+    (tmp_path / "etc/kernel").mkdir(parents=True)
+    (tmp_path / "etc/kernel/proxmox-boot-uuids").write_text("AAAA-BBBB\n")
+    left = [{**part, "device": f"/dev/nvme0n1p{part['number']}"} for part in BOOT.contents[:2]]
+    left += [{"device": "/dev/nvme0n1p2", "what": "filesystem", "text": "vfat", "type": "vfat"}] * formatted
+    data = {"device": "/dev/nvme0n1p3", "what": "filesystem", "text": "ext4", "type": "ext4"}
+
+    def disks(*contents):
+        return FakeDisks(BOOT, disk(C, *contents), root=tmp_path)
+
+    def power_cut(*_arguments, **_options):
+        raise KeyboardInterrupt
+
+    assert "is not empty" in refusal(api, disks(*left), C, B)[0]
+    first = disks()
+    monkeypatch.setattr(first.cli, "run", power_cut)
+    with pytest.raises(KeyboardInterrupt):
+        run(api, first, C, B)
+    assert "is not empty" in refusal(api, disks(*left, data), C, B)[0]
+    commands = run(api, disks(*left), C, B)
+    assert (f"proxmox-boot-tool format {C}-part2" in commands) != formatted
+    assert commands[-2:] == [f"proxmox-boot-tool init {C}-part2", f"zpool replace tank 5141213111023 {C}-part3"]
+    assert "is not empty" in refusal(api, disks(*left), C, B)[0]
+
+
 def test_a_new_disk_with_a_wrong_name_is_a_warning():
     """A degraded pool does not stop the run: its dead disk may be listed by another of its names."""
     planned = plan(
