@@ -16,6 +16,7 @@ description:
   - Returns why the node has to be rebooted, if so. The module does not reboot it.
   - If an earlier installation was interrupted, or is still running, the module finishes it first.
 notes:
+  - The module is refused while another run holds the cluster, see M(baremetal.proxmox.cluster_gate).
   - In check mode, it downloads the package lists, and changes nothing else.
   - Use M(baremetal.proxmox.node_maintenance) before, so that no guest is running on the node.
 extends_documentation_fragment:
@@ -30,7 +31,9 @@ options:
     type: str
     choices: [trixie]
   accept:
-    description: Failures of Proxmox's check that do not matter. Each entry is a part of their text.
+    description:
+      - Findings of Proxmox's check that do not matter. Each entry is a part of their text.
+      - Besides failures, warnings about the boot loader, free space and LVM autoactivation end the module.
     type: list
     elements: str
     default: []
@@ -70,6 +73,10 @@ removed:
   returned: success
   type: list
   elements: str
+unfinished:
+  description: Whether an interrupted installation or upgrade was found.
+  returned: success
+  type: bool
 reboot_required:
   description:
     - Why the node has to be rebooted, such as a kernel or microcode that was installed after the last boot, or programs that

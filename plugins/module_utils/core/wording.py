@@ -41,6 +41,8 @@ def _without_list(result: Mapping[str, Any]) -> Iterator[str]:
             yield "upgrade the installed packages"
         if installed:
             yield f"install {', '.join(map(str, installed))}"
+    elif packages == [] and result.get("unfinished"):
+        yield "finish the interrupted upgrade"
     elif isinstance(packages, list):
         reboot = ", which requires a reboot" if result.get("reboot_required") else ""
         yield f"upgrade {len(packages)} package{'s' if len(packages) != 1 else ''}{reboot}"

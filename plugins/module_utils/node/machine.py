@@ -267,6 +267,12 @@ class Machine:
             updates.is_dir() and any(updates.iterdir())
         )
 
+    def boot_time(self) -> float:
+        """When the first process started, which is right in containers, too."""
+        since = re.search(r"^btime (\d+)$", self.read("/proc/stat") or "", re.MULTILINE)
+        ticks = (self.read("/proc/1/stat") or "").rpartition(")")[2].split()
+        return (int(since[1]) if since else 0) + (int(ticks[19]) / os.sysconf("SC_CLK_TCK") if ticks else 0)
+
     def python(self, names: Iterable[str]) -> dict[str, bool]:
         """Whether each module can be imported, by its top-level name."""
         return {name: importlib.util.find_spec(name.partition(".")[0]) is not None for name in names}

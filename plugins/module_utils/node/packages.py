@@ -64,12 +64,21 @@ _ENTERPRISE = "//enterprise.proxmox.com/"
 _COUNTS = re.compile(r"^(\d+) upgraded, (\d+) newly installed,.* (\d+) to remove", re.MULTILINE)
 # An installation is never killed
 _HOURS = 12 * 3600.0
+_BOOTED_UNFINISHED = "/run/baremetal-proxmox-booted-unfinished"
+
+
+def booted_unfinished(machine: Machine) -> bool:
+    """After a power cut during an installation, the new kernel is older than the boot, and yet it is not running."""
+    status = machine.lstat("/var/lib/dpkg/status")
+    stale = status is not None and status.st_mtime < machine.boot_time()
+    return machine.path(_BOOTED_UNFINISHED).exists() or (stale and machine.dpkg_unfinished())
 
 
 class Apt:
     """Runs dpkg and apt. Each command waits until C(deadline) while another process has their lock."""
 
     def __init__(self, machine: Machine, deadline: Deadline) -> None:
+        self.machine = machine
         self.cli = machine.cli
         self.deadline = deadline
 
@@ -88,6 +97,9 @@ class Apt:
 
     def finish(self) -> bool:
         """Configures what an interrupted installation left unpacked. Returns whether there was anything."""
+        if booted_unfinished(self.machine):
+            self.machine.path(_BOOTED_UNFINISHED).parent.mkdir(exist_ok=True)
+            write(self.machine.path(_BOOTED_UNFINISHED), "")
         output = self.run(CONFIGURE)
         if output.rc and "dependency problems" not in output.stdout:
             raise _failure("cannot finish an interrupted installation", output)

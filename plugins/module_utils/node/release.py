@@ -42,6 +42,13 @@ _KNOWN = re.compile(
     r"running guest\(s\) detected|'noout' flag not set|^updates for the following packages"
     r"|^could not match the 'proxmox-backup' package version"
 )
+# Only warnings to Proxmox, which expects a reader. The node may not boot, or its guests may not start.
+_SERIOUS = re.compile(r"boot ?loader|systemd-boot|grub|free space|autoactivation", re.IGNORECASE)
+_ACCEPT = "Repair it, or put a part of this text in accept (pve_upgrade_accept, pbs_server_upgrade_accept)"
+# A message ends with its color, or else before the next message or heading
+_MESSAGE = re.compile(
+    r"^\0*(WARN|FAIL): (.+?)(?=^\0|^(?:PASS|SKIP|INFO|NOTICE|WARN|FAIL): |^= |^Checking |\Z)", re.MULTILINE | re.DOTALL
+)
 
 
 @dataclass(frozen=True)
@@ -96,11 +103,14 @@ class Switch:
             if "SUMMARY" not in output:
                 raise ProxmoxError(f"{command.words[0]} has not finished.", stderr=output[-4000:])
             for level, text in messages(output):
-                accepted = any(part in text for part in accept)
+                accepted = any(" ".join(part.split()) in " ".join(text.split()) for part in accept)
                 if not _KNOWN.search(text):
                     outdated = "is too old, please upgrade" in text
-                    warning = level == "WARN" or accepted
-                    yield Finding(command.words[0], text.rstrip("."), warning=warning, pending=outdated)
+                    serious = level == "WARN" and bool(_SERIOUS.search(text)) and not accepted
+                    warning = (level == "WARN" and not serious) or accepted
+                    # on a line of its own, so that a repair command at the end of the text can be copied
+                    problem = f"{text}\n{_ACCEPT}" if serious else text.rstrip(".")
+                    yield Finding(command.words[0], problem, warning=warning, pending=outdated)
 
     def prepare(self) -> None:
         """A directory where apt can plan the upgrade."""
@@ -140,9 +150,10 @@ class Switch:
 
 def messages(output: str) -> Iterator[tuple[str, str]]:
     """(WARN or FAIL, text) of Proxmox's check, whose messages may have several lines."""
-    plain = re.sub(r"\x1b\[[0-9;]*m", "", output)
-    for level, text in re.findall(r"^(WARN|FAIL): (.+(?:\n[ \t]+\S.*)*)", plain, re.MULTILINE):
-        yield level, " ".join(text.split())
+    for level, text in _MESSAGE.findall(re.sub(r"\x1b\[[0-9;]*m", "\0", output)):
+        # indented lines continue a sentence, others may be commands
+        lines = re.sub(r"(?<!\n)\n[ \t]+", " ", text).splitlines()
+        yield level, "\n".join(line.strip() for line in lines if line.strip())
 
 
 def renew(sources: Sources, release: Release) -> None:

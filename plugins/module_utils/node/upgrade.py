@@ -9,6 +9,7 @@ Both come from the machine itself, so that the next run knows as much after an i
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 from collections.abc import Iterator, Sequence
@@ -19,9 +20,10 @@ from ..core.changes import judge
 from ..core.errors import ProxmoxError
 from ..core.findings import listed
 from ..core.wait import Deadline
+from ..gate.lock import held
 from .commands import Command
 from .machine import Machine, require_root
-from .packages import UPDATE, UPGRADE, Apt
+from .packages import UPDATE, UPGRADE, Apt, booted_unfinished
 from .release import RELEASES, TRY, Switch, begun
 
 if TYPE_CHECKING:
@@ -48,6 +50,12 @@ _NEVER = {"proxmox-ve", "proxmox-backup-server"}
 def converge(module: Options) -> dict[str, Any]:
     require_root()
     machine = Machine()
+    with contextlib.nullcontext() if module.check_mode else held(machine, f"upgrade of {machine.hostname}"):
+        return _converge(module, machine)
+
+
+def _converge(module: Options, machine: Machine) -> dict[str, Any]:
+    unfinished = machine.dpkg_unfinished() or bool(begun(machine))
     apt = Apt(machine, Deadline(module.params["timeout"]))
     if not module.check_mode:
         apt.finish()
@@ -59,7 +67,8 @@ def converge(module: Options) -> dict[str, Any]:
     if module.check_mode:
         reasons += [f"{one['name']} {one['to']}" for one in plan.packages if _BOOTED.fullmatch(one["name"])]
     return {
-        "changed": bool(plan.packages or plan.removed),
+        "changed": bool(plan.packages or plan.removed or unfinished),
+        "unfinished": unfinished,
         "packages": plan.packages,
         "removed": plan.removed,
         "reboot_required": reasons,
@@ -122,20 +131,15 @@ def _planned(apt: Apt, command: Command) -> Plan:
 
 def reboot_reasons(machine: Machine) -> Iterator[str]:
     """Kernels and microcode that were installed after the boot, and programs that still use replaced libraries."""
-    booted = boot_time(machine)
+    booted = machine.boot_time()
+    if booted_unfinished(machine):
+        yield "it was booted with half-installed packages"
     for file in sorted(machine.path(_INFO).glob("*.list")):
         name = file.name.removesuffix(".list")
         if _BOOTED.fullmatch(name) and file.stat().st_mtime > booted:
             yield f"{name} was installed after the last boot"
     if outdated := _outdated(machine):
         yield f"{', '.join(outdated)}: uses replaced libraries"
-
-
-def boot_time(machine: Machine) -> float:
-    """When the first process started, which is right in containers, too."""
-    since = re.search(r"^btime (\d+)$", machine.read("/proc/stat") or "", re.MULTILINE)
-    ticks = (machine.read("/proc/1/stat") or "").rpartition(")")[2].split()
-    return (int(since[1]) if since else 0) + (int(ticks[19]) / os.sysconf("SC_CLK_TCK") if ticks else 0)
 
 
 def _outdated(machine: Machine) -> Sequence[str]:

@@ -8,7 +8,9 @@
   register: __pbs_server_updates
 
 - name: Upgrade the backup server
-  when: __pbs_server_updates.packages | length > 0 or __pbs_server_updates.reboot_required | length > 0
+  when: >-
+    __pbs_server_updates.packages | length > 0 or __pbs_server_updates.unfinished
+    or __pbs_server_updates.reboot_required | length > 0
   block:
     # A reboot would cancel them
     - name: Wait for backups and other tasks to end

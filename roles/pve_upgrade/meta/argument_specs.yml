@@ -15,7 +15,7 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          Failures of C(pve8to9) that do not matter, each as a part of its text, such as V(VM.Monitor). See
+          Findings of C(pve8to9) that do not matter, each as a part of its text, such as V(VM.Monitor). See
           O(baremetal.proxmox.node_upgrade#module:accept).
       pve_upgrade_guests:
         type: dict

@@ -92,6 +92,22 @@ def test_replaced_libraries_require_a_reboot(machine: Machine, monkeypatch: Any)
     assert result["reboot_required"] == ["program20: uses replaced libraries"]
 
 
+def test_power_cut_while_dpkg_configures(machine, monkeypatch):
+    status = "/var/lib/dpkg/status"
+    write(machine, status, f"Package: {KERNEL}\nStatus: install ok half-configured\n")
+    os.utime(machine.path(status), (800, 800))
+    installed(machine, KERNEL, 800)
+    reasons = ["it was booted with half-installed packages"]
+    plan = Call(SIMULATE, stdout=f"Conf {KERNEL} (6.17.13-2 Proxmox:stable [amd64])\n")
+    predicted = run(machine, monkeypatch, Call(UPDATE), plan, _ansible_check_mode=True)
+    configure = Call(DPKG, effect=lambda: write(machine, status, ""))
+    made = run(machine, monkeypatch, configure, Call(UPDATE), Call(SIMULATE))
+    for result in (predicted, made):
+        assert (result["changed"], result["unfinished"], result["reboot_required"]) == (True, True, reasons)
+    again = run(machine, monkeypatch, Call(DPKG), Call(UPDATE), Call(SIMULATE))
+    assert (again["changed"], again["reboot_required"]) == (False, reasons)
+
+
 def test_proxmox_ve_is_never_removed(machine: Machine, monkeypatch: Any) -> None:
     plan = Call(SIMULATE, stdout="Remv proxmox-ve [9.2.0]\nRemv pve-manager [9.2.10]\n")
     result = run(machine, monkeypatch, Call(DPKG), Call(UPDATE), plan)
@@ -162,6 +178,31 @@ class TestNextRelease:
         assert result["msg"] == "pve8to9: found 'glusterfs' storage 'old'. Nothing was changed."
         assert result["warnings"] == ["pve8to9: 1 custom role(s) use VM.Monitor."]
         assert old.read("/etc/apt/sources.list") == self.LINES
+
+    @pytest.mark.parametrize("color", ["\x1b[0m", ""])
+    @pytest.mark.parametrize(
+        ("text", "name", "line"),
+        [
+            ("old bootloader\nRun:\necho a | b\nand reinstall it", "bootloader", "echo a | b"),
+            ("no grub-efi-amd64\ninstall it", "grub-efi-amd64", "install it"),
+            ("little free space\nclean up", "free space", "clean up"),
+            ("autoactivation is on. Run:\n\n\t/usr/share/repair\n", "autoactivation", "/usr/share/repair"),
+        ],
+    )
+    def test_serious_warnings_stop_it_until_accepted(self, old, monkeypatch, color, text, name, line):
+        check = Call("pve8to9 --full", stdout=f"WARN: {text}\n{color}INFO: next\nWARN: no NTP\n{color}\n= SUMMARY =\n")
+        result = run(old, monkeypatch, *self.calls(check), release="trixie")
+        assert line in result["msg"].splitlines()
+        assert "next" not in result["msg"]
+        assert result["warnings"] == ["pve8to9: no NTP."]
+        assert old.read("/etc/apt/sources.list") == self.LINES
+        rest = [
+            Call(UPDATE + self.TRY),
+            Call(SIMULATE + self.TRY, stdout=PLAN),
+            Call(UPDATE),
+            Call(f"{APT} dist-upgrade"),
+        ]
+        assert run(old, monkeypatch, *self.calls(check, *rest), release="trixie", accept=[name])["changed"]
 
     def test_a_backup_server_needs_no_kernel_of_proxmox(self, old: Machine, monkeypatch: Any) -> None:
         """Like all that the role pbs_server installs."""
