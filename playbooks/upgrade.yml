@@ -11,6 +11,11 @@
   strategy: ansible.builtin.linear
   tags: [upgrade]
   tasks:
+    - name: Lock the cluster
+      baremetal.proxmox.cluster_gate:
+        state: locked
+        reason: upgrade
+
     - name: Look for updates
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_upgrade
@@ -49,6 +54,19 @@
   tags: [upgrade]
   roles:
     - role: baremetal.proxmox.pve_upgrade
+
+- name: Release the cluster
+  hosts: "{{ pve_hosts | default('pve') }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [upgrade]
+  tasks:
+    - name: Unlock the cluster
+      baremetal.proxmox.cluster_gate:
+        state: unlocked
+        reason: upgrade
 
 # After the nodes, so that their backups can be restored in the meantime
 - name: Upgrade the backup servers

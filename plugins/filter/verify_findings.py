@@ -183,6 +183,11 @@ def _ha(nodes: dict, wanted: list[str]) -> list[Finding]:
         for sid, guest in states.items()
         if guest["state"] in ("error", "fence", "freeze", "recovery")
     ]
+    if node.get("ha_disarmed"):
+        problems.append(
+            "HA is disarmed, and recovers no guests. After an interrupted run, run site.yml or network.yml again."
+            " Otherwise, run 'ha-manager crm-command arm-ha'"
+        )
     disabled = {one["hostname"] for one in nodes.values() if one and UNITS["lrm"] in one["disabled"]}
     return [Finding("", problem, host=host) for problem in problems] + _ha_managers(node, disabled)
 

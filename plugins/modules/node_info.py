@@ -328,6 +328,9 @@ node:
           as V(active), V(idle) or V(old timestamp - dead?). With V(ha).
       type: list
       elements: dict
+    ha_disarmed:
+      description: Whether HA is disarmed, so that it recovers no guests. With V(ha).
+      type: bool
     sdn:
       description: SDN zones, each with C(zone), C(status) (V(available), V(pending) or V(error)), and C(error).
       type: list

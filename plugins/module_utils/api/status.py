@@ -35,6 +35,7 @@ def read_status(machine: Machine, readers: Mapping[str, Reader]) -> dict[str, An
     A failed call leaves its part empty, and is named in C(error).
     """
     read: dict[str, Any] = {name: [] for part in readers for name in RETURNED.get(part, (part,)) if part != "api"}
+    read |= {"ha_disarmed": False} if "ha" in readers else {}
     api: dict[str, Any] = {"fingerprint": None, "answers": False, "error": "no Proxmox VE", "certificates": {}}
     api["backup_fingerprint"] = fingerprint(machine.read("/etc/proxmox-backup/proxy.pem") or "")
     if not machine.has_proxmox:
@@ -109,6 +110,7 @@ def _ha(client: Client, _node: str) -> dict[str, Any]:
             for row in rows
             if row["type"] in ("lrm", "master")
         ],
+        "ha_disarmed": any(str(row.get("armed-state")).startswith("disarm") for row in rows),
     }
 
 

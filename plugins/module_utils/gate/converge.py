@@ -188,7 +188,7 @@ class Gate:
 
     def unlock(self) -> None:
         found, reason = self.record.read(), self.params["reason"]
-        if not (found.ha or lock.own(found) or (found.holder is None and self.node in found.steps)):
+        if not (found.ha or lock.own(found) or self.node in found.steps):
             return
         try:
             if found.ha or self.node in found.steps:

@@ -12,6 +12,8 @@ holder's last module has ended. A run that was only paused is then refused at it
 from __future__ import annotations
 
 import contextlib
+import os
+import socket
 import threading
 import time
 import uuid
@@ -81,13 +83,19 @@ def release_if_idle(state: State) -> None:
 
 
 def _working(holder: Holder) -> bool:
-    return any(time.time() - seen < SILENCE for seen in holder.workers.values())
+    return any(time.time() - seen < SILENCE and not _killed(name) for name, seen in holder.workers.items())
+
+
+def _killed(worker: str) -> bool:
+    """Only its own node can tell before it has been silent for long."""
+    host, pid, _number = worker.split()
+    return host == socket.gethostname() and not os.path.exists(f"/proc/{pid}")
 
 
 class _Lease:
     def __init__(self, record: Record, reason: str, alone: bool) -> None:
         self.record, self.reason, self.alone = record, reason, alone
-        self.run, self.worker = Run.current(), uuid.uuid4().hex[:12]
+        self.run, self.worker = Run.current(), f"{socket.gethostname()} {os.getpid()} {uuid.uuid4().hex[:8]}"
         self.taken = False
         self._first_seen: float | None = None
 

@@ -27,8 +27,7 @@
         quiet: true
 
     - name: Reboot standalone nodes
-      ansible.builtin.reboot:
-        reboot_timeout: "{{ pve_host_reboot_timeout }}"
+      ansible.builtin.include_tasks: reboot.yml
       when: not __pve_host_kernels.node.kernel.proxmox and not __pve_host_node.cluster.member
 
     # One include per host, so that a node that does not come back stops the run

@@ -41,6 +41,13 @@
   ansible.builtin.include_tasks: settings.yml
   when: __pve_host_settings_named
 
+# The other nodes would wait for it until pve_host_reboot_timeout is over
+- name: Finish the reboot of an interrupted run
+  baremetal.proxmox.cluster_gate:
+    state: unlocked
+    reason: reboot
+  when: pve_host_reboot == 'always' and __pve_host.node.cluster.member
+
 - name: Upgrade a fresh node before it gets Ceph
   ansible.builtin.include_tasks: upgrade.yml
   when: __pve_host_upgrade_due

@@ -1,9 +1,11 @@
 ---
-- name: Wait until Ceph is healthy
-  ansible.builtin.include_role:
-    name: baremetal.proxmox.pve_ceph
-    tasks_from: health
-  when: pve_ceph_mons | default([]) | length > 0
+- name: Check that the cluster can spare the node
+  baremetal.proxmox.cluster_gate:
+    state: entered
+    step: reboot
+    accept: "{{ pve_ceph_health_accept | default([]) }}"
+    patience: "{{ pve_ceph_health_timeout | default(omit) }}"
+    timeout: "{{ pve_host_reboot_timeout }}"
 
 # /etc/pve/local is writable only with quorum
 - name: Reboot and wait for quorum
@@ -11,8 +13,8 @@
     reboot_timeout: "{{ pve_host_reboot_timeout }}"
     test_command: stat -c %A /etc/pve/local | grep -q '^.rw'
 
-- name: Wait until Ceph is healthy again
-  ansible.builtin.include_role:
-    name: baremetal.proxmox.pve_ceph
-    tasks_from: health
-  when: pve_ceph_mons | default([]) | length > 0
+- name: Wait until the cluster has the node back
+  baremetal.proxmox.cluster_gate:
+    state: left
+    accept: "{{ pve_ceph_health_accept | default([]) }}"
+    patience: "{{ pve_ceph_health_timeout | default(omit) }}"

@@ -17,8 +17,7 @@
   when: __pve_host_settings.reboot_required | length > 0 and not ansible_check_mode and __pve_host_may_reboot
   block:
     - name: Reboot standalone nodes to apply settings
-      ansible.builtin.reboot:
-        reboot_timeout: "{{ pve_host_reboot_timeout }}"
+      ansible.builtin.include_tasks: reboot.yml
       when: not __pve_host_node.cluster.member
 
     # One include per host, so that a node that does not come back stops the run

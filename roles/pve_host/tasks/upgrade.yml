@@ -14,8 +14,7 @@
       register: __pve_host_upgraded
 
     - name: Reboot after the upgrade
-      ansible.builtin.reboot:
-        reboot_timeout: "{{ pve_host_reboot_timeout }}"
+      ansible.builtin.include_tasks: reboot.yml
       when: __pve_host_upgraded.reboot_required | length > 0 and __pve_host_may_reboot and not __pve_host_node.container
 
     - name: Show the reboot that the upgrade requires

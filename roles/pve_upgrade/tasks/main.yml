@@ -17,10 +17,14 @@
     and pve_upgrade_reboot == 'auto'
 
 - name: Upgrade the node
-  when: __pve_upgrade_found.packages | length > 0 or __pve_upgrade_kept.kept | default(['unknown']) | length == 0
+  when: >-
+    __pve_upgrade_found.packages | length > 0 or __pve_upgrade_found.unfinished
+    or __pve_upgrade_kept.kept | default(['unknown']) | length == 0
   block:
     - name: Move the guests to other nodes
       baremetal.proxmox.node_maintenance:
+        reason: upgrade
+        temporary: true
         guests: "{{ pve_upgrade_guests }}"
         quorum: "{{ pve_upgrade_quorum }}"
         accept: "{{ pve_upgrade_ceph_accept }}"
@@ -36,6 +40,8 @@
     # Meanwhile, another node or its OSDs may have failed
     - name: Check again whether the cluster can spare the node
       baremetal.proxmox.node_maintenance:
+        reason: upgrade
+        temporary: true
         guests: "{{ pve_upgrade_guests }}"
         quorum: "{{ pve_upgrade_quorum }}"
         accept: "{{ pve_upgrade_ceph_accept }}"
@@ -44,6 +50,15 @@
         pve_upgrade_reboot == 'auto' and __pve_upgrade_emptied.kept | length == 0
         and __pve_upgrade_done.reboot_required | length > 0 and not ansible_check_mode
 
+    - name: Announce the reboot
+      baremetal.proxmox.cluster_gate:
+        state: entered
+        step: reboot
+        # The task before has asked quorum and Ceph, as far as pve_upgrade_quorum wants it
+        force: true
+        timeout: "{{ pve_upgrade_reboot_timeout }}"
+      when: *reboots
+
     # /etc/pve/local is writable only with quorum
     - name: Reboot and wait for quorum
       ansible.builtin.reboot:
@@ -51,10 +66,19 @@
         test_command: stat -c %A /etc/pve/local | grep -q '^.rw'
       when: *reboots
 
+    - name: Wait until the cluster has the node back
+      baremetal.proxmox.cluster_gate:
+        state: left
+        accept: "{{ pve_upgrade_ceph_accept }}"
+        patience: "{{ pve_upgrade_patience }}"
+      when: *reboots
+
 # Also after an interrupted run that has left nothing else to do
 - name: Bring the guests back
   baremetal.proxmox.node_maintenance:
     state: absent
+    reason: upgrade
+    temporary: true
     accept: "{{ pve_upgrade_ceph_accept }}"
     patience: "{{ pve_upgrade_patience }}"
 
