@@ -14,6 +14,8 @@ from rack.errors import RackError
 from rack.spec import Node, Spec
 
 HANDLE = "netns"
+# The switch carries jumbo frames, so that the MTU of the machines decides
+JUMBO = 9000
 
 
 def handle(rack_dir: Path) -> Path:
@@ -77,7 +79,7 @@ def plug(rack_dir: Path, spec: Spec, node: Node) -> None:
         for slot, (interface, _network, _address) in enumerate(node.interfaces())
     ]
     theirs = [
-        f"link set dev {port(spec, node, slot)} master {bridge(spec, network)} up"
+        f"link set dev {port(spec, node, slot)} master {bridge(spec, network)} mtu {JUMBO} up"
         for slot, (_interface, network, _address) in enumerate(node.interfaces())
     ]
     run_ip(ours)
@@ -103,7 +105,9 @@ def main(arguments: list[str]) -> int:
         commands += [
             f"link add name {name} type bridge stp_state 0 forward_delay 0",
             f"address add {network.gateway}/{network.network.prefixlen} dev {name}",
-            f"link set dev {name} up",
+            # A bridge only keeps its own MTU, that of the gateway, once it has been changed
+            f"link set dev {name} mtu {JUMBO}",
+            f"link set dev {name} mtu {network.mtu} up",
         ]
     run_ip(commands)
     publish(rack_dir)
