@@ -36,6 +36,17 @@ options:
     description: Whether to include gateways.
     type: bool
     default: true
+  mtus:
+    description:
+      - RV(baremetal.proxmox.node_network#module:mtus) by inventory name.
+      - A machine that changes later is pinged with at most its current MTU, or 1500 bytes if that is unknown.
+    type: dict
+    default: {}
+  members:
+    description: Inventory names of the cluster members. Without O(one_by_one), they all change later than O(host).
+    type: list
+    elements: str
+    default: []
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -97,6 +108,8 @@ def network_pings(
     networks: Mapping[str, Any] | None = None,
     one_by_one: bool = False,
     gateways: bool = True,
+    mtus: Mapping[str, Mapping[str, int]] | None = None,
+    members: Sequence[str] = (),
 ) -> list[dict[str, Any]]:
     own, networks = wanted[host], networks or {}
     one_by_one, gateways = switch(one_by_one, "one_by_one"), switch(gateways, "gateways")
@@ -116,11 +129,12 @@ def network_pings(
             for peer in order:
                 if peer == host:
                     continue
-                later = one_by_one and order.index(peer) > order.index(host)
+                later = order.index(peer) > order.index(host) if one_by_one else peer in members
                 for theirs, their_mtu in _of(wanted[peer], networks, address.network):
                     if later and theirs not in present.get(peer, ()):
                         continue
-                    pings[(device, theirs)] = _ping(peer, theirs, device, min(mtu, their_mtu))
+                    current = int((mtus or {}).get(peer, {}).get(theirs, 1500)) if later else their_mtu
+                    pings[(device, theirs)] = _ping(peer, theirs, device, min(mtu, their_mtu, current))
     return list(pings.values())
 
 

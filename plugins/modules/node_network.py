@@ -17,6 +17,7 @@ description:
   - The file is only replaced with the confirmation. A reboot or power failure before that also restores the previous
     configuration.
   - The module returns shortly before the network changes, because its connection may break.
+  - The module refuses to remove an address that corosync or Ceph uses.
   - If an earlier run left an unconfirmed change, the module waits for its rollback.
   - The role C(baremetal.proxmox.pve_network) runs these steps in the right order.
 options:
@@ -284,6 +285,10 @@ transaction:
   type: dict
 renames:
   description: Renamed NICs, with the old name by new name.
+  returned: unless O(state=gathered)
+  type: dict
+mtus:
+  description: The MTU of each address of the machine before the change.
   returned: unless O(state=gathered)
   type: dict
 due:

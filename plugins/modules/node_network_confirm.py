@@ -13,9 +13,10 @@ version_added: 0.1.0
 description:
   - Connects to the node again after M(baremetal.proxmox.node_network) has changed its network, pings all addresses in O(pings)
     from there, and then makes the change permanent.
-  - If a ping fails, the node rolls the change back immediately. If the node is unreachable, it does so when the time limit
+  - Corosync and Ceph must work as before, whatever O(pings) says. See O(cluster).
+  - If a check fails, the node rolls the change back immediately. If the node is unreachable, it does so when the time limit
     expires. In both cases, the task waits for the rollback and fails.
-  - Failed pings are repeated until shortly before the time limit, because other machines may still be changing.
+  - Failed checks are repeated until shortly before the time limit, because other machines may still be changing.
 options:
   transaction:
     description: Value of RV(baremetal.proxmox.node_network#module:transaction).
@@ -51,6 +52,13 @@ options:
         description: Description of the address for error messages.
         type: str
         default: the address
+  cluster:
+    description:
+      - Whether the node must regain all corosync links and members that it had before the change, and reach the same Ceph hosts
+        and QDevice.
+      - Disable it only for a change that has to separate the nodes until all of them have it, such as a move to another VLAN.
+    type: bool
+    default: true
   look:
     description:
       - Only return the state of the change. The task uses this to wait for the change, so that it is confirmed over a new
@@ -99,10 +107,15 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.core import errors
+from ..module_utils.core.wait import Deadline
+from ..module_utils.network import connectivity
 from ..module_utils.network.transaction import Transaction, no_answer, unanswered
+from ..module_utils.node.machine import Machine
 
 # seconds before the deadline at which pinging ends, so that the confirmation does not race the timer
 MARGIN = 8
+# seconds for new heartbeats of corosync, even if the time limit is near
+LEAST = 4
 
 
 def main_confirm(module: AnsibleModule) -> dict[str, Any]:
@@ -111,9 +124,12 @@ def main_confirm(module: AnsibleModule) -> dict[str, Any]:
     state = _answer(change.state(), identity)
     if state["state"] == "applied" and not module.params["look"]:
         until = time.monotonic() + state["remain"] - MARGIN
-        failed = unanswered(module.params["pings"], until)
+        failed = []
+        if module.params["cluster"] and (before := change.baseline()):
+            failed += connectivity.lost(Machine(), before, Deadline(max(until - time.monotonic(), LEAST)))
+        failed += [no_answer(ping) for ping in unanswered(module.params["pings"], until)]
         if failed:
-            change.reject("; ".join(no_answer(ping) for ping in failed))
+            change.reject("; ".join(failed))
         else:
             change.confirm()
         change.await_end()
@@ -140,6 +156,7 @@ def main() -> None:
                 "required": True,
                 "options": {"id": {"type": "str", "required": True}, "timeout": {"type": "int", "required": True}},
             },
+            "cluster": {"type": "bool", "default": True},
             "look": {"type": "bool", "default": False},
             "pings": {
                 "type": "list",

@@ -42,6 +42,8 @@ class Conf:
     priorities: dict[int, int]
     text: str = dataclasses.field(default="", repr=False)
     qdevice: str | None = None
+    ip_version: str = "ipv6-4"
+    transport: str = "knet"
 
     @property
     def links(self) -> set[int]:
@@ -101,7 +103,8 @@ def parse_conf(text: str) -> Conf:
     }
     device = _last(_last(_last(root, "quorum", {}), "device", {}), "net", {})
     version = _number(totem, "config_version", 0)
-    return Conf(_last(totem, "cluster_name", ""), version, nodes, priorities, text, _last(device, "host"))
+    options = {key: _last(totem, key) for key in ("ip_version", "transport") if key in totem}
+    return Conf(_last(totem, "cluster_name", ""), version, nodes, priorities, text, _last(device, "host"), **options)
 
 
 def link_addresses(entry: Mapping[str, str]) -> dict[int, str]:

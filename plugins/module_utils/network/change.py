@@ -14,6 +14,8 @@ from typing import TYPE_CHECKING, Any
 from ..core.errors import InputError
 from ..core.findings import Finding
 from ..node.machine import Machine, require_root
+from . import connectivity
+from .in_use import InUse
 from .interfaces.checks import check_interfaces
 from .interfaces.options import INTERFACE
 from .interfaces.plan import InterfacesPlan, gather_interfaces, plan_interfaces
@@ -50,6 +52,7 @@ class NetworkChange:
 
     def __init__(self, node: NodeNetwork, params: Mapping[str, Any], transaction: Transaction | None = None) -> None:
         self.node = node
+        self.in_use = InUse(node.machine)
         self.transaction = transaction or Transaction(node.machine.cli)
         self.config = [
             {name: value for name, value in item.items() if value is not None} for item in params["config"] or []
@@ -91,7 +94,7 @@ class NetworkChange:
         obstacles = self.node.findings(config) if changed else []
         if missing and not check_mode:
             obstacles.append(Finding("", f"missing packages: {', '.join(missing)}"))
-        self._refuse([*findings, *plan.findings], obstacles)
+        self._refuse([*findings, *plan.findings, *(self.in_use.findings(plan) if changed else [])], obstacles)
         if changed and "ifupdown2" not in missing:
             self._refuse([Finding("", f"ifupdown2: {line}") for line in self.node.syntax_errors(plan.text)])
         result = {
@@ -100,6 +103,7 @@ class NetworkChange:
             "missing_packages": missing,
             "diff": _diff(before, plan.text, files),
             "renames": {new: old for old, new in moved.items()},
+            "mtus": {address: device.mtu for device in known.values() for address in device.addresses},
         }
         if changed and not check_mode:
             result["transaction"] = self._start(plan, before, config, moved, files, known)
@@ -126,6 +130,7 @@ class NetworkChange:
             "renames": [{"old": old, "new": new} for old, new in moved.items()],
             "link_files": {path: after for path, (_before, after) in files.items()},
             "links_before": sorted(known),
+            "connectivity": connectivity.record(self.in_use),
         }
         return {"id": self.transaction.start(plan.text, before, change, self.timeout), "timeout": self.timeout}
 

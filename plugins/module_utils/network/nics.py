@@ -33,6 +33,8 @@ class Device:
     kind: str | None
     pci: str | None
     ether: bool
+    mtu: int = 1500
+    addresses: tuple[str, ...] = ()
 
     @property
     def physical(self) -> bool:
@@ -57,6 +59,8 @@ def _device(machine: Machine, link: Mapping[str, Any]) -> Device:
         info.get("info_kind"),
         pci[-1] if pci else None,
         link.get("link_type") == "ether",
+        link.get("mtu", 1500),
+        tuple(one["local"] for one in link.get("addr_info", []) if "local" in one),
     )
 
 

@@ -19,6 +19,7 @@ from typing import Any
 from ..core.errors import ProxmoxError, Timeout
 from ..node.commands import Cli, Command, value
 from . import guard
+from .connectivity import Baseline
 from .ping import Pinger, Target
 
 DIRECTORY = Path("/run/baremetal-proxmox-network")
@@ -95,6 +96,10 @@ class Transaction:
             "remain": round(max(remain, 0.0), 1),
         }
 
+    def baseline(self) -> Baseline | None:
+        """The connections that worked before the change. None if an earlier release started it."""
+        return guard.Guard(self.directory).transaction.get("connectivity")
+
     def pending(self) -> bool:
         return self.state()["state"] not in ("none", *guard.ENDED)
 
@@ -115,8 +120,8 @@ class Transaction:
     def start(self, text: str, before: str, change: Mapping[str, Any], timeout: int) -> str:
         """Schedules the rollback, then the change. Returns the id shortly before the network changes.
 
-        C(change) has C(old) and C(new) (see summary), C(renames) ([{old, new}]), C(link_files) (text or None by path) and
-        C(links_before) (names of all devices).
+        C(change) has C(old) and C(new) (see summary), C(renames) ([{old, new}]), C(link_files) (text or None by path),
+        C(links_before) (names of all devices) and C(connectivity) (see baseline).
         """
         self.directory.mkdir(mode=0o700, parents=True, exist_ok=True)
         identity = uuid.uuid4().hex[:12]

@@ -25,6 +25,12 @@ argument_specs:
         type: bool
         default: true
         description: Require the gateways to answer a ping. Disable it if your routers drop ICMP.
+      pve_network_confirm_cluster:
+        type: bool
+        default: true
+        description: >-
+          Roll back a change that cuts a working corosync link or the connection to Ceph. Disable it only for a change that has to
+          separate the nodes until all of them have it.
       pve_network_confirm_pings:
         type: list
         elements: dict

@@ -18,4 +18,5 @@
   baremetal.proxmox.node_network_confirm:
     transaction: "{{ __pve_network_change.transaction }}"
     pings: "{{ __pve_network_pings + pve_network_confirm_pings }}"
+    cluster: "{{ pve_network_confirm_cluster | baremetal.proxmox.switch('pve_network_confirm_cluster') }}"
   when: __pve_network_change.transaction is defined

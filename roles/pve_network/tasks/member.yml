@@ -1,31 +1,20 @@
 ---
-- name: Require quorum before the change
-  ansible.builtin.include_tasks: quorum.yml
-  vars:
-    __pve_network_patience: 60
-  when: pve_network_wait_for_cluster | baremetal.proxmox.switch('pve_network_wait_for_cluster')
-
-- name: Wait until Ceph is healthy
-  ansible.builtin.include_role:
-    name: baremetal.proxmox.pve_ceph
-    tasks_from: health
-  when:
-    - pve_network_wait_for_cluster | baremetal.proxmox.switch('pve_network_wait_for_cluster')
-    - pve_ceph_mons | default([]) | length > 0
+- name: Wait until the cluster can spare the node, and disarm HA
+  baremetal.proxmox.cluster_gate:
+    state: entered
+    step: network
+    # With time for the rollback
+    timeout: "{{ pve_network_confirm_timeout | int + 120 }}"
+    accept: "{{ pve_ceph_health_accept | default([]) }}"
+    patience: "{{ pve_ceph_health_timeout | default(omit) }}"
+    force: "{{ not pve_network_wait_for_cluster | baremetal.proxmox.switch('pve_network_wait_for_cluster') }}"
 
 - name: Change the network
   ansible.builtin.include_tasks: change.yml
 
-- name: Require quorum after the change
-  ansible.builtin.include_tasks: quorum.yml
-  vars:
-    __pve_network_patience: 120
-  when: pve_network_wait_for_cluster | baremetal.proxmox.switch('pve_network_wait_for_cluster') and not ansible_check_mode
-
-- name: Wait until Ceph is healthy again
-  ansible.builtin.include_role:
-    name: baremetal.proxmox.pve_ceph
-    tasks_from: health
-  when:
-    - pve_network_wait_for_cluster | baremetal.proxmox.switch('pve_network_wait_for_cluster')
-    - pve_ceph_mons | default([]) | length > 0 and not ansible_check_mode
+- name: Wait for quorum, the corosync links and Ceph
+  baremetal.proxmox.cluster_gate:
+    state: left
+    accept: "{{ pve_ceph_health_accept | default([]) }}"
+    patience: "{{ pve_ceph_health_timeout | default(omit) }}"
+    force: "{{ not pve_network_wait_for_cluster | baremetal.proxmox.switch('pve_network_wait_for_cluster') }}"

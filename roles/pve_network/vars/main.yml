@@ -5,7 +5,6 @@ __pve_network_any_due: >-
   {{ not ansible_check_mode and ansible_play_hosts | map('extract', hostvars) | selectattr('__pve_network_plan.due', 'defined')
      | selectattr('__pve_network_plan.due') | list | length > 0 }}
 __pve_network_member: "{{ __pve_network_machine.node.cluster.member }}"
-__pve_network_offline: "{{ __pve_network_now.node.cluster.nodes | rejectattr('online') | map(attribute='name') }}"
 # Configured interfaces and current addresses, by inventory name
 __pve_network_wanted: >-
   {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars)
@@ -16,6 +15,10 @@ __pve_network_present: >-
 __pve_network_pings: >-
   {{ __pve_network_wanted | baremetal.proxmox.network_pings(host=inventory_hostname, present=__pve_network_present,
      networks=pve_networks | default({}), one_by_one=__pve_network_member,
+     mtus=dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars)
+               | map(attribute='__pve_network_plan.mtus', default={}))),
+     members=ansible_play_hosts | map('extract', hostvars) | selectattr('__pve_network_machine.node.cluster.member')
+             | map(attribute='inventory_hostname') | list,
      gateways=pve_network_confirm_gateways | baremetal.proxmox.switch('pve_network_confirm_gateways')) }}
 # For playbooks/compare.yml: the modules that this role runs
 __pve_network_steps:
@@ -24,3 +27,4 @@ __pve_network_steps:
       node_network: >-
         {{ omit if pve_network_interfaces | length == 0
            else {'config': pve_network_interfaces, 'state': pve_network_state, 'variable': 'pve_network_interfaces'} }}
+      cluster_gate: "{{ {'state': 'unlocked'} if inventory_hostname == pve_cluster_members | first else omit }}"

@@ -114,3 +114,22 @@ def test_nobody_is_asked_over_a_bridge_without_ports(behind: list[dict[str, Any]
     plugged = {name: [one | {"bridge_ports": ["a1"], "type": "bridge"} if one["name"] == "vmbr1" else one for one in has]
                for name, has in rack.items()}  # fmt: skip
     assert len(network_pings(plugged, host="pve1", present={})) == 1
+
+
+@pytest.mark.parametrize(
+    ("current", "wanted", "later"), [(1500, 9000, 1500), (9000, 1500, 1500), (9000, 9000, 9000), (1400, 1500, 1400)]
+)
+def test_later_member_is_pinged_with_its_current_mtu(current: int, wanted: int, later: int) -> None:
+    mtus = {f"pve{number}": {f"10.40.0.{number}": current} for number in (1, 2, 3)}
+    found = said(network_pings(rack(wanted), "pve2", {"pve3": ["10.40.0.3"]}, one_by_one=True, mtus=mtus))
+    assert found[-2:] == [f"pve1 10.40.0.1 bond0.40 {wanted}", f"pve3 10.40.0.3 bond0.40 {later}"]
+
+
+def test_unknown_mtu_of_a_later_member_is_1500() -> None:
+    found = network_pings(rack(9000), "pve1", {"pve3": ["10.40.0.3"]}, one_by_one=True, gateways=False)
+    assert said(found) == ["pve3 10.40.0.3 bond0.40 1500"]
+
+
+def test_new_host_changes_before_all_members() -> None:
+    found = network_pings(rack(9000), "pve3", {"pve1": ["10.40.0.1"]}, gateways=False, members=["pve1", "pve2"])
+    assert said(found) == ["pve1 10.40.0.1 bond0.40 1500"]
