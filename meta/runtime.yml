@@ -112,6 +112,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     cluster_join_info:
       action_plugin: baremetal.proxmox.node_module
+    cluster_links:
+      action_plugin: baremetal.proxmox.node_module
     cluster_qdevice:
       action_plugin: baremetal.proxmox.node_module
     container:

@@ -136,6 +136,7 @@
           ansible.builtin.set_fact:
             __pve_host: "{{ __pve_read }}"
             __pve_cluster_own: "{{ __pve_read }}"
+            __pve_cluster_links: "{{ pve_cluster_links if __pve_node else [] }}"
             __pve_ceph_own: "{{ __pve_read }}"
             __pve_ha_host: "{{ __pve_read }}"
             __pve_verify: "{{ __pve_read }}"

@@ -27,6 +27,10 @@ options:
     description: Inventory names of the members in this run. The default is all members.
     type: list
     elements: str
+  links:
+    description: Corosync links (variable C(pve_cluster_links)) by inventory name.
+    type: dict
+    default: {}
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -58,6 +62,10 @@ _value:
       description: Inventory names of the nodes that join or complete an interrupted join, in order.
       type: list
       elements: str
+    links:
+      description: Value for O(baremetal.proxmox.cluster_links#module:nodes), with the nodes in the cluster that have O(links).
+      type: list
+      elements: dict
     findings:
       description: Problems that prevent the operation.
       type: list
@@ -136,7 +144,7 @@ def _offline(nodes: dict, members: list[str], present: list[str]) -> list[str]:
     return missing if left <= expected / 2 else []
 
 
-def cluster_plan(nodes: dict, name: str, hosts: list[str] | None = None) -> dict:
+def cluster_plan(nodes: dict, name: str, hosts: list[str] | None = None, links: dict | None = None) -> dict:
     states = {host: _state(node, name) for host, node in nodes.items()}
     members = [host for host, state in states.items() if state == "member"]
     unfinished = [host for host, state in states.items() if state == "unfinished"]
@@ -170,6 +178,9 @@ def cluster_plan(nodes: dict, name: str, hosts: list[str] | None = None) -> dict
         "seed": seed,
         "members": members,
         "joiners": joiners,
+        "links": [
+            {"name": nodes[host]["hostname"], "links": links[host]} for host in members if links and links.get(host)
+        ],
         "findings": [str(finding) for finding in findings],
     }
 

@@ -25,7 +25,8 @@ notes:
   - If the cluster lists an offline node of the same name, the module has to tell whether it is this machine. It accepts a join
     that this machine has started (recorded in C(/var/lib/baremetal-proxmox)), the cluster's key, or a node that never completed
     a join. Otherwise it fails, and the old node has to be removed manually.
-  - Links, votes and node IDs of a running cluster are never changed. If they differ from the options, the module fails.
+  - Links, votes and node IDs of a running cluster are not changed. If they differ from the options, the module fails.
+    M(baremetal.proxmox.cluster_links) changes the links.
   - C(pvecm) continues if the module is killed or times out. The next run waits for it.
 options:
   name:

@@ -28,7 +28,8 @@ options:
           - The options of each module, by the name of the module without its collection.
           - These are all modules of M(baremetal.proxmox.resources), and M(baremetal.proxmox.apt_repositories),
             M(baremetal.proxmox.ceph_init), M(baremetal.proxmox.ceph_mgr_module), M(baremetal.proxmox.ceph_osd),
-            M(baremetal.proxmox.ceph_rgw), M(baremetal.proxmox.cluster), M(baremetal.proxmox.node_network),
+            M(baremetal.proxmox.ceph_rgw), M(baremetal.proxmox.cluster), M(baremetal.proxmox.cluster_links),
+            M(baremetal.proxmox.node_network),
             M(baremetal.proxmox.node_settings), M(baremetal.proxmox.node_storage), M(baremetal.proxmox.pbs_disk) and
             M(baremetal.proxmox.subscription).
         type: dict
@@ -139,6 +140,7 @@ NODE = {
     "subscription": False,
     "node_settings": True,
     "cluster": True,
+    "cluster_links": True,
     "ceph_init": True,
     "ceph_mgr_module": False,
     "ceph_osd": False,
@@ -162,6 +164,8 @@ def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, An
         from ..module_utils.node.settings import ARGUMENTS, converge
     elif name == "cluster":
         from ..module_utils.cluster.converge import ARGUMENTS, converge
+    elif name == "cluster_links":
+        from ..module_utils.cluster.links import ARGUMENTS, converge
     elif name == "ceph_init":
         from ..module_utils.ceph.init import ARGUMENTS, converge
     elif name == "ceph_mgr_module":

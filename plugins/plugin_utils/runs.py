@@ -24,6 +24,7 @@ from ..module_utils.gate.identity import VARIABLE, Run
 # The modules that take the lock
 GATED = {
     "cluster_gate",
+    "cluster_links",
     "node_maintenance",
     "node_remove",
     "node_upgrade",

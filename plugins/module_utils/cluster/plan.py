@@ -14,13 +14,14 @@ from __future__ import annotations
 import dataclasses
 import enum
 import socket
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NoReturn
 
 from ..core.errors import InputError
 from . import corosync
 from .membership import AUTHKEY, LOCAL_CONF, Membership
 from .peer import Peer
+from .running import resolve
 
 REINSTALL = "Nothing was changed. Proxmox VE requires a reinstallation before it can join again."
 
@@ -223,7 +224,7 @@ def _refuse_links(local: Membership, wanted: ClusterSettings, peer: Peer) -> Non
         ]
         if wanted.nodeid == node.nodeid:
             problems.append(f"{node.name} already uses node ID {node.nodeid}")
-    problems += _priority_drift(wanted, peer.conf)
+    problems += _priority_drift(wanted.links, peer.conf)
     if problems:
         raise InputError(
             f"{local.hostname}: cannot join the {peer.where}: {'; '.join(problems)}.",
@@ -253,7 +254,7 @@ def _refuse_foreign_addresses(
 
 
 def _refuse_drift(hostname: str, wanted: ClusterSettings, conf: corosync.Conf | None) -> None:
-    """Links, votes and node IDs of a running cluster are never changed, but differences are errors."""
+    """Links, votes and node IDs of a running cluster are not changed here, so differences are errors."""
     if conf is None:
         return
     own = conf.nodes[hostname]
@@ -263,25 +264,31 @@ def _refuse_drift(hostname: str, wanted: ClusterSettings, conf: corosync.Conf | 
     if wanted.nodeid is not None and wanted.nodeid != own.nodeid:
         found.append(f"node ID: expected {wanted.nodeid}, found {own.nodeid}")
     if wanted.links:
-        for number in sorted(set(wanted.links) | set(own.links)):
-            want, have = wanted.links.get(number), own.links.get(number)
-            if not (want and have and corosync.same_address(want.address, have)):
-                found.append(f"link {number}: expected {want.address if want else 'none'}, found {have or 'none'}")
-        found += _priority_drift(wanted, conf)
+        found += link_drift(hostname, wanted.links, conf)
     if found:
         raise InputError(
             f"{hostname}: settings differ from the cluster '{conf.name}': {'; '.join(found)}.",
-            hint="A running cluster is not reconfigured. Adapt the inventory, or edit /etc/pve/corosync.conf as described in"
-            " the Proxmox VE manual.",
+            hint="Adapt the inventory. Otherwise, change links with the module cluster_links, and votes or node IDs in"
+            " /etc/pve/corosync.conf as described in the Proxmox VE manual.",
             node=hostname,
             drift=found,
         )
 
 
-def _priority_drift(wanted: ClusterSettings, conf: corosync.Conf) -> list[str]:
+def link_drift(hostname: str, links: Mapping[int, Link], conf: corosync.Conf) -> list[str]:
+    """How the links of a member differ from C(links). A host name equals the address that it resolves to."""
+    own, found = conf.nodes[hostname].links, []
+    for number in sorted(set(links) | set(own)):
+        want, have = links.get(number), own.get(number)
+        if not (want and have and resolve(want.address, conf.ip_version) == resolve(have, conf.ip_version)):
+            found.append(f"link {number}: expected {want.address if want else 'none'}, found {have or 'none'}")
+    return found + _priority_drift(links, conf)
+
+
+def _priority_drift(links: Mapping[int, Link], conf: corosync.Conf) -> list[str]:
     return [
         f"priority of link {number}: expected {link.priority}, found {conf.priorities.get(number, 0)}"
-        for number, link in sorted(wanted.links.items())
+        for number, link in sorted(links.items())
         if link.priority is not None and number in conf.links and link.priority != conf.priorities.get(number, 0)
     ]
 

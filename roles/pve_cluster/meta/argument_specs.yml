@@ -20,7 +20,9 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Corosync links of this node. Defaults to link 0 on the address that the node name resolves to.
+        description: >-
+          Corosync links of this node. A running cluster gets exactly these links, and keeps its own if the list is empty.
+          Defaults to link 0 on the address that the node name resolves to.
         options:
           number:
             type: int

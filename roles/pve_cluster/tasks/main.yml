@@ -15,6 +15,11 @@
   # Otherwise, an offline member would end the run without an error message
   any_errors_fatal: false
 
+# hostvars lacks the variables of the play and of the role
+- name: Share the corosync links with the other hosts
+  ansible.builtin.set_fact:
+    __pve_cluster_links: "{{ pve_cluster_links }}"
+
 - name: Plan the cluster
   ansible.builtin.set_fact:
     __pve_cluster_planned: "{{ __pve_cluster_plan }}"
@@ -39,12 +44,17 @@
 - name: Create the cluster or complete the membership
   baremetal.proxmox.cluster:
     name: "{{ pve_cluster_name }}"
-    links: "{{ pve_cluster_links }}"
+    links: "{{ [] if inventory_hostname in __pve_cluster_planned.members else pve_cluster_links }}"
     votes: "{{ pve_cluster_votes | default(omit) }}"
     nodeid: "{{ pve_cluster_nodeid | default(omit) }}"
     members: "{{ __pve_cluster_planned.names }}"
     timeout: "{{ pve_cluster_timeout }}"
   when: inventory_hostname not in __pve_cluster_planned.joiners
+
+# Before the joins, because new nodes need the links of the cluster
+- name: Configure the corosync links of the running cluster
+  ansible.builtin.include_tasks: links.yml
+  when: "[inventory_hostname] == (__pve_cluster_planned.members | select('in', ansible_play_hosts) | list)[:1]"
 
 # It would not count the votes of the new nodes. playbooks/qdevice.yml sets it up again.
 - name: Remove the QDevice before nodes join

@@ -7,7 +7,10 @@ __pve_cluster_nodes: >-
   {{ dict(pve_cluster_members
      | zip(pve_cluster_members | map('extract', hostvars) | map(attribute='__pve_cluster_own.node', default={})))
      | combine(__pve_cluster_answers) }}
-__pve_cluster_plan: "{{ __pve_cluster_nodes | baremetal.proxmox.cluster_plan(name=pve_cluster_name, hosts=ansible_play_hosts) }}"
+__pve_cluster_plan: >-
+  {{ __pve_cluster_nodes | baremetal.proxmox.cluster_plan(name=pve_cluster_name, hosts=ansible_play_hosts,
+     links=dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars)
+                                         | map(attribute='__pve_cluster_links', default=[])))) }}
 __pve_cluster_peers:
   ticket: {}
   password: {password: "{{ pve_cluster_root_password | default(none) }}"}
@@ -23,11 +26,14 @@ __pve_cluster_step:
   modules:
     cluster:
       name: "{{ pve_cluster_name }}"
-      links: "{{ pve_cluster_links }}"
+      links: "{{ [] if inventory_hostname in __pve_cluster_plan.members else pve_cluster_links }}"
       votes: "{{ pve_cluster_votes | default(omit) }}"
       nodeid: "{{ pve_cluster_nodeid | default(omit) }}"
       members: "{{ __pve_cluster_plan.names }}"
       peer: "{{ {} if inventory_hostname in __pve_cluster_plan.joiners else omit }}"
+    cluster_links: >-
+      {{ {'nodes': __pve_cluster_plan.links, 'variable': 'pve_cluster_links'}
+         if [inventory_hostname] == __pve_cluster_plan.members[:1] else omit }}
 __pve_cluster_qdevice_steps: >-
   {{ [] if pve_cluster_qdevice is undefined or inventory_hostname != pve_cluster_members | first
      or (__pve_cluster_own.node.cluster.qdevice.state | default('') is match('A,V')

@@ -158,3 +158,11 @@ def test_who_does_not_take_part_does_not_join():
 def test_names_only_if_all_were_read():
     assert cluster_plan({"a": member(1), "b": member(2)}, "prod")["names"] == ["pve1", "pve2"]
     assert cluster_plan({"a": member(1), "b": {}}, "prod")["names"] == []
+
+
+def test_links_are_those_of_members_that_state_them():
+    links = [{"number": 0, "address": "192.0.2.1"}]
+    plan = cluster_plan(
+        {"a": member(1), "b": member(2), "c": installed(3)}, "prod", links={"a": links, "b": [], "c": links}
+    )
+    assert plan["links"] == [{"name": "pve1", "links": links}]

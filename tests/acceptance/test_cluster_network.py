@@ -1,0 +1,161 @@
+"""Network and link changes on a running cluster with real corosync. Each test starts where the one before ended."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+import pytest
+from cluster_under_test import cluster, extra, quorum_log
+from rack import processes
+from site_under_test import Site, kill
+
+CLUSTER, MANAGEMENT = "{{ rack_networks.cluster }}", "{{ rack_networks.management }}"
+RENUMBERED = "{{ rack_networks.cluster | replace('10.98.', '10.96.') }}"
+NIC = "{{ rack_interfaces.cluster }}"
+
+
+def links(*addresses: str) -> dict:
+    return {"pve_cluster_links": [{"number": number, "address": one} for number, one in enumerate(addresses)]}
+
+
+def nic(*addresses: str, **options) -> dict:
+    item = {"name": NIC, "type": "eth", "addresses": [f"{one}/24" for one in addresses], **options}
+    return {"pve_network_interfaces": [item]}
+
+
+@pytest.fixture(scope="module", name="site")
+def fixture_site() -> Iterator[Site]:
+    with cluster("network-test", links(CLUSTER)) as site:
+        yield site
+
+
+def read(site: Site, path: str) -> list[str]:
+    return [site.run(node, ["cat", path]) for node in site.nodes]
+
+
+def assert_links(site: Site, *networks: str) -> None:
+    for node in site.nodes:
+        status = site.run(node, ["corosync-cfgtool", "-s"])
+        found = re.findall(r"LINK ID (\d).*\n\s*addr\s*= (\d+\.\d+)", status)
+        assert found == [(str(number), one) for number, one in enumerate(networks)]
+        assert status.count("\tconnected") == 2 * len(networks)
+
+
+@pytest.mark.parametrize("limit", [("--limit", "pve1"), ()], ids=["limit", "all"])
+def test_cutting_the_only_link_rolls_back(site: Site, limit):
+    unplugged = {"name": "vmbr9", "type": "bridge", "bridge_ports": [], "addresses": [f"{CLUSTER}/24"]}
+    variables = {"pve_network_interfaces": [{"name": NIC, "type": "eth"}, unplugged], "pve_network_confirm_timeout": 30}
+    before = read(site, "/etc/network/interfaces")
+    with quorum_log(site) as log:
+        run = site.play(*extra(variables), *limit, playbook="network.yml")
+    assert run.code != 0
+    assert "rolled back: corosync link 0 to pve2 is down" in run.output, run.output
+    assert read(site, "/etc/network/interfaces") == before
+    log.assert_quorate("pve2", "pve3", members=2)
+    assert not all(one.quorate for one in log.samples["pve1"])
+    assert_links(site, "10.98")
+
+
+def test_member_without_quorum_is_only_changed_on_request(site: Site):
+    def alone() -> bool:
+        return '"quorate":0' in site.run("pve1", ["cat", "/etc/pve/.members"]).replace(" ", "")
+
+    device = site.run("pve1", ["ip", "-brief", "address", "show", "to", "10.98.0.11"]).partition("@")[0]
+    site.run("pve1", ["ip", "address", "flush", "dev", device])
+    processes.wait_until(alone, 60, "pve1 has lost quorum", "see pvecm status")
+    repair = (*extra({**nic(CLUSTER, mtu=1500), "pve_ceph_health_timeout": 5}), "--limit", "pve1")
+    run = site.play(*repair, playbook="network.yml")
+    assert "pve1 has no quorum" in run.output and "pve_network_wait_for_cluster: false" in run.output, run.output
+    site.converge(*repair, "-e", "pve_network_wait_for_cluster=false", playbook="network.yml")
+    processes.wait_until(lambda: not alone(), 60, "pve1 has quorum", "see pvecm status")
+
+
+def test_cutting_the_connection_to_a_monitor_port_rolls_back(site: Site):
+    client = "until exec 3<>/dev/tcp/10.97.0.12/3300; do sleep 0.2; done; read <&3"
+    site.run("pve2", ["systemd-run", "-u", "monitor", "python3", "-m", "http.server", "-d", "/mnt", "3300"])
+    site.run("pve1", ["systemd-run", "--collect", "bash", "-c", client])
+    variables = {
+        "pve_network_interfaces": [{"name": "{{ rack_interfaces.storage }}"}],
+        "pve_network_confirm_timeout": 20,
+    }
+    run = site.play(*extra(variables), "--limit", "pve1", playbook="network.yml")
+    site.run("pve2", ["systemctl", "stop", "monitor"])
+    assert "rolled back: Ceph at 10.97.0.12 is unreachable" in run.output, run.output
+
+
+def test_removing_the_address_of_a_link_is_refused(site: Site):
+    run = site.play(*extra(nic(RENUMBERED)), playbook="network.yml")
+    assert "cannot remove 10.98.0.11, which corosync link 0 uses" in run.output, run.output
+    assert set(run.changed.values()) == {0}
+
+
+@pytest.mark.parametrize("mtu", [9000, 1500])
+def test_mtu_changes(site: Site, mtu):
+    def adopted() -> bool:
+        sizes = [re.findall(r"mtu: (\d+)", site.run(node, ["corosync-cfgtool", "-n"])) for node in site.nodes]
+        return all(found and all(mtu - 200 < int(size) < mtu for size in found) for found in sizes)
+
+    with quorum_log(site) as log:
+        site.converge(*extra(nic(CLUSTER, mtu=mtu)), playbook="network.yml")
+        processes.wait_until(adopted, 180, f"corosync uses MTU {mtu}", "see corosync-cfgtool -n")
+        site.run("pve1", ["sh", "-ec", "head -c 100000 /dev/urandom > /etc/pve/large; rm /etc/pve/large"])
+    log.assert_quorate(*site.nodes, members=3)
+
+
+def test_link_change_is_planned_and_refused_with_limit(site: Site):
+    before = read(site, "/etc/corosync/corosync.conf")
+    assert "create cluster_links link 1" in site.play(playbook="plan.yml").output
+    assert "run without --limit" in site.play("--limit", "pve2", playbook="cluster.yml").output
+    assert read(site, "/etc/corosync/corosync.conf") == before
+
+
+def test_link_that_does_not_connect_all_nodes_is_removed_again(site: Site):
+    nodes = [{"name": f"pve{n}", "links": [{"number": 0, "address": f"10.97.0.1{n}"}]} for n in (1, 2, 3)]
+    site.run("pve2", ["ip", "route", "add", "blackhole", "10.97.0.13"])
+    with quorum_log(site) as log:
+        result = site.module("pve1", "cluster_links", nodes=nodes, timeout=10)
+    site.run("pve2", ["ip", "route", "del", "blackhole", "10.97.0.13"])
+    assert "was removed. Down: link 1 from pve2 to pve3, pve3 to pve2" in result["msg"]
+    log.assert_quorate(*site.nodes, members=3)
+    assert_links(site, "10.98")
+
+
+def test_second_link_is_added_and_the_first_renumbered(site: Site):
+    with quorum_log(site) as log:
+        site.converge(*extra(links(CLUSTER, MANAGEMENT)), playbook="cluster.yml")
+        assert_links(site, "10.98", "10.99")
+        site.converge(*extra(nic(CLUSTER, RENUMBERED)), playbook="network.yml")
+        site.converge(*extra(links(RENUMBERED, MANAGEMENT)), playbook="cluster.yml")
+        site.converge(*extra(nic(RENUMBERED)), playbook="network.yml")
+    log.assert_quorate(*site.nodes, members=3)
+    assert_links(site, "10.96", "10.99")
+
+
+def test_same_links_and_the_default_change_nothing(site: Site):
+    for variables in (links(RENUMBERED, MANAGEMENT), links()):
+        assert set(site.converge(*extra(variables), playbook="cluster.yml").changed.values()) == {0}
+
+
+def test_link_is_removed_and_a_killed_change_of_the_only_one_is_completed(site: Site):
+    def half_done() -> bool:
+        return "ring0_addr" not in site.run("pve2", ["cat", "/etc/corosync/corosync.conf"])
+
+    with quorum_log(site) as log:
+        site.converge(*extra(links(RENUMBERED)), playbook="cluster.yml")
+        assert_links(site, "10.96")
+        process = site.start(*extra(links(MANAGEMENT)), playbook="cluster.yml")
+        processes.wait_until(half_done, 120, "link 0 is removed", "see /etc/pve/corosync.conf")
+        kill(process.pid)
+        process.communicate()
+        site.converge(*extra(links(MANAGEMENT)), playbook="cluster.yml")
+    log.assert_quorate(*site.nodes, members=3)
+    assert_links(site, "10.99")
+
+
+def test_cluster_returns_to_its_inventory(site: Site):
+    with quorum_log(site) as log:
+        site.converge(playbook="network.yml")
+        site.converge(playbook="cluster.yml")
+    log.assert_quorate(*site.nodes, members=3)
+    assert_links(site, "10.98", "10.99")
