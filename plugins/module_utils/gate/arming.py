@@ -77,6 +77,8 @@ class Arming:
         self._note(Disarmed(left, arming=True) if left else None)
 
     def _until_disarmed(self, deadline: Deadline) -> None:
+        """The status of an LRM in maintenance says "watchdog active" even after it has closed it (PVE/HA/LRM.pm)."""
+
         def disarmed() -> tuple[bool, str]:
             state = _state(self._rows())
             return state == "disarmed", state

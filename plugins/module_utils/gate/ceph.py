@@ -23,7 +23,9 @@ class Daemons:
     def __init__(self, ceph: Ceph, node: str) -> None:
         self.ceph, self.node = ceph, node
         tree = ceph.command("osd tree")["nodes"]
-        host = next((one for one in tree if one["type"] == "host" and one["name"] == node), {"children": []})
+        host: dict[str, Any] = next(
+            (one for one in tree if one["type"] == "host" and one["name"] == node), {"children": []}
+        )
         self.osds = sorted(int(number) for number in host["children"])
         self.monitor = any(one["name"] == node for one in ceph.command("mon dump")["mons"])
 

@@ -51,6 +51,8 @@ def converge(module: Any) -> dict[str, Any]:
     machine, params = Machine(), module.params
     if not machine.has_proxmox:
         return _result(False, False)
+    if params["state"] == "left" and read_membership(machine).mounted and not _is_open(machine):
+        return _result(False, False)
     asks = params["state"] in ("entered", "left") and not params["force"]
     if asks and params["state"] == "left" and not module.check_mode:
         # Ceph's configuration is in /etc/pve
@@ -58,6 +60,12 @@ def converge(module: Any) -> dict[str, Any]:
     ceph = Ceph.from_module(module) if asks else None
     with contextlib.closing(ceph) if ceph else contextlib.nullcontext():
         return Gate(module, machine, _connect, ceph).run()
+
+
+def _is_open(machine: Machine) -> bool:
+    """A step that was refused has nothing to wait for."""
+    step = Record(machine).read().steps.get(machine.hostname)
+    return step is not None and step.run == Run.current().id
 
 
 def _connect() -> Client:

@@ -191,6 +191,11 @@ def test_ha_is_asked_of_the_first_node_that_answers():
     ]
 
 
+def test_disarmed_ha_fails():
+    [problem] = verify_findings(rack(ha_disarmed=True), "prod")
+    assert problem.startswith("pve1: HA is disarmed")
+
+
 def lrm(node, state):
     return {"role": "lrm", "node": node, "state": state}
 
