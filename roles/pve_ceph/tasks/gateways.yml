@@ -14,7 +14,7 @@
       {{ pve_ceph_rgw_address }} is on {{ __pve_ceph_rgw_owners | join(' and ') }} at the same time. Allow VRRP (IP protocol 112)
       between them in their firewalls.
     quiet: true
-  when: inventory_hostname == __pve_ceph_planned.first
+  when: inventory_hostname == __pve_ceph_planned.first and pve_ceph_rgw_address is defined
 
 - name: Configure S3 users and buckets
   baremetal.proxmox.resources:
