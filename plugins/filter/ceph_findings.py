@@ -64,6 +64,7 @@ _value:
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
+from ..module_utils.ceph.health import counts
 from ..module_utils.core.findings import Finding
 
 Ceph = Mapping[str, Any]
@@ -113,7 +114,7 @@ def _cluster(ceph: Ceph, accept: Collection[str]) -> Iterator[Finding]:
     if len(ceph["versions"]) > 1:
         yield Finding("", f"daemons run different versions: {', '.join(sorted(ceph['versions']))}", host="Ceph")
     for check in ceph["health"]["checks"]:
-        if not check["muted"] and check["check"] not in accept:
+        if counts(check, accept):
             yield Finding(check["check"], check["summary"], host="Ceph")
 
 

@@ -12,6 +12,7 @@ version_added: 0.1.0
 description:
   - Waits until Ceph reports C(HEALTH_OK), or only the health checks in O(accept). Use it before and after restarts.
   - As for Ceph itself, muted health checks do not count.
+  - The checks C(AUTH_INSECURE_*) only cause a warning.
   - In check mode, it does not wait, and warns about what it would wait for.
 extends_documentation_fragment:
   - ansible.builtin.action_common_attributes
@@ -73,7 +74,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.ceph import connection
 from ..module_utils.ceph.connection import Ceph
-from ..module_utils.ceph.health import REQUIREMENTS, CephWait, checks
+from ..module_utils.ceph.health import REQUIREMENTS, CephWait, checks, key_advice
 from ..module_utils.core.errors import Timeout
 from ..module_utils.core.wait import Deadline
 
@@ -93,6 +94,8 @@ def wait(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
             raise
         module.warn(f"Ceph: a run would wait for {error.what}, found {error.last_seen}.")
     found = ceph.command("health", detail="detail")
+    if advice := key_advice(found):
+        module.warn(advice)
     return {"changed": False, "health": {"status": found["status"], "checks": checks(found)}}
 
 

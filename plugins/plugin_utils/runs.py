@@ -23,6 +23,13 @@ from ..module_utils.gate.identity import VARIABLE, Run
 
 # The modules that take the lock
 GATED = {
+    "ceph_mds",
+    "ceph_mgr",
+    "ceph_mgr_module",
+    "ceph_mon",
+    "ceph_osd",
+    "ceph_rgw",
+    "ceph_upgrade",
     "cluster_gate",
     "cluster_links",
     "node_maintenance",

@@ -12,22 +12,20 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-import os
 import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from ..core.errors import ProxmoxError, Timeout
-from ..core.wait import Deadline
+from ..node import cfs
 from ..node.files import write
 from ..node.machine import Machine, Unreadable
 
 PATH = "/etc/pve/ceph.conf"
 # leads to it on nodes with a daemon of Ceph
 LINK = "/etc/ceph/ceph.conf"
-# cfs_lock_file in PVE/Cluster.pm: pmxcfs lets one node at a time create a directory below
-LOCKS = "/etc/pve/priv/lock"
-LOCK = f"{LOCKS}/file-ceph_conf"
+# cfs_lock_file in PVE/Cluster.pm
+LOCK = f"{cfs.LOCKS}/file-ceph_conf"
 
 Sections = dict[str, dict[str, str]]
 
@@ -101,32 +99,16 @@ def edit(root: str | Path, change: Callable[[Sections], None], *, timeout: float
 @contextlib.contextmanager
 def locked(root: str | Path, timeout: float = 150.0) -> Iterator[None]:
     """Holds Proxmox's lock of the file. pmxcfs releases the lock of a killed process after two minutes."""
-    lock = Path(root) / LOCK.lstrip("/")
-    lock.parent.mkdir(exist_ok=True)
-
-    def take() -> tuple[bool, str | None]:
+    with contextlib.ExitStack() as stack:
         try:
-            lock.mkdir()
-        except OSError as error:
-            with contextlib.suppress(OSError):
-                # asks pmxcfs to release the lock of a killed process (PVE/Cluster.pm)
-                os.utime(lock, (0, 0))
-            return False, error.strerror
-        return True, None
-
-    try:
-        Deadline(timeout).until(LOCK, take, interval=1.0)
-    except Timeout as error:
-        raise ProxmoxError(
-            f"{PATH}: could not be locked within {timeout:g} s ({LOCK}: {error.last_seen}).",
-            hint="Is the cluster quorate ('pvecm status')? Is a Ceph task running on another node? The lock of a killed"
-            " process expires after two minutes.",
-        ) from error
-    try:
+            stack.enter_context(cfs.locked(root, Path(LOCK).name, timeout))
+        except Timeout as error:
+            raise ProxmoxError(
+                f"{PATH}: could not be locked within {timeout:g} s ({LOCK}: {error.last_seen}).",
+                hint="Is the cluster quorate ('pvecm status')? Is a Ceph task running on another node? The lock of a killed"
+                " process expires after two minutes.",
+            ) from error
         yield
-    finally:
-        with contextlib.suppress(OSError):
-            lock.rmdir()
 
 
 def canonical(address: str) -> str:

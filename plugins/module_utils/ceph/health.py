@@ -17,6 +17,8 @@ from ..core.wait import Deadline
 from .connection import Ceph, CephError
 
 INTERVAL = 0.25
+# Since 19.2.6 and 20.2.4, every cluster with older keys has such checks, two of them errors. Its data is still available.
+_INSECURE = "AUTH_INSECURE_"
 
 # choices of the option require of ceph_health
 REQUIREMENTS = ("mons_quorum", "mgr_active", "osds_up", "pgs_clean", "mds_active")
@@ -146,8 +148,25 @@ def no_mds(dump: Mapping[str, Any], filesystem: str | None = None) -> str | None
 
 def unhealthy(health: Mapping[str, Any], accept: Collection[str] = ()) -> str | None:
     """Of C(health detail). As for Ceph itself, muted checks do not count."""
-    bad = [one for one in checks(health) if not one["muted"] and one["check"] not in accept]
+    bad = [one for one in checks(health) if counts(one, accept)]
     return "; ".join(f"{one['check']}: {one['summary']}" for one in bad) or None
+
+
+def counts(check: Mapping[str, Any], accept: Collection[str]) -> bool:
+    """Whether one of C(checks) makes the cluster unhealthy."""
+    return not (check["muted"] or check["check"] in accept or check["check"].startswith(_INSECURE))
+
+
+def key_advice(health: Mapping[str, Any]) -> str | None:
+    """Of C(health detail): the warning about insecure authentication, for which nothing waits."""
+    names = [one["check"] for one in checks(health) if one["check"].startswith(_INSECURE) and not one["muted"]]
+    if not names:
+        return None
+    keys = any("GLOBAL_ID" not in name for name in names)
+    remedy = (
+        "No key was rotated: see pve-cephx-rotate-service-keys in docs/ceph.md" if keys else "See 'ceph health detail'"
+    )
+    return f"Ceph reports {', '.join(names)}. {remedy}."
 
 
 def checks(health: Mapping[str, Any]) -> list[dict[str, Any]]:

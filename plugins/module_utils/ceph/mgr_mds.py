@@ -19,7 +19,7 @@ from typing import Any
 from ..core.errors import InputError, ProxmoxError
 from . import conf
 from .health import CephWait
-from .node import RUNNING, CephNode, Daemon, absent_is_none
+from .node import RUNNING, CephNode, Daemon, absent_is_none, maintenance_note
 
 
 @dataclasses.dataclass(frozen=True)
@@ -153,9 +153,11 @@ class KeyDaemon(Daemon):
             return []
         if not now.here:
             return ["forget"] if now.entity else []
-        up = len(now.others)
+        away = self.node.away(self.kind)
+        others = set(now.others) - away
+        up = len(others)
         if up < now.needed and not self.allow_last:
-            seen = ", ".join(sorted(now.others)) or "none"
+            seen = (", ".join(sorted(others)) or "none") + maintenance_note(away)
             raise ProxmoxError(
                 f"{self.where}: still needed by Ceph: expected at least {now.needed} other, found {up} ({seen}).",
                 hint="Create another one first, or set allow_last.",

@@ -11,6 +11,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from ..core.errors import InputError
+from ..gate.lock import held
+from ..node.machine import Machine
 from . import connection
 from .connection import Ceph
 from .health import CephWait
@@ -103,7 +105,8 @@ def converge(module: Options, ceph: Ceph | None) -> dict[str, Any]:
     after = sorted({*before.enabled, *changes.enable} - {*changes.disable})
     changed = bool(changes.enable or changes.disable)
     if ceph is not None and not module.check_mode and changed:
-        after = apply(ceph, changes, params["timeout"]).enabled
+        with held(Machine(), "restart of the active Ceph manager"):
+            after = apply(ceph, changes, params["timeout"]).enabled
     return {
         "changed": changed,
         "modules": after,

@@ -26,7 +26,7 @@ from ..node.files import write
 from . import conf
 from .connection import CephError
 from .health import CephWait, not_in_quorum
-from .node import RUNNING, CephNode, Daemon
+from .node import RUNNING, CephNode, Daemon, maintenance_note
 
 MON_KEYRING = "/etc/pve/priv/ceph.mon.keyring"
 CRASH_KEYRING = "/etc/pve/ceph/ceph.client.crash.keyring"
@@ -192,14 +192,18 @@ class Monitor(Daemon):
             return ["forget"] if now.leftover else []
         if now.ident in now.quorum and not now.running:
             raise ProxmoxError(f"{self.where}: the monitor of this name runs on another node.")
-        rest, alive = set(now.map) - {now.ident}, now.quorum - {now.ident}
+        away = self.node.away(self.kind)
+        rest, alive = set(now.map) - {now.ident}, now.quorum - {now.ident} - away
         if len(alive) * 2 <= len(rest):
             raise ProxmoxError(
                 f"{self.where}: Ceph would stop without it: expected most of the other monitors in quorum, found {len(alive)}"
-                f" of {len(rest)} ({', '.join(sorted(alive)) or 'none'}).",
+                f" of {len(rest)} ({', '.join(sorted(alive)) or 'none'}{maintenance_note(away)}).",
                 hint="Add or repair monitors first.",
             )
         return ["destroy"] if now.directory else ["forget"]
+
+    def disrupts(self, steps: list[str], now: MonitorState) -> bool:
+        return super().disrupts(steps, now) or (now.member and "forget" in steps)
 
     def apply(self, step: str, now: MonitorState) -> None:
         {

@@ -16,8 +16,11 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ..api.client import Client
+from ..api.connection import Api
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, TaskError
 from ..core.wait import Deadline
+from ..gate.away import in_maintenance
+from ..gate.lock import held
 from ..node import commands
 from ..node.files import write
 from ..node.machine import Machine
@@ -54,6 +57,8 @@ class CephNode:
         self.warn = warn
         self._connect = connect
         self._ceph: Ceph | None = None
+        self.locked = False
+        self._lock = contextlib.ExitStack()
 
     @property
     def name(self) -> str:
@@ -69,7 +74,19 @@ class CephNode:
             raise InputError(f"{self.name}: {NO_MONITOR}", hint=FIRST_MONITOR)
         return self.ceph
 
+    def lock(self, reason: str) -> None:
+        """Holds the cluster until C(close), also against the other nodes of this run."""
+        self._lock.enter_context(held(self.machine, reason, alone=True))
+        self.locked = True
+
+    def away(self, kind: str) -> set[str]:
+        """The daemons of this kind on other nodes that are in maintenance."""
+        nodes = set(in_maintenance(Api(self.api), self.machine)) - {self.name}
+        rows = self.require_ceph().command(f"{kind} metadata") if nodes else []
+        return {row["name"] for row in rows if row.get("hostname", row["name"]).partition(".")[0] in nodes}
+
     def close(self) -> None:
+        self._lock.close()
         for one in (self._ceph, self.api):
             if one is not None:
                 one.close()
@@ -194,6 +211,10 @@ class Daemon(abc.ABC):
     def absent(self, *, check: bool) -> tuple[Any, Any, list[str]]:
         """Removes the daemon, as C(present)."""
 
+    def disrupts(self, steps: list[str], now: Any) -> bool:
+        """Whether the steps remove the daemon, or restart it with a new key."""
+        return "destroy" in steps or (now.running and bool({"forget", "key"} & set(steps)))
+
     def converge(self, plan: Callable[[Any], list[str]], *, check: bool) -> tuple[Any, Any, list[str]]:
         """Reads, plans and applies until no step is left: (state before, state after, steps).
 
@@ -204,6 +225,11 @@ class Daemon(abc.ABC):
         done: list[str] = []
         for _round in range(5):
             steps = plan(state)
+            if not (check or self.node.locked) and self.disrupts(steps, state):
+                self.node.lock(f"change of {self.entity}")
+                # another node may have removed its daemon in the meantime
+                state = self.read()
+                steps = plan(state)
             if check or not steps:
                 return before, state, done or steps
             for step in steps:
@@ -218,6 +244,10 @@ class Daemon(abc.ABC):
         self._started = True
         self.node.own(self.directory)
         self.node.start(self.unit)
+
+
+def maintenance_note(away: set[str]) -> str:
+    return f"; in maintenance: {', '.join(sorted(away))}" if away else ""
 
 
 @contextlib.contextmanager

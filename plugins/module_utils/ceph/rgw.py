@@ -19,9 +19,10 @@ from typing import TYPE_CHECKING, Any
 from ansible.module_utils.common.text.formatters import human_to_bytes
 
 from ..api.certificates import fingerprint, presented_fingerprint, served_file
-from ..core.effects import INTERRUPTS, Declared
+from ..core.effects import INTERRUPTS, Declared, effects_of
 from ..core.errors import InputError, ProxmoxError
 from ..core.wait import Deadline
+from ..gate.lock import held
 from ..node import keepalived
 from ..node.commands import Command
 from ..node.configuration import Configuration, Refresh, Setting, Symlink
@@ -83,8 +84,16 @@ ExecStart=/usr/bin/systemctl try-restart {unit}
 
 def converge(module: Options) -> dict[str, Any]:
     require_root()
-    gateway = Gateway(Machine(), module.params, check=module.check_mode)
-    return gateway.present() if module.params["state"] == "present" else gateway.absent()
+    machine = Machine()
+
+    def work(*, check: bool) -> dict[str, Any]:
+        gateway = Gateway(machine, module.params, check=check)
+        return gateway.present() if module.params["state"] == "present" else gateway.absent()
+
+    if not module.check_mode and machine.has_proxmox and INTERRUPTS in effects_of(work(check=True)):
+        with held(machine, f"change of the object gateway on {machine.hostname}", alone=True):
+            return work(check=False)
+    return work(check=module.check_mode)
 
 
 class Gateway:

@@ -46,10 +46,14 @@ class Removal(Plan):
                 self._number(osd)
         return self.steps
 
-    def unreachable(self, ceph: Ceph) -> list[str]:
+    @property
+    def draining(self) -> list[Osd]:
+        return [step.osd for step in self.steps if isinstance(step, Destroy) and not step.forced]
+
+    def unreachable(self, ceph: Ceph, away: Collection[str] = ()) -> list[str]:
         """Why it would never be safe to remove these OSDs, so that waiting would be in vain."""
-        draining = [step.osd for step in self.steps if isinstance(step, Destroy) and not step.forced]
-        return list(_unreachable(ceph, self.osd_map, draining))
+        absent = [osd for node in away for osd in self.osd_map.of_host(node)]
+        return list(_unreachable(ceph, self.osd_map, [*self.draining, *absent]))
 
     def _entry(self, entry: OsdEntry, disk: Disk) -> None:
         if copies := self.safety.copies(disk):

@@ -13,8 +13,11 @@ from typing import TYPE_CHECKING, Any
 
 from ...api import session
 from ...api.client import Client, local_session
+from ...api.connection import Api
 from ...core.errors import InputError, ProxmoxError, TaskError
 from ...core.wait import Deadline
+from ...gate.away import in_maintenance
+from ...gate.lock import held
 from ...node.hardware.devices import Devices
 from ...node.machine import Machine, require_root
 from ..connection import Ceph, NotAvailable
@@ -77,7 +80,9 @@ class OsdRun:
             return {"changed": False, "gathered": gathered(self.safety), "osds": osds(self.safety, self.node)}
         planned = self._plan(entries)
         if self.ceph and not self.module.check_mode:
-            self._apply(self.ceph, planned, entries)
+            removes = any(isinstance(step, steps.Destroy) for step in planned)
+            with held(self.machine, f"removal of OSDs on {self.node}") if removes else contextlib.nullcontext():
+                self._apply(self.ceph, planned, entries)
         return {
             "changed": bool(planned),
             "osds": osds(self.safety, self.node),
@@ -98,6 +103,12 @@ class OsdRun:
                 plan.problems += [
                     f"The OSDs would never become safe to destroy: {reason}. To remove them anyway, see the option force."
                     for reason in removal.unreachable(self.ceph)
+                ]
+            if self.ceph and not plan.problems and any(osd.up and osd.inside for osd in removal.draining):
+                away = sorted(set(in_maintenance(Api(self.client), self.machine)) - {self.node})
+                plan.problems += [
+                    f"While {', '.join(away)} is in maintenance, {reason}."
+                    for reason in (removal.unreachable(self.ceph, away) if away else ())
                 ]
         else:
             plan = self._creation(entries, leftovers.orphans(self.safety, self.ceph) if self.ceph else [])

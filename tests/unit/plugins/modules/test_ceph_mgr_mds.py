@@ -219,7 +219,10 @@ def test_a_metadata_server_that_nobody_needs(world: World) -> None:
 def test_a_removal_that_was_cut_off(world: World, kind: str) -> None:
     whole(world, kind, "pve2")
     shutil.rmtree(world.root / f"var/lib/ceph/{kind}/ceph-pve1")
-    world.ceph.answers |= {f"auth del entity={kind}.pve1": None, f"auth get entity={kind}.pve1": Then(KEY, MISSING)}
+    world.ceph.answers |= {
+        f"auth del entity={kind}.pve1": None,
+        f"auth get entity={kind}.pve1": Then(KEY, KEY, MISSING),
+    }
     result = world.run(MODULES[kind], {"state": "absent"})
     unit = f"ceph-{kind}@pve1.service"
     assert (result["actions"], world.cli.done) == (["forget"], [f"systemctl disable {unit}", f"systemctl stop {unit}"])

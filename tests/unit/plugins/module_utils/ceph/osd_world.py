@@ -216,6 +216,10 @@ class OsdWorld:
         pass
 
     def send(self, method: str, path: str, params: Any, timeout: float) -> Any:
+        if path == "/cluster/resources":
+            return []
+        if path == "/cluster/ha/status/manager_status":
+            return {"manager_status": {}}
         if path == TASKS:
             return self.tasks.pop(0) if self.tasks else []
         if method == "GET" and path.startswith(TASKS):

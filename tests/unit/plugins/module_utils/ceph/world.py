@@ -69,6 +69,10 @@ class Api:
 
     def send(self, method: str, path: str, params: Mapping[str, Any], timeout: float) -> Any:
         words = path.removeprefix("/nodes/pve1/")
+        if path == "/cluster/resources":
+            return []
+        if path == "/cluster/ha/status/manager_status":
+            return {"manager_status": {}}
         if words == "tasks":
             assert params["source"] == "active"
             rows = [row for row in self.running if row["type"] == params["typefilter"]]
