@@ -70,7 +70,10 @@ options:
     type: dict
     default: {}
   release:
-    description: Ceph release (variable C(pve_ceph_release)), which Proxmox VE has to offer.
+    description: Ceph release (variable C(pve_ceph_release)), which Proxmox VE has to offer and an installed Ceph has to match.
+    type: str
+  url:
+    description: URL of a mirror (variable C(pve_ceph_repository_url)). It must not name another release than the installed one.
     type: str
   repository:
     description: Source of the packages. With V(manual), any O(release) is accepted.
@@ -143,12 +146,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ..module_utils.core.findings import Finding
-from ..plugin_utils import ceph_networks
+from ..plugin_utils import ceph_networks, ceph_release
 from .switch import switch
 
 VARIABLES = {"mons": "pve_ceph_mons", "mgrs": "pve_ceph_mgrs", "mds": "pve_ceph_mds", "rgw": "pve_ceph_rgw"}
-# PVE/Ceph/Releases.pm: releases of Ceph by Debian's name
-RELEASES = {"bookworm": ("quincy", "reef", "squid"), "trixie": ("squid", "tentacle")}
 # As node_info names incomplete ones
 KINDS = {"mons": "mon", "mgrs": "mgr", "mds": "mds", "rgw": "rgw"}
 TITLES = {"mons": "monitor", "mgrs": "manager", "mds": "metadata server", "rgw": "RADOS gateway"}
@@ -227,7 +228,7 @@ def _initialization(
 def _releases(nodes: Mapping[str, Any], hosts: Sequence[str], release: str) -> Iterator[Finding]:
     for host in hosts:
         debian = nodes[host]["debian"]["release"]
-        offered = RELEASES.get(debian, (release,))
+        offered = ceph_release.OFFERED.get(debian, (release,))
         if release not in offered:
             problem = f"expected one of {', '.join(offered)} for Debian {debian}, found {release}"
             yield Finding("pve_ceph_release", problem, host=host)
@@ -270,6 +271,7 @@ def ceph_plan(
     release: str | None = None,
     repository: str | None = None,
     early: bool = False,
+    url: str | None = None,
 ) -> dict:
     members = _Members(nodes, ceph)
     wanted = {"mons": mons, "mgrs": mgrs or [], "mds": mds or [], "rgw": rgw or []}
@@ -302,6 +304,9 @@ def ceph_plan(
         )
     if release and repository != "manual":
         findings += _releases(nodes, present, release)
+    known = {host: node and {**node, "ceph": ceph.get(host)} for host, node in nodes.items()}
+    if repository != "manual" and not findings and (problem := ceph_release.choose(known, release, url).problem):
+        findings.append(problem)
     if not switch(early, "early"):
         with_osds = [host for host in present if (osds or {}).get(host)]
         with_daemons = [host for host in present if host in (*mons, *wanted["mds"])]

@@ -235,6 +235,9 @@ node:
         release:
           description: Name of this version, such as V(squid).
           type: str
+        repository_release:
+          description: Release that the URL of the enabled Ceph repository names, if Ceph is installed.
+          type: str
         initialized:
           description: Whether there is an C(fsid) in C(/etc/pve/ceph.conf). Null on a node whose C(/etc/pve) is not mounted.
           type: bool

@@ -13,6 +13,8 @@ from typing import TYPE_CHECKING, Any
 
 from ..core.errors import Timeout
 from ..core.wait import Deadline
+from ..node import ceph_releases as releases
+from ..node.apt_sources import Sources
 from ..node.machine import Machine, NotMounted, require_root
 from . import conf, connection
 from .connection import Ceph, CephError
@@ -30,7 +32,7 @@ _SECONDS = 15.0
 _PASSING = re.compile("peering|activating|creating")
 _MOMENT = 15.0
 # Ceph's releases by their first number
-RELEASES = {"16": "pacific", "17": "quincy", "18": "reef", "19": "squid", "20": "tentacle"}
+RELEASES = {str(number): name for name, number in releases.NUMBERS.items()}
 KINDS = ("mon", "mgr", "mds")
 # always set, and not by users (OSDMap.h)
 _INTERNAL = frozenset({"sortbitwise", "recovery_deletes", "purged_snapdirs", "pglog_hardlimit"})
@@ -66,6 +68,7 @@ def local(machine: Machine) -> dict[str, Any]:
         "installed": connection.installed(machine.root),
         "version": version,
         "release": RELEASES.get(version.split(".")[0]) if version else None,
+        "repository_release": _repository_release(machine) if version else None,
         "initialized": "fsid" in common,
         "fsid": common.get("fsid"),
         "networks": {
@@ -86,6 +89,12 @@ def local(machine: Machine) -> dict[str, Any]:
         "pgs": {},
         "flags": [],
     }
+
+
+def _repository_release(machine: Machine) -> str | None:
+    sources = Sources(str(machine.path("/etc/apt")))
+    named = [releases.in_url(entry[0]) for _path, _index, entries in sources.entries() for entry in entries]
+    return max(filter(None, named), default=None)
 
 
 def cluster(ceph: Ceph) -> dict[str, Any]:

@@ -14,6 +14,7 @@ from ..core import identifiers
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
 from . import ceph_keys, ifupdown
+from .ceph_record import in_cluster, require_same_release
 from .commands import SYSTEMCTL, Command, Output
 from .files import write
 from .machine import MARKS, Machine, require_root
@@ -163,6 +164,10 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
     missing = _missing(machine, names)
     if missing or params["update"]:
         apt.update(subscribed=params["subscribed"])
+    if any(name.startswith(("ceph", "radosgw")) for name in missing) and in_cluster(machine):
+        # it would take the installed packages of Ceph along
+        ceph = _ceph(machine)
+        require_same_release(machine, [{"name": "ceph-base", "from": ceph.installed, "to": ceph.candidate}])
     upgraded = bool(missing and params["upgrade"]) and apt.check("cannot upgrade the installed packages", UPGRADE)
     due = missing
     if params["ceph"]:

@@ -6,7 +6,6 @@ pve_ceph_mds: []
 pve_ceph_mons_remove: []
 pve_ceph_mgrs_remove: []
 pve_ceph_mds_remove: []
-pve_ceph_release: squid
 pve_ceph_repository: >-
   {{ 'manual' if pve_host_repository | default('') == 'none' else pve_host_repository | default('no-subscription') }}
 pve_ceph_osds: []

@@ -42,13 +42,13 @@ argument_specs:
         elements: str
         default: []
         description: Inventory names of the hosts whose metadata server is removed.
-      pve_ceph_release:
+      pve_ceph_release: &release
         type: str
         choices: [quincy, reef, squid, tentacle]
-        default: squid
         description: >-
-          Ceph release to install. Proxmox VE 8 supports V(quincy), V(reef) and V(squid), Proxmox VE 9 supports V(squid) and
-          V(tentacle). An installed release is never upgraded.
+          Ceph release. Proxmox VE 8 supports V(quincy), V(reef) and V(squid), Proxmox VE 9 supports V(squid) and
+          V(tentacle). Defaults to the installed release. A new cluster gets the one that C(pve_ceph_repository_url) names, or
+          else V(tentacle) on 9.2 and V(squid) before. Only C(ceph_upgrade.yml) changes an installed release.
       pve_ceph_repository:
         type: str
         choices: [enterprise, no-subscription, test, manual]
@@ -302,6 +302,14 @@ argument_specs:
           disable:
             type: bool
             description: Disable the storage.
+  upgrade:
+    short_description: Upgrade Ceph to another release
+    description:
+      - Run it on all nodes at once. It also uses the variables of the main entry point for the repository and the object gateways.
+    options:
+      pve_ceph_release: *release
+      pve_ceph_health_accept: *accept
+      pve_ceph_health_timeout: *timeout
   health:
     short_description: Wait until Ceph is healthy
     description:

@@ -29,6 +29,7 @@
     - name: Configure the Ceph repository of the object gateway
       baremetal.proxmox.apt_repositories:
         config: ["{{ __pve_ceph_satellite_source }}"]
+        disable: "{{ __pve_ceph_sources.disable }}"
       delegate_to: "{{ __pve_ceph_gateway.key }}"
       when: pve_ceph_repository != 'manual'
 

@@ -20,11 +20,16 @@ __pve_ceph_removed:
 # Without conf, which is not an option of the storage module
 __pve_ceph_external_storages: >-
   {{ pve_ceph_external | map('dict2items') | map('rejectattr', 'key', 'eq', 'conf') | map('list') | map('items2dict') | list }}
+# In the background, only playbooks/compare.yml has read the members
+__pve_ceph_release: >-
+  {{ (dict(pve_ceph_members | zip(pve_ceph_members | map('extract', hostvars) | map(attribute='__pve_read.node', default={})))
+      if __pve_ceph_background else __pve_ceph_nodes)
+     | baremetal.proxmox.ceph_release(pve_ceph_release | default(none), pve_ceph_repository_url | default(none)) }}
 # URLs: pve-docs, pve-package-repos.adoc
 __pve_ceph_url: >-
   {{ pve_ceph_repository_url | default(
      ('https://enterprise' if pve_ceph_repository == 'enterprise' else 'http://download')
-     ~ '.proxmox.com/debian/ceph-' ~ pve_ceph_release) }}
+     ~ '.proxmox.com/debian/ceph-' ~ __pve_ceph_release.name) }}
 # The role pve_host installs the keyring of a mirror
 __pve_ceph_keyring: >-
   {{ pve_ceph_keyring | default(
@@ -77,6 +82,8 @@ __pve_ceph_nodes: >-
   {{ dict(pve_ceph_members
      | zip(pve_ceph_members | map('extract', hostvars) | map(attribute='__pve_ceph_own.node', default={})))
      | combine(dict(__pve_ceph_answers | map(attribute='item') | zip(__pve_ceph_answers | map(attribute='node')))) }}
+# Inventory names by host name
+__pve_ceph_names: "{{ dict(__pve_ceph_nodes.values() | map(attribute='hostname', default='') | zip(__pve_ceph_nodes)) }}"
 __pve_ceph_clusters: "{{ dict(__pve_ceph_nodes | zip(__pve_ceph_nodes.values() | map(attribute='ceph', default={}))) }}"
 __pve_ceph_play: "{{ ansible_play_hosts | map('extract', hostvars) }}"
 __pve_ceph_disks: "{{ dict(ansible_play_hosts | zip(__pve_ceph_play | map(attribute='pve_ceph_osds', default=[]))) }}"
@@ -87,7 +94,8 @@ __pve_ceph_plan: >-
      mds=pve_ceph_mds, rgw=pve_ceph_rgw, osds=__pve_ceph_disks, osds_remove=__pve_ceph_leaving,
      hosts=ansible_play_hosts + __pve_ceph_satellites, network=pve_ceph_network | default(none),
      cluster_network=pve_ceph_cluster_network | default(none), networks=pve_networks | default({}, true),
-     release=pve_ceph_release, repository=pve_ceph_repository, early=ansible_check_mode,
+     release=pve_ceph_release | default(none), url=pve_ceph_repository_url | default(none),
+     repository=pve_ceph_repository, early=ansible_check_mode,
      remove={'mons': pve_ceph_mons_remove, 'mgrs': pve_ceph_mgrs_remove, 'mds': pve_ceph_mds_remove,
              'rgw': pve_ceph_rgw_remove}) }}
 # For playbooks/compare.yml: the modules that this role runs, and what else it does
@@ -131,7 +139,7 @@ __pve_ceph_step:
        else __pve_ceph_plan.notes
          + (__pve_ceph_satellites | map('regex_replace', '^', 'the object gateway on ') | list)
          + (__pve_ceph_node.ceph.health.checks | default([]) | rejectattr('muted')
-         | map(attribute='check') | difference(pve_ceph_health_accept)) }}
+         | map(attribute='check') | reject('match', 'AUTH_INSECURE_') | difference(pve_ceph_health_accept)) }}
 __pve_ceph_node_modules:
   apt_repositories: "{{ __pve_ceph_sources if pve_ceph_repository != 'manual' else omit }}"
   ceph_osd: >-

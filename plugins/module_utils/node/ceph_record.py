@@ -1,0 +1,66 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The record of an unfinished release upgrade, and the guard that keeps other installations from changing the release."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping
+from dataclasses import asdict, dataclass, field
+from typing import Any
+
+from ..core.errors import ProxmoxError
+from . import ceph_releases as releases
+from .files import write
+from .machine import Machine
+
+PATH = "/etc/pve/priv/baremetal-proxmox-ceph-upgrade.json"
+
+
+@dataclass
+class Record:
+    """C(noout): whether the flag was set before. C(filesystems): the settings to restore, by name."""
+
+    release: str
+    noout: bool
+    filesystems: dict[str, dict[str, str]] = field(default_factory=dict)
+
+    @classmethod
+    def read(cls, machine: Machine) -> Record | None:
+        text = machine.read(PATH)
+        try:
+            return cls(**json.loads(text)) if text else None
+        except (TypeError, ValueError) as error:
+            hint = "Check noout, max_mds and allow_standby_replay, then delete the file."
+            raise ProxmoxError(f"{machine.hostname}: {PATH} is damaged: {error}.", hint=hint) from error
+
+    def save(self, machine: Machine) -> None:
+        write(machine.path(PATH), json.dumps(asdict(self)), 0o600)
+
+
+def in_cluster(machine: Machine) -> bool:
+    """Whether this node has the daemons' packages, and its cluster has Ceph."""
+    return bool(machine.lstat("/usr/bin/ceph-mon") and machine.lstat("/etc/pve/ceph.conf"))
+
+
+def require_same_release(machine: Machine, packages: Iterable[Mapping[str, Any]]) -> None:
+    """Refuse package changes (name, from, to) that would give the daemons of this node another release."""
+    for one in packages:
+        old, new = releases.number(one["from"]), releases.number(one["to"])
+        if one["name"] == "ceph-base" and old and new and old != new and in_cluster(machine):
+            raise ProxmoxError(
+                f"{machine.hostname}: the repositories would change Ceph from {releases.name(old)} to {releases.name(new)}.",
+                hint="To upgrade Ceph, set pve_ceph_release and run the playbook ceph_upgrade.yml. Otherwise, restore the"
+                f" repository of {releases.name(old)}, for example with the playbook ceph.yml.",
+            )
+
+
+def require_finished(machine: Machine) -> None:
+    """Refuse while a reboot would start daemons of the new release out of order."""
+    if record := Record.read(machine):
+        raise ProxmoxError(
+            f"{machine.hostname}: the upgrade of Ceph to {record.release} is unfinished.",
+            hint="Complete it with the playbook ceph_upgrade.yml.",
+        )

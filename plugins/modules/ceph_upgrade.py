@@ -1,0 +1,99 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: ceph_upgrade
+short_description: Run one step of a Ceph release upgrade
+version_added: 0.1.0
+description:
+  - The playbook C(baremetal.proxmox.ceph_upgrade) runs all steps in order. A step that has nothing left to do changes nothing.
+  - Refuses downgrades, jumps of more than two releases, releases that this Proxmox VE does not offer, and restarts out of order.
+notes:
+  - The repository of the new release has to be configured before the step V(download). Check mode does not look at it.
+  - A machine outside of the cluster cannot ask Ceph, so the module does not check the order there.
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+options:
+  release:
+    description: Ceph release to upgrade to.
+    type: str
+    required: true
+    choices: [quincy, reef, squid, tentacle]
+  step:
+    description:
+      - V(check) fails if the upgrade is not possible, and changes nothing.
+      - V(download) downloads the packages, and V(packages) installs them. Run both on every host.
+      - V(begin) records the upgrade in the cluster and sets C(noout). Run it on one node.
+      - V(mon), V(mgr), V(osd), V(mds) and V(rgw) restart the daemons of this host and wait for them. See RV(turns). V(mds) first
+        reduces each file system to one metadata server.
+      - V(finish) sets C(require-osd-release), and restores C(noout), C(max_mds) and C(allow_standby_replay). Run it on one node.
+    type: str
+    choices: [check, download, begin, packages, mon, mgr, osd, mds, rgw, finish]
+    default: check
+  hosts:
+    description:
+      - Inventory names of the hosts that take part, by their short host names.
+      - An old daemon on any other host is an error, or a warning if it is an object gateway.
+    type: dict
+  repository_url:
+    description: URL of the repository that will be used. It is refused if it names another release.
+    type: str
+  accept:
+    description: Health checks that do not stop the upgrade.
+    type: list
+    elements: str
+    default: []
+  timeout:
+    description: Time limit in seconds for each wait. Check mode does not wait.
+    type: int
+    default: 600
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
+"""
+
+EXAMPLES = r"""
+- name: Check whether Ceph can be upgraded to Tentacle
+  baremetal.proxmox.ceph_upgrade:
+    release: tentacle
+"""
+
+RETURN = r"""
+changes:
+  description: What the step changed.
+  returned: success
+  type: list
+  elements: str
+  sample: ["restart osd.0, osd.3"]
+due:
+  description: Whether any part of the upgrade was left before this step.
+  returned: success
+  type: bool
+turns:
+  description: The restarts that were left before this step, in order.
+  returned: success
+  type: list
+  elements: dict
+  sample: [{step: mon, host: pve1}]
+accept:
+  description: O(accept), and the health checks that the upgrade itself raises.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.core import errors
+from ..module_utils.maintenance.ceph_release import ARGUMENTS, converge
+
+
+def main() -> None:
+    errors.run(AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True), converge)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Chooses the Ceph release whose repository the nodes get. The choice never upgrades a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ..module_utils.core.findings import Finding, listed
+from ..module_utils.node import ceph_releases as releases
+
+# The Proxmox VE that a new machine gets
+_CURRENT = {"bookworm": "8.4", "trixie": "9.2"}
+OFFERED = {debian: releases.offered(version) for debian, version in _CURRENT.items()}
+
+
+@dataclass(frozen=True)
+class Choice:
+    """C(certain): neither a silent member nor an update of Proxmox VE can change it."""
+
+    name: str
+    certain: bool
+    problem: Finding | None = None
+
+
+def choose(nodes: Mapping[str, Any], release: str | None, url: str | None) -> Choice:
+    """C(nodes) are the results of node_info by host, empty for those that did not answer."""
+    read = {host: node for host, node in nodes.items() if node and node.get("ceph")}
+    complete = len(read) == len(nodes)
+    asked = {"pve_ceph_release": release, "pve_ceph_repository_url": releases.in_url(url)}
+    named = next(filter(None, asked.values()), None)
+    if having := {host: node for host, node in read.items() if node["ceph"].get("version")}:
+        return _installed(having, asked, named)
+    if named:
+        return Choice(named, complete)
+    joining = any(node["ceph"]["initialized"] and node["ceph"].get("installed") is False for node in read.values())
+    if joining and not complete:
+        return Choice("squid", False, Finding("pve_ceph_release", "required, because no node with Ceph answers"))
+    current = [_CURRENT.get(node["debian"]["release"], _CURRENT["trixie"]) for node in read.values()]
+    present = [version for node in read.values() if (version := node.get("proxmox", {}).get("version"))]
+    name = _default(current + present)
+    return Choice(name, complete and name == _default(current))
+
+
+def _default(versions: list[str]) -> str:
+    """The newest release that all offer. 'pveceph install' on 8 would take Quincy, from which 9 cannot be reached."""
+    return min(
+        (releases.offered(one)[-1] for one in versions), key=releases.CHOICES.index, default=releases.CHOICES[-1]
+    )
+
+
+def _installed(having: Mapping[str, Any], asked: Mapping[str, str | None], named: str | None) -> Choice:
+    found = {host: releases.name(releases.number(node["ceph"]["version"])) for host, node in having.items()}
+    host, node = next(iter(having.items()))
+    name = found[host]
+    if len(set(found.values())) > 1:
+        problem = f"the nodes have different releases: {listed(f'{one} on {host}' for host, one in found.items())}"
+        return Choice(name, False, Finding("pve_ceph_release", problem, "Run the playbook ceph_upgrade.yml"))
+    if name not in OFFERED.get(node["debian"]["release"], (name,)):
+        # Debian's own packages: Proxmox has no repository of that release
+        return Choice(named or node["ceph"].get("repository_release") or "squid", True)
+    for variable, other in asked.items():
+        if other and other != name:
+            newer = releases.NUMBERS.get(other, 0) > releases.number(node["ceph"]["version"])
+            hint = "To upgrade, run the playbook ceph_upgrade.yml" if newer else "Ceph cannot be downgraded"
+            return Choice(name, False, Finding(variable, f"names {other}, but {name} is installed", hint, host))
+    return Choice(name, True)

@@ -1,0 +1,64 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The release whose repository the nodes get."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.filter.ceph_plan import ceph_plan
+from ansible_collections.baremetal.proxmox.plugins.filter.ceph_release import ceph_release
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.test_ceph_plan import NETWORK, ceph, none
+
+
+def node(debian, version=None, proxmox=None, **more):
+    found = ceph("1", version=version, **more) if version else none(**more)
+    return {"hostname": "pve1", "debian": {"release": debian}, "proxmox": {"version": proxmox}, "ceph": found}
+
+
+REEF = node("bookworm", "18.2.7")
+
+
+@pytest.mark.parametrize(
+    ("nodes", "given", "name", "certain"),
+    [
+        ([REEF], {}, "reef", True),
+        ([node("bookworm"), {}, REEF], {}, "reef", True),
+        ([node("trixie"), node("trixie", "19.2.3")], {}, "squid", True),
+        ([REEF], {"release": "squid"}, "reef", False),
+        ([node("trixie")], {}, "tentacle", True),
+        ([node("trixie", proxmox="9.2.2")], {"url": "http://squid.example/ceph"}, "tentacle", True),
+        ([node("trixie", proxmox="9.0.3")], {}, "squid", False),
+        ([node("trixie"), {}], {}, "tentacle", False),
+        ([node("trixie")], {"url": "http://mirror/debian/ceph-squid/"}, "squid", True),
+        ([node("bookworm")], {}, "squid", True),
+        ([node("bookworm")], {"release": "reef"}, "reef", True),
+        ([node("trixie", "18.2.7", repository_release="tentacle")], {}, "tentacle", True),
+        ([node("trixie", "18.2.7", repository_release="squid")], {}, "squid", True),
+    ],
+)
+def test_the_choice(nodes, given, name, certain):
+    assert ceph_release(dict(enumerate(nodes)), **given) == {"name": name, "certain": certain}
+
+
+@pytest.mark.parametrize(
+    ("other", "given", "text"),
+    [
+        (REEF, {"release": "squid"}, "a: pve_ceph_release: names squid, but reef is installed. To upgrade, run"),
+        (REEF, {"release": "quincy"}, "Ceph cannot be downgraded"),
+        (REEF, {"url": "http://mirror/ceph-squid"}, "a: pve_ceph_repository_url: names squid"),
+        (node("bookworm", "19.2.3"), {}, "different releases: reef on a, squid on b"),
+    ],
+)
+def test_the_plan_refuses_to_change_a_release(other, given, text):
+    nodes = {"a": REEF, "b": other}
+    known = {host: one["ceph"] for host, one in nodes.items()}
+    (finding,) = ceph_plan(nodes, known, ["a"], network=NETWORK, early=True, **given)["findings"]
+    assert text in finding
+
+
+def test_a_joining_node_does_not_guess_the_release():
+    new = node("trixie", initialized=True, installed=False)
+    plan = ceph_plan({"a": new, "b": {}}, {"a": new["ceph"]}, ["a"], network=NETWORK, early=True)
+    assert plan["findings"] == ["pve_ceph_release: required, because no node with Ceph answers"]
