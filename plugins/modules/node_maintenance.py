@@ -21,6 +21,7 @@ notes:
     and all devices, storages and images of the guests, that no backup, migration or other task is running on the node, and that
     Ceph is healthy and can spare the node.
   - Guests that are not running stay on the node.
+  - If a guest fails to leave, the module brings the others back and ends the maintenance that it has begun.
 extends_documentation_fragment:
   - baremetal.proxmox.node
 options:
@@ -48,7 +49,8 @@ options:
         with a PCI device, the module changes nothing.
       - With V(interrupt), such a guest is restarted on another node. If it cannot move, it is shut down until the end of the
         maintenance.
-      - With V(keep), it keeps running on the node, which must not be rebooted then. The HA manager moves its guests anyway.
+      - With V(keep), it keeps running on the node, which must not be rebooted then. The HA manager migrates its VMs anyway.
+        For its containers, V(keep) is refused, because it would restart them.
     type: dict
     default: {}
   quorum:
@@ -68,7 +70,9 @@ options:
     type: int
     default: 600
   timeout:
-    description: Time limit for each guest in seconds. Guests have at most 10 minutes to shut down.
+    description:
+      - Time limit for each guest in seconds.
+      - To shut down, a guest has the C(down) time of its C(startup) option, or else at most 10 minutes.
     type: int
     default: 3600
 author:
@@ -89,7 +93,7 @@ RETURN = r"""
 changes:
   description:
     - The guests that were moved or shut down, or with O(state=absent) returned or started. C(action) is V(migrate), V(stop) or
-      V(start).
+      V(start). In check mode, C(to) is null if the HA manager has a choice of nodes.
   returned: success
   type: list
   elements: dict

@@ -131,7 +131,7 @@ class Planner:
         gone = {self.resource.field(name).option for name in to_unset}
         result = {option: value for option, value in present.values.items() if option not in gone}
         self._check_item(item, present.label, {**result, **_set(item.values)})
-        if not to_set and not to_unset:
+        if not to_set and not to_unset and not (to_set := self.resource.outstanding(item.values, present.raw)):
             return None
         return Change("update", item.key, item, present, to_set, tuple(to_unset))
 

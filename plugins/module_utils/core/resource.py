@@ -442,6 +442,10 @@ class Resource:
 
     # -- planning
 
+    def outstanding(self, values: Item, row: Mapping[str, Any]) -> Item:
+        """Transient options that are a change by themselves, for an item whose settings are all as wanted."""
+        return {}
+
     def prepare(self, values: Item, present: Item | None) -> Item:
         """Rewrites the settings that the user gave, canonical, in view of those that exist (None: no such item).
 

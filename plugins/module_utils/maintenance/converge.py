@@ -100,7 +100,7 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
         stays = noted.found if noted else _set_by_hand(api, node, daemons)
         for name in stays:
             module.warn(f"{node} keeps {_SETTINGS[name]}. End it with node_maintenance and state: absent.")
-    back = Return(api, machine)
+    back = Return(api, machine, ha="ha" not in stays)
     release = daemons is not None and daemons.flagged and "noout" not in stays
     changed = back.changed or release or noted is not None
     unfinished = Finding("", f"{node} has half-installed packages", "Run upgrade.yml first", pending=True)
@@ -108,7 +108,7 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     if not module.check_mode:
         if daemons:
             daemons.until_healthy(params["accept"], Deadline(params["patience"]), release=release)
-        back.carry_out(params["timeout"])
+        judge(module, back.carry_out(params["timeout"]))
         _note(record, None)
     return _result(changed, back.steps, [], active=changed or back.active or bool(stays))
 

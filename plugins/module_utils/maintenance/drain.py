@@ -6,15 +6,23 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Collection, Mapping
+from dataclasses import replace
 
 from ..api.connection import Api
-from ..core.errors import ProxmoxError
+from ..core.errors import ProxmoxError, Timeout
+from ..core.findings import Finding, listed
 from ..core.wait import Deadline
 from ..node.machine import Machine
+from ..resources.guests import located
 from ..resources.guests.actions import each
-from .guests import Guests
-from .ha import Ha
+from .departures import Departures
+from .guests import Guests, Step
+from .ha import ROUNDS, Ha, sid_of
+
+# The HA manager repeats a failed migration forever
+_ATTEMPTS = 3
 
 
 class Undone(ProxmoxError):
@@ -28,42 +36,120 @@ class Drain:
     """
 
     def __init__(self, api: Api, machine: Machine, rules: Mapping[str, str], closed: Collection[str] = ()) -> None:
-        node = machine.hostname
+        self._api, self._machine, node = api, machine, machine.hostname
         self._guests, self._manager = Guests(api, node, rules), Ha(api, machine.cli, node)
         self.ha = bool(self._manager.resources)
         by_manager = self._manager.closed() if self.ha else []
-        self.steps, self._kept, findings = self._guests.leaving([*closed, *by_manager], self._manager)
-        self.findings = [*self._manager.findings(), *findings]
-        self.kept = [int(row["vmid"]) for row in self._kept]
+        plan = Departures(self._guests, self._manager, [*closed, *by_manager])
+        self.steps, self.kept, self.findings = plan.steps, plan.kept, [*self._manager.findings(), *plan.findings]
         self.active = node in by_manager
         self.changed = bool(self.steps) or (self.ha and not self.active)
 
     def carry_out(self, patience: float, timeout: float, *, undo: bool = True) -> None:
-        """Without C(undo), a drain that fails leaves the node in maintenance."""
+        """Raises C(Undone) if it fails. Any other error leaves the node in maintenance, as it does without C(undo)."""
+        node = self._machine.hostname
+        # a node that was in maintenance before may be half upgraded, and unfit for guests
+        undo = undo and not self.active and not self._guests.tagged()
+        try:
+            self._empty(patience, timeout)
+        except ProxmoxError as error:
+            reason, fields = str(error).rstrip("."), {**error.fields, "changed": True}
+            stays = f"{node} stays in maintenance: run again, or end it with node_maintenance and state: absent."
+            if not undo:
+                raise ProxmoxError(reason, hint=stays, **fields) from error
+            try:
+                warnings = self._undo(timeout)
+            except ProxmoxError as second:
+                raise ProxmoxError(f"{reason}. The guests could not return: {second}", hint=stays, **fields) from second
+            fields.pop("changes", None)
+            hint = f"The drain was undone, and {node} is in service again."
+            raise Undone(". ".join([reason, *map(str, warnings)]), hint=hint, **fields) from error
+
+    def _empty(self, patience: float, timeout: float) -> None:
         if self.ha and not self.active:
             self._manager.enable(Deadline(patience))
+        own = [step for step in self.steps if not step.managed]
+        each([step for step in own if step.live], lambda step: self._guests.leave(step, timeout))
+        # no guest is interrupted for a drain that the HA manager cannot finish
+        rest = [step for step in own if not step.live]
+        self._until_gone([*self.kept, *(step.guest.vmid for step in rest)], timeout)
         # a guest that ignores its shutdown should not keep the others from leaving
-        own = sorted((step for step in self.steps if not step.managed), key=lambda step: step.action == "stop")
-        each(own, lambda step: self._guests.leave(step, timeout))
-        self._guests.until_empty(self._kept, Deadline(timeout))
+        rest.sort(key=lambda step: (-step.guest.startup.order, step.action == "stop", -step.guest.vmid))
+        each(rest, lambda step: self._guests.leave(step, timeout))
+        self._until_gone(self.kept, timeout)
+        places = {int(vmid): row["node"] for vmid, row in located.guests(self._api).items()}
+        self.steps = [replace(one, target=places.get(one.guest.vmid)) if one.managed else one for one in self.steps]
+
+    def _until_gone(self, staying: Collection[int], timeout: float) -> None:
+        """C(timeout) counts for each guest. A container that the HA manager has shut down has not left yet."""
+        node, calm, limit = self._machine.hostname, Deadline(ROUNDS), Deadline(timeout)
+        what, hint = f"all guests to leave {node}", f"See 'ha-manager status' and the task log of {node}."
+        attempts: dict[str, set[str]] = {}
+        seen: set[str] = set()
+        gone: set[str] = set()
+
+        def empty() -> tuple[bool, str]:
+            nonlocal calm, limit
+            rows = [row for row in self._guests.running() if int(row["vmid"]) not in staying]
+            moving = self._manager.departing(self._manager.status()) if self.ha else {}
+            left = {sid: sid for sid in moving} | {sid_of(row): located.title(row) for row in rows}
+            names = listed(sorted(left.values()))
+            for sid, attempt in moving.items():
+                attempts.setdefault(sid, set()).add(attempt)
+                if len(attempts[sid]) > _ATTEMPTS:
+                    raise ProxmoxError(f"the HA manager failed {_ATTEMPTS} times to migrate {left[sid]}", hint=hint)
+            seen.update(left)
+            if new := seen - gone - left.keys():
+                gone.update(new)
+                limit = Deadline(timeout)
+            if moving or new:
+                calm = Deadline(ROUNDS)
+            elif left and not calm.left:
+                raise ProxmoxError(f"nothing has moved for {ROUNDS} s, and {node} still runs {names}", hint=hint)
+            if left and not limit.left:
+                raise Timeout(what, timeout, names)
+            return not left, names
+
+        Deadline(timeout * (len(self.steps) + 1)).until(what, empty, interval=2)
+
+    def _undo(self, timeout: float) -> list[Finding]:
+        if self.ha:
+            # also if the manager has not taken the request yet
+            self._manager.ask("disable")
+        return Return(self._api, self._machine).carry_out(timeout)
 
 
 class Return:
-    """C(active): the node is in maintenance, or some of its guests are still away."""
+    """C(active): the node is in maintenance, or some of its guests are still away.
 
-    def __init__(self, api: Api, machine: Machine) -> None:
+    Without C(ha), the maintenance mode of the HA manager and its guests are left alone.
+    """
+
+    def __init__(self, api: Api, machine: Machine, *, ha: bool = True) -> None:
         node = machine.hostname
         self._guests, self._manager = Guests(api, node, {}), Ha(api, machine.cli, node)
-        self.ha = bool(self._manager.resources)
+        self.ha = ha and bool(self._manager.resources)
         away = self._manager.away(self._manager.status()) if self.ha else []
         self.steps, self.findings = self._guests.returning()
         self._closed = self.ha and node in self._manager.closed()
         self.changed = self._closed or bool(self.steps)
         self.active = self.changed or bool(away)
 
-    def carry_out(self, timeout: float) -> None:
+    def carry_out(self, timeout: float) -> list[Finding]:
+        """Returns warnings."""
         if self._closed:
             self._manager.ask("disable")
-        if self.ha:
-            self._guests.fetch(self._manager.until_returned(Deadline(timeout)), timeout)
-        each(self.steps, lambda step: self._guests.come_back(step, timeout))
+        warnings = self._guests.fetch(self._manager.until_returned(Deadline(timeout)), timeout) if self.ha else []
+        # as at a boot
+        starts = sorted(
+            (one for one in self.steps if not one.live), key=lambda one: (one.guest.startup.order, one.guest.vmid)
+        )
+
+        def bring(step: Step) -> None:
+            delays = step in starts[:-1] and (step.target or not step.guest.running)
+            self._guests.come_back(step, timeout)
+            if delays and step.guest.startup.up:
+                time.sleep(step.guest.startup.up)
+
+        each([*starts, *(one for one in self.steps if one.live)], bring)
+        return warnings

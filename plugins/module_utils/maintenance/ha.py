@@ -6,23 +6,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
 from typing import Any
 
 from ..api.connection import Api
 from ..core.errors import Timeout
 from ..core.findings import Finding
-from ..core.kinds import read_bool
+from ..core.kinds import parse_property_string, read_bool
 from ..core.wait import Deadline
+from ..gate.away import by_ha
 from ..node.commands import Cli, Command
+from ..resources.guests import located
+from .ha_forecast import Forecast, Rule
 
 # The API has no such call (PVE/CLI/ha_manager.pm)
 MAINTENANCE = Command(("ha-manager", "crm-command", "node-maintenance"), ("verb", "node"))
 
 _MOVING = ("migrate", "relocate")
 # The manager looks after its guests every ten seconds
-_ROUNDS = 60
+ROUNDS = 60
+
+
+def sid_of(row: Mapping[str, Any]) -> str:
+    """A guest as the HA manager calls it."""
+    return f"{'ct' if row['type'] == 'lxc' else 'vm'}:{row['vmid']}"
 
 
 class Ha:
@@ -47,9 +55,7 @@ class Ha:
 
     def closed(self) -> list[str]:
         """Nodes that are in maintenance, or about to be."""
-        status = self.status()
-        asked = [node for node, request in (status.get("node_request") or {}).items() if request.get("maintenance")]
-        return sorted({*asked, *(node for node, state in status["node_status"].items() if state == "maintenance")})
+        return sorted(by_ha(self.api))
 
     def _group(self, sid: str) -> Mapping[str, Any]:
         return self.groups.get(str(self.resources.get(sid, {}).get("group")), {})
@@ -59,31 +65,56 @@ class Ha:
         failback = read_bool(self.resources.get(sid, {}).get("failback", 1))
         return failback and not read_bool(self._group(sid).get("nofailback", 0))
 
-    def allowed(self, sid: str) -> set[str] | None:
-        """The only nodes where a guest may run, None if there is no such rule."""
-        places = [self._group(sid)["nodes"]] if read_bool(self._group(sid).get("restricted", 0)) else []
-        places += [rule["nodes"] for rule in self._strict if sid in str(rule["resources"]).split(",")]
-        found = [{word.partition(":")[0] for word in str(nodes).split(",")} for nodes in places]
-        return set.intersection(*found) if found else None
+    def forecast(self, nodes: Collection[str]) -> Forecast:
+        """C(nodes): the other nodes that are online."""
+        status, closed = self.status(), self.closed()
+        services = status.get("service_status") or {}
+        online = [
+            node for node in nodes if status["node_status"].get(node, "online") == "online" and node not in closed
+        ]
+        # since pve-ha-manager 5.2, the scheduler also counts guests that it does not manage
+        rows = located.guests(self.api).values() if self.api.client.version >= (9, 2) else ()
+        others = [row["node"] for row in rows if row["status"] == "running" and sid_of(row) not in services]
+        return Forecast(self._rules(), services, online, others)
+
+    def _rules(self) -> Iterator[Rule]:
+        """The manager drops rules with errors."""
+        for name, group in self.groups.items():
+            members = ",".join(sid for sid, row in self.resources.items() if row.get("group") == name)
+            yield Rule.read(f"the HA group {name}", {**group, "resources": members, "strict": group.get("restricted")})
+        for row in self.api.get("/cluster/ha/rules") if not self.groups and self.api.client.version[0] >= 9 else ():
+            if not row.get("errors") and not read_bool(row.get("disable", 0)):
+                yield Rule.read(f"the HA rule {row['rule']}", row)
 
     @cached_property
-    def _strict(self) -> Sequence[Mapping[str, Any]]:
-        if self.groups or self.api.client.version[0] < 9:
-            return []
-        rules = self.api.get("/cluster/ha/rules", type="node-affinity")
-        return [rule for rule in rules if read_bool(rule.get("strict", 0)) and not read_bool(rule.get("disable", 0))]
+    def counts_guests(self) -> bool:
+        """Whether the scheduler is the basic one. The others weigh CPU and memory, and cannot be predicted."""
+        crs = self.api.get("/cluster/options").get("crs") or {}
+        return bool((parse_property_string(crs) if isinstance(crs, str) else crs).get("ha", "basic") == "basic")
+
+    def departing(self, status: Mapping[str, Any]) -> dict[str, str]:
+        """The guests that the manager is moving off the node. Each attempt has an ID of its own."""
+        return {sid: str(one.get("uid")) for sid, one in self._here(status).items() if one["state"] in _MOVING}
+
+    def _here(self, status: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+        return {sid: one for sid, one in (status.get("service_status") or {}).items() if one["node"] == self.node}
 
     def ask(self, verb: str) -> None:
         self.cli.run(MAINTENANCE, verb=verb, node=self.node)
 
     def enable(self, deadline: Deadline) -> None:
-        self.ask("enable")
+        def thawed() -> tuple[bool, Any]:
+            frozen = [sid for sid, one in self._here(self.status()).items() if one["state"] == "freeze"]
+            return not frozen, ", ".join(frozen)
 
         def entered() -> tuple[bool, Any]:
             state = self.status()["node_status"].get(self.node)
             return state == "maintenance", state
 
         try:
+            # after a restart of the LRM or arm-ha; in maintenance, they would stay frozen
+            deadline.until(f"the HA manager to unfreeze the guests of {self.node}", thawed, interval=2)
+            self.ask("enable")
             deadline.until(f"the HA manager to put {self.node} into maintenance", entered, interval=2)
         except Timeout as error:
             error.hint = f"Is pve-ha-lrm running on {self.node}? See 'ha-manager status'."
@@ -94,14 +125,15 @@ class Ha:
 
         Returns those that the HA manager leaves elsewhere, such as guests that a rule keeps together.
         """
-        calm = Deadline(_ROUNDS)
+        calm = Deadline(ROUNDS)
 
         def returned() -> tuple[bool, Any]:
             nonlocal calm
             status = self.status()
             state, away = status["node_status"].get(self.node), self.away(status)
-            if state == "maintenance" or any(status["service_status"][sid]["state"] in _MOVING for sid in away):
-                calm = Deadline(_ROUNDS)
+            moving = any(status["service_status"][sid]["state"] in _MOVING for sid in away)
+            if state == "maintenance" or moving or self.departing(status):
+                calm = Deadline(ROUNDS)
                 return False, ", ".join(away) or state
             return not calm.left or not any(map(self.returns, away)), ", ".join(away)
 

@@ -19,6 +19,7 @@ from ...core.findings import Finding, missing
 from ...core.masking import Module
 from ...core.run import not_installed
 from . import located
+from .startup import Startup
 
 
 @dataclass(frozen=True)
@@ -44,6 +45,14 @@ class Named:
     @cached_property
     def status(self) -> Mapping[str, Any]:
         return dict(self.api.get(f"{self.path}/status/current"))
+
+    @cached_property
+    def config(self) -> Mapping[str, Any]:
+        return dict(self.api.get(f"{self.path}/config"))
+
+    @property
+    def startup(self) -> Startup:
+        return Startup.read(self.config.get("startup"))
 
     @property
     def running(self) -> bool:

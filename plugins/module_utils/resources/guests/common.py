@@ -26,6 +26,7 @@ from ...core.plan import Planner
 from ...core.resource import Item, Reference, Resource
 from ...core.run import ResourceModule
 from ...core.wait import Deadline
+from ...gate.away import HOME_TAG
 from ..cluster import KINDS, Node
 from ..mappings import HardwareMapping
 from ..sdn.objects import Vnet
@@ -33,7 +34,7 @@ from ..storage import Storage
 from . import addresses, creation, hardware, impact
 from .fields import CREATION, Part
 from .images import GuestImage, volume_id
-from .located import HOME_TAG, offline
+from .located import offline
 from .placement import Files, Placement
 from .reading import ExistingGuests, on_offline_node
 from .slots import Entry, given, merged, number_of_bytes

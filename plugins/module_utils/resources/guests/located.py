@@ -12,8 +12,6 @@ from typing import Any
 from ..cluster import KINDS
 
 Row = Mapping[str, Any]
-# Of a guest that has left this node for its maintenance
-HOME_TAG = "back-to-"
 
 
 def guests(api: Any, vmids: Collection[str] | None = None) -> dict[str, Row]:

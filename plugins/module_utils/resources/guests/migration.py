@@ -184,11 +184,11 @@ class Cluster:
         """Storages whose disks would have to be copied to the new node."""
         if guest.item["node"] in self.copies.get(guest.vmid, ()):
             return []
-        names = storages_of(self.api.get(f"{guest.path}/config").items())
+        names = storages_of(guest.config.items())
         return sorted(name for name in names if not read_bool(self.storages.get(name, {}).get("shared", 0)))
 
-    def ask(self, guest: Named) -> tuple[list[Finding], dict[str, Any]]:
-        """What stands against a migration, and its options."""
+    def ask(self, guest: Named, harmless: Collection[str] = ()) -> tuple[list[Finding], dict[str, Any]]:
+        """What stands against a migration, and its options. C(harmless): HA resources that do not block a node."""
         target, storage = guest.item["node"], guest.item["storage"]
         if self.nodes.get(target) != "online":
             known = target in self.nodes
@@ -204,8 +204,10 @@ class Cluster:
             findings.append(guest.finding("storage", "the HA manager cannot change the storage of a guest"))
         if guest.row["type"] == "lxc":
             findings += self._of_container(guest)
-            return findings, {"restart": guest.running or None, "target-storage": storage}
-        wrong, live = self._of_machine(guest)
+            findings += self.of_rules(guest, harmless) if guest.managed else ()
+            restart = {"restart": True, "timeout": guest.startup.down} if guest.running else {}
+            return findings, {**restart, "target-storage": storage}
+        wrong, live = self._of_machine(guest, harmless)
         copies = self.copies.get(guest.vmid, set())
         if guest.running and copies and target not in copies:
             problem = (
@@ -226,15 +228,25 @@ class Cluster:
         nodes = str(storage.get("nodes") or node).split(",")
         return node in nodes and not read_bool(storage.get("disable", 0))
 
-    # -- containers, of which the API tells nothing beforehand
+    def of_rules(self, guest: Named, harmless: Collection[str] = ()) -> list[Finding]:
+        """What the rules of the HA manager say about a migration."""
+        try:
+            answer = self.api.get(f"{guest.path}/migrate", target=guest.item["node"])
+        except ApiError as error:
+            # for containers, Proxmox VE 8 has no such call
+            if error.status != 501:
+                raise
+            return []
+        return list(_of_rules(guest, answer, harmless))
+
+    # -- containers, of whose volumes the API tells nothing beforehand
 
     def _of_container(self, guest: Named) -> Iterator[Finding]:
         target = guest.item["node"]
         if guest.running and not guest.item["restart"]:
             hint = "Allow it to be restarted on its new node"
             yield guest.finding("", f"{guest.title} is running, and containers cannot be migrated live", hint)
-        config = self.api.get(f"{guest.path}/config")
-        mounts = {name: str(text) for name, text in sorted(config.items()) if _MOUNT.fullmatch(name)}
+        mounts = {name: str(text) for name, text in sorted(guest.config.items()) if _MOUNT.fullmatch(name)}
         for name, text in mounts.items():
             values = parse_property_string(text, "volume")
             volume = str(values["volume"])
@@ -249,7 +261,7 @@ class Cluster:
 
     # -- VMs
 
-    def _of_machine(self, guest: Named) -> tuple[list[Finding], dict[str, Any]]:
+    def _of_machine(self, guest: Named, harmless: Collection[str]) -> tuple[list[Finding], dict[str, Any]]:
         """Also the options of a live migration."""
         target = guest.item["node"]
         try:
@@ -258,9 +270,9 @@ class Cluster:
             return [guest.finding("", error.reason)], {}
         reasons = answer.get("not_allowed_nodes", {}).get(target) or {}
         disks = answer.get("local_disks") or []
-        findings = [*self._of_node(guest, reasons), *_of_devices(guest, answer), *_of_disks(guest, disks)]
-        if others := answer.get("dependent-ha-resources"):
-            findings.append(guest.finding("", f"the HA manager also migrates {listed(others)}", warning=True))
+        replicated = target in self.copies.get(guest.vmid, ())
+        findings = [*self._of_node(guest, reasons), *_of_devices(guest, answer), *_of_disks(guest, disks, replicated)]
+        findings += _of_rules(guest, answer, harmless)
         copied = any(not read_bool(disk.get("cdrom", 0)) for disk in disks)
         connections = guest.running and answer.get("has-dbus-vmstate") and self._takes_connections(target)
         return findings, {
@@ -284,9 +296,19 @@ class Cluster:
             yield _unavailable(guest, storages)
         if devices := reasons.get("unavailable-resources"):
             yield guest.finding("node", f"{target} has no device for the hardware mappings of {listed(devices)}")
-        if resources := reasons.get("blocking-ha-resources"):
-            names = listed(sorted({str(one["sid"]) for one in resources}))
-            yield guest.finding("node", f"an HA rule keeps {guest.title} away from {names} on {target}")
+
+
+def _of_rules(guest: Named, answer: Mapping[str, Any], harmless: Collection[str]) -> Iterator[Finding]:
+    """The cause node-affinity names the guest itself (PVE/HA/Helpers.pm). The keys for containers have hyphens."""
+    target = guest.item["node"]
+    reasons = (answer.get("not_allowed_nodes") or answer.get("not-allowed-nodes") or {}).get(target) or {}
+    causes = [one for one in reasons.get("blocking-ha-resources") or () if one["sid"] not in harmless]
+    if any(one.get("cause") == "node-affinity" for one in causes):
+        yield guest.finding("node", f"a node affinity rule keeps {guest.title} on other nodes than {target}")
+    if names := sorted({str(one["sid"]) for one in causes if one.get("cause") != "node-affinity"}):
+        yield guest.finding("node", f"an HA rule keeps {guest.title} away from {listed(names)} on {target}")
+    if others := answer.get("dependent-ha-resources"):
+        yield guest.finding("", f"the HA manager also migrates {listed(others)}", warning=True)
 
 
 def storages_of(settings: Iterable[tuple[str, Any]]) -> set[str]:
@@ -318,8 +340,8 @@ def _of_devices(guest: Named, answer: Mapping[str, Any]) -> Iterator[Finding]:
         yield guest.finding("", f"{listed(fixed)} of {guest.title} cannot be migrated live", "Shut the VM down first")
 
 
-def _of_disks(guest: Named, disks: Sequence[Mapping[str, Any]]) -> Iterator[Finding]:
-    """Volumes that only the guest's node has."""
+def _of_disks(guest: Named, disks: Sequence[Mapping[str, Any]], replicated: bool) -> Iterator[Finding]:
+    """Volumes that only the guest's node has. C(replicated): to the target, which also copies snapshots."""
     for disk in sorted(disks, key=lambda disk: str(disk["volid"])):
         volume, name = str(disk["volid"]), str(disk.get("drivename") or "a disk")
         if read_bool(disk.get("cdrom", 0)):
@@ -328,7 +350,11 @@ def _of_disks(guest: Named, disks: Sequence[Mapping[str, Any]]) -> Iterator[Find
                 yield guest.finding("", f"{name} has the local image {volume}", hint)
         elif _CLONE.search(volume):
             yield _cloned(guest, name, volume.partition(":")[0])
-        elif guest.running and disk.get("referenced_in_snapshot"):
+        elif (
+            guest.running
+            and disk.get("referenced_in_snapshot")
+            and not (replicated and read_bool(disk.get("replicate", 1)))
+        ):
             names = listed(sorted(disk["referenced_in_snapshot"]))
             problem = f"{name} is on local storage and has snapshots ({names}), which live migration does not copy"
             yield guest.finding("", problem, "Remove the snapshots, or shut the VM down first")

@@ -159,7 +159,7 @@ def test_the_rules_of_the_ha_manager(api: StandIn, tmp_path: Path) -> None:
     api.write("ha/resources.cfg", "vm: 110\n")
     api.write("ha/rules.cfg", "node-affinity: home\n\tresources vm:110\n\tnodes pve1\n\tstrict 1\n")
     result = run(api, guests=FREE)
-    assert "there is no other node for VM 110 web. See the rules of the HA manager" in result["msg"]
+    assert "there is no other node for VM 110 web: the HA rule home leaves no other node" in result["msg"]
     assert api.writes == []
 
 

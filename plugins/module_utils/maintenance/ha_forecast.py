@@ -1,0 +1,116 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Where the HA manager will put the guests of a node in maintenance (select_service_node in PVE/HA/Manager.pm, PVE/HA/Rules/).
+
+The API only tells where a guest may be migrated now. In maintenance, nodes of a lower priority open up, and stopped guests
+block none.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ..core.findings import listed
+from ..core.kinds import read_bool
+
+# In these states, a guest does not count for its node (PVE/HA/Usage.pm)
+_IDLE = ("stopped", "disabled", "request_start", "request_start_balance")
+
+
+@dataclass(frozen=True)
+class Rule:
+    """C(nodes): their priorities; empty for a rule between guests."""
+
+    title: str
+    guests: frozenset[str]
+    nodes: Mapping[str, int]
+    strict: bool
+    negative: bool
+
+    @classmethod
+    def read(cls, title: str, row: Mapping[str, Any]) -> Rule:
+        words = [word.strip().partition(":") for word in str(row.get("nodes") or "").split(",") if word]
+        return cls(
+            title,
+            frozenset(str(row["resources"]).split(",")),
+            {node: int(priority or 0) for node, _colon, priority in words},
+            read_bool(row.get("strict") or 0),
+            row.get("affinity") == "negative",
+        )
+
+    def best(self, online: Collection[str]) -> set[str]:
+        ranks = {node: self.nodes.get(node, 0) for node in online if (node in self.nodes) != self.negative}
+        if not ranks:
+            return set() if self.strict else set(online)
+        return {node for node, rank in ranks.items() if rank == max(ranks.values())}
+
+
+@dataclass(frozen=True)
+class Choice:
+    """C(nodes): those that the rules leave, the choice of the basic scheduler first. C(reasons): why there are no more."""
+
+    nodes: list[str]
+    reasons: list[str]
+
+
+class Forecast:
+    """C(services): C(service_status) of the manager. C(others): the node of each further guest that its scheduler counts."""
+
+    def __init__(
+        self,
+        rules: Iterable[Rule],
+        services: Mapping[str, Mapping[str, Any]],
+        online: Collection[str],
+        others: Iterable[str] = (),
+    ) -> None:
+        self._rules, self._services, self._online, self._others = list(rules), services, set(online), list(others)
+        self.idle = {sid for sid, one in services.items() if one["state"] in _IDLE}
+        self._used = {
+            sid: [node for node in (None if sid in self.idle else one["node"], one.get("target")) if node in online]
+            for sid, one in services.items()
+        }
+
+    def choices(self, sids: Iterable[str]) -> dict[str, Choice]:
+        """The manager decides in alphabetical order, and each decision counts for the next."""
+        found: dict[str, Choice] = {}
+        for sid in sorted(sids):
+            target = self._services.get(sid, {}).get("target")
+            found[sid] = Choice([target], []) if target else self._choice(sid, found)
+            self._used[sid] = found[sid].nodes[:1]
+        return found
+
+    def _choice(self, sid: str, earlier: Mapping[str, Choice]) -> Choice:
+        nodes, reasons, bundle = set(self._online), [], self._bundle(sid)
+        rules = [rule for rule in self._rules if rule.guests & bundle]
+        for rule in (one for one in rules if one.nodes):
+            nodes = rule.best(self._online)
+            if nodes != self._online:
+                reasons.append(f"{rule.title} leaves {f'only {listed(sorted(nodes))}' if nodes else 'no other node'}")
+        # the manager does not fall back to a lower priority for these
+        for rule in (one for one in rules if one.negative and not one.nodes):
+            opponents = rule.guests - bundle
+            for other in sorted(opponents.union(*map(self._bundle, opponents if sid in rule.guests else ()))):
+                if taken := nodes.intersection(self._used.get(other, ())):
+                    reasons.append(f"{rule.title} keeps it apart from {other} on {listed(sorted(taken))}")
+                    nodes -= taken
+        partners = Counter(node for one in bundle - {sid} for node in self._used.get(one, [])[-1:] if node in nodes)
+        if partners:
+            first = min(partners, key=lambda node: (-partners[node], node))
+            # it follows a partner wherever that one goes
+            possible = {node for one in bundle & earlier.keys() for node in earlier[one].nodes}
+            return Choice([first, *sorted(possible & nodes - {first})], reasons)
+        load = Counter([*self._others, *(node for used in self._used.values() for node in used)])
+        return Choice(sorted(nodes, key=lambda node: (load[node], node)), reasons)
+
+    def _bundle(self, sid: str) -> frozenset[str]:
+        """Guests that stay together share their other rules."""
+        together = [rule.guests for rule in self._rules if not rule.nodes and not rule.negative]
+        found = frozenset([sid])
+        while more := [guests for guests in together if guests & found and guests - found]:
+            found = found.union(*more)
+        return found

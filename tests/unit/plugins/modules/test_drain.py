@@ -1,0 +1,234 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Drains of pve1 in a cluster of three nodes whose HA manager is at work."""
+
+from __future__ import annotations
+
+import functools
+import os
+from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import drain, ha
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.ha_forecast import Rule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
+    FILES,
+    fixture_api,  # noqa: F401
+    migrate,
+)
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_node_maintenance import (
+    FREE,
+    _machine,  # noqa: F401
+    run,
+)
+from pvestandin import guests, maintenance, peers, pvefiles
+from pvestandin import ha as manager
+from pvestandin import migration as played
+from pvestandin.errors import Failure
+
+LONG = {"guests": FREE, "timeout": 3600, "patience": 600}
+
+
+@pytest.fixture(autouse=True, name="clock")
+def fixture_clock(api, _machine, monkeypatch):  # noqa: F811
+    """Each wait of the module is a round of the HA manager, of ten seconds."""
+    clock = SimpleNamespace(now=0)
+
+    def sleep(_seconds):
+        clock.now += 10
+        for node in ("pve1", "pve2", "pve3"):
+            with monkeypatch.context() as there:
+                there.setenv("PVE_STANDIN_NODE", node)
+                manager.turn(node)
+
+    for module in (drain, ha, migration):
+        monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, clock=lambda: clock.now, sleep=sleep))
+    # the environment says which node answers
+    monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: ThreadPoolExecutor(1))
+    api.write(".members", FILES[".members"].replace('"online": 0', '"online": 1'))
+    for node in ("pve2", "pve3"):
+        (api.pve / "nodes" / node).mkdir(exist_ok=True)
+    (api.root / "run/pve-ha-crm.pid").write_text(str(os.getpid()))
+    return clock
+
+
+def add(api, node, vmid):
+    api.write(f"nodes/{node}/qemu-server/{vmid}.conf", f"name: vm{vmid}\n")
+    guests.switch(vmid, True)
+
+
+def manage(api, sids, *rules):
+    api.write("ha/resources.cfg", "".join(f"{sid.replace(':', ': ')}\n\n" for sid in sids.split(",")))
+    api.write("ha/rules.cfg", "\n".join(rules))
+
+
+def prefer(sids, nodes):
+    return f"node-affinity: front\n\tresources {sids}\n\tnodes {nodes}\n"
+
+
+def apart(sids):
+    return f"resource-affinity: separate\n\taffinity negative\n\tresources {sids}\n"
+
+
+def node_of(vmid):
+    return pvefiles.guests()[str(vmid)]["node"]
+
+
+def target(result, vmid):
+    return next(one["to"] for one in result["changes"] if one["vmid"] == vmid)
+
+
+def assert_in_service(api):
+    assert maintenance.notes()["nodes"] == []
+    for path in ("qemu/110", "qemu/111", "lxc/120"):
+        assert api.call("GET", f"/nodes/pve1/{path}/status/current")["status"] == "running"
+        assert "tags" not in api.call("GET", f"/nodes/pve1/{path}/config")
+    assert not run(api, state="absent", check=True)["active"]
+
+
+def test_preferred_nodes_taken_by_a_partner_are_refused(api):
+    add(api, "pve2", 112)
+    both = "vm:110,vm:112"
+    manage(api, both, prefer(both, "pve1,pve2"), apart(both))
+    assert run(api, guests=FREE)["problems"] == [
+        "guests[110]: there is no other node for VM 110 web: the HA rule front leaves only pve2, and the HA rule separate"
+        " keeps it apart from vm:112 on pve2. Change or disable the rule, or stop the guest"
+    ]
+    assert (api.writes, maintenance.requests()) == ([], [])
+    api.call("PUT", "/cluster/ha/resources/vm:112", state="stopped")
+    assert target(run(api, **LONG), 110) == "pve2"
+
+
+def test_a_container_without_a_free_node_is_refused(api):
+    add(api, "pve2", 112)
+    add(api, "pve3", 113)
+    manage(api, "ct:120,vm:112,vm:113", apart("ct:120,vm:112,vm:113"))
+    assert "container 120 dns: the HA rule separate keeps it apart from vm:112 on pve2" in run(api, guests=FREE)["msg"]
+    assert (
+        "keeps container 120 dns away from vm:113" in migrate(api, {"vmid": 120, "node": "pve3"}, restart=True)["msg"]
+    )
+    assert api.writes == []
+
+
+def test_a_guest_leaves_its_preferred_node_and_returns(api):
+    manage(api, "vm:110", prefer("vm:110", "pve1:2,pve3:1"))
+    assert "a node affinity rule keeps VM 110 web on other nodes" in migrate(api, {"vmid": 110, "node": "pve3"})["msg"]
+    assert target(run(api, check=True, **LONG), 110) == target(run(api, **LONG), 110) == "pve3"
+    run(api, state="absent", **LONG)
+    assert_in_service(api)
+
+
+def test_groups_place_containers_on_release_8(api):
+    version = api.root / "usr/share/pve-standin/version.json"
+    version.write_text(version.read_text().replace("9.2", "8.4"))
+    api.write("ha/resources.cfg", "ct: 120\n\tgroup front\n")
+    api.write("ha/groups.cfg", "group: front\n\tnodes pve1\n\trestricted 1\n")
+    assert "the HA group front leaves no other node" in run(api, guests=FREE)["msg"]
+    api.write("ha/groups.cfg", "group: front\n\tnodes pve1,pve3\n\tnofailback 1\n")
+    assert target(run(api, **LONG), 120) == "pve3"
+    run(api, state="absent", **LONG)
+    assert_in_service(api)
+
+
+def test_a_negative_node_affinity_avoids_its_nodes():
+    rule = Rule.read("", {"resources": "vm:110", "nodes": "pve2", "affinity": "negative"})
+    assert (rule.best(["pve2", "pve3"]), rule.best(["pve2"])) == ({"pve3"}, {"pve2"})
+
+
+def test_the_result_names_the_node_that_ha_chose(api):
+    add(api, "pve2", 112)
+    manage(api, "vm:110,vm:112")
+    assert target(run(api, check=True, **LONG), 110) is None
+    assert target(run(api, **LONG), 110) == node_of(110) == "pve3"
+
+
+def test_ha_would_choose_a_node_without_the_storage(api):
+    api.write("storage.cfg", api.read("storage.cfg").replace("shared 1", "shared 1\n\tnodes pve1,pve3"))
+    manage(api, "vm:110")
+    assert "would choose pve2, but storage tank is not available on pve2" in run(api, guests=FREE)["msg"]
+    api.write("datacenter.cfg", "crs: ha=static\n")
+    assert "may choose pve2" in run(api, guests=FREE, check=True)["warnings"][0]
+
+
+def test_keep_is_refused_for_an_ha_container(api):
+    manage(api, "ct:120")
+    assert "container 120 dns has to keep running, but the HA manager" in run(api, guests={"*": "keep"})["msg"]
+    assert (api.writes, maintenance.requests()) == ([], [])
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_a_drain_without_progress_is_undone(api, monkeypatch, clock, fails):
+    add(api, "pve1", 112)
+    manage(api, "vm:110")
+    move = played.migrate
+
+    @functools.wraps(move)
+    def failing(of, node, vmid, *more, **named):
+        if vmid == "110":
+            raise Failure("migration aborted")
+        move(of, node, vmid, *more, **named)
+
+    monkeypatch.setattr(*((played, "migrate", failing) if fails else (maintenance, "_targets", lambda *_: {})))
+    reason = "failed 3 times to migrate" if fails else "nothing has moved for 60 s, and pve1 still runs"
+    result = run(api, **LONG)
+    assert f"{reason} VM 110 web" in result["msg"]
+    assert result["msg"].endswith("The drain was undone, and pve1 is in service again.")
+    assert clock.now < 120
+    # there and back; nothing was interrupted
+    assert [path.split("/", 4)[4] for method, path, _params in api.writes if method == "POST"] == ["112/migrate"] * 2
+    assert_in_service(api)
+
+
+def test_an_earlier_maintenance_is_not_undone(api, monkeypatch):
+    run(api, guests={110: "keep", **FREE})
+    manage(api, "vm:110")
+    monkeypatch.setattr(maintenance, "_targets", lambda *_: {})
+    assert "pve1 stays in maintenance" in run(api, **LONG)["msg"]
+    assert node_of(120) != "pve1"
+
+
+def test_a_new_rule_keeps_a_guest_from_returning(api):
+    manage(api, "vm:110")
+    away = target(run(api, **LONG), 110)
+    manage(api, "vm:110", prefer("vm:110", away))
+    assert run(api, state="absent", **LONG)["warnings"][0].endswith(f"other nodes than pve1. It stays on {away}.")
+    assert (node_of(110), node_of(120)) == (away, "pve1")
+
+
+def test_a_guest_of_another_drained_node_keeps_its_home(api):
+    api.call("PUT", "/nodes/pve1/qemu/110/config", tags="back-to-pve4")
+    away = target(run(api, guests=FREE), 110)
+    assert api.call("GET", f"/nodes/{away}/qemu/110/config")["tags"] == "back-to-pve4"
+
+
+def test_a_replicated_vm_with_a_snapshot_migrates_live(api):
+    api.write("storage.cfg", FILES["storage.cfg"])
+    api.write("replication.cfg", "local: 110-0\n\ttarget pve3\n")
+    name = "nodes/pve1/qemu-server/110.conf"
+    config = f"{FILES[name]}\n[before]\n{FILES[name]}"
+    api.write(name, config.replace("size=8G", "replicate=0,size=8G"))
+    assert run(api, guests=FREE, check=True)["changes"][0]["action"] == "stop"
+    api.write(name, config)
+    assert target(run(api, guests=FREE), 110) == "pve3"
+    run(api, state="absent")
+    assert_in_service(api)
+
+
+def test_guests_stop_and_start_in_their_startup_order(api, monkeypatch):
+    def actions():
+        return [(path.split("/", 4)[4], given.get("timeout")) for method, path, given in api.writes if method == "POST"]
+
+    api.call("PUT", "/nodes/pve1/lxc/120/config", startup="1,up=20,down=300")
+    api.call("PUT", "/nodes/pve1/qemu/111/config", startup="order=2,up=30,down=900")
+    run(api, **LONG)
+    assert actions() == [("110/migrate", None), ("111/status/shutdown", "900"), ("120/migrate", "300")]
+    delays = []
+    monkeypatch.setattr(drain, "time", SimpleNamespace(sleep=lambda seconds: delays.append((len(actions()), seconds))))
+    run(api, state="absent")
+    assert actions() == [("120/migrate", "300"), ("111/status/start", None), ("110/migrate", None)]
+    assert delays == [(1, 20)]
