@@ -27,9 +27,9 @@ options:
     description:
       - V(check) fails if the upgrade is not possible, and changes nothing.
       - V(download) downloads the packages, and V(packages) installs them. Run both on every host.
-      - V(begin) records the upgrade in the cluster and sets C(noout). Run it on one node.
-      - V(mon), V(mgr), V(osd), V(mds) and V(rgw) restart the daemons of this host and wait for them. See RV(turns). V(mds) first
-        reduces each file system to one metadata server.
+      - V(begin) records the upgrade in the cluster, sets C(noout), and reduces each file system to one metadata server.
+        Run it on one node.
+      - V(mon), V(mgr), V(osd), V(mds) and V(rgw) restart the daemons of this host and wait for them. See RV(turns).
       - V(finish) sets C(require-osd-release), and restores C(noout), C(max_mds) and C(allow_standby_replay). Run it on one node.
     type: str
     choices: [check, download, begin, packages, mon, mgr, osd, mds, rgw, finish]

@@ -7,16 +7,17 @@ import json
 import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import pytest
-from ceph_under_test import Ceph, machines, wait_for
-from site_under_test import ROOT, kill
+import selfsigned
+from ceph_under_test import Ceph, wait_for
+from site_under_test import ROOT, Rack, Site, kill, load_spec
 
 VARIABLES = {
-    "pve_ceph_repository": "manual",
     "pve_ceph_osds": [{"device": "{{ rack_disks[0] }}"}],
     "pve_ceph_mds": ["pve1", "pve2", "pve3"],
-    "pve_ceph_rgw": ["pve2"],
+    "pve_ceph_rgw": ["pve2", "s3"],
     "pve_ceph_pools": [{"name": "vms", "pg_num": 8, "pg_autoscale_mode": "off"}],
     "pve_ceph_filesystems": [{"name": "cephfs", "pg_num": 8}],
     "pve_ceph_settings": [
@@ -52,10 +53,14 @@ with rados.Rados(conffile="/etc/ceph/ceph.conf") as cluster, cluster.open_ioctx(
 """
 
 
-def build(made: Ceph) -> None:
+def build(made: Ceph, folder: Path) -> None:
     """With two active metadata servers, and one in standby-replay."""
+    certificate, key = folder / "s3.pem", folder / "s3.key"
+    selfsigned.make(certificate, key, subject="/CN=s3")
+    pair = {"pve_ceph_rgw_certificate": certificate.read_text(), "pve_ceph_rgw_key": key.read_text()}
+    made.run("s3", "apt-get update && apt-get install --yes python3")
     for playbook in ("host.yml", "cluster.yml", "ceph.yml"):
-        made.site.converge("-e", json.dumps(VARIABLES), playbook=playbook)
+        made.site.converge(*to("quincy"), "-e", json.dumps(pair), playbook=playbook)
     for setting in ("standby_count_wanted 0", "max_mds 2", "allow_standby_replay true"):
         made.run("pve1", f"ceph fs set cephfs {setting}")
 
@@ -63,19 +68,25 @@ def build(made: Ceph) -> None:
 def offer_reef(made: Ceph, node: str) -> None:
     source = "sed -n '1,/^Signed-By/{s/^Suites:.*/Suites: trixie/;p}' debian.sources > reef.sources"
     made.run(node, f"cd /etc/apt/sources.list.d && {source}")
+    # Reef brings along parts of Debian 13, but the machine has to stay one with Debian 12
+    made.run(node, "dpkg-divert --no-rename /usr/lib/os-release")
     for file in MANAGER_FILES.glob("**/ceph-mgr*/*.*"):
         made.run(node, f"install -Dm644 /dev/stdin /{file.relative_to(MANAGER_FILES)}", file.read_text())
 
 
 @pytest.fixture(scope="module", name="made")
-def fixture_made() -> Iterator[Ceph]:
-    with machines("ceph-upgrade", "bookworm") as made:
-        build(made)
+def fixture_made(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ceph]:
+    with Rack.running(load_spec(ROOT / "tests/rack/specs/s3.yml", "ceph-upgrade", "bookworm")) as rack:
+        made = Ceph(Site(rack))
+        made.site.nodes.remove("s3")
+        build(made, tmp_path_factory.mktemp("gateway"))
         yield made
 
 
 def to(release: str) -> tuple[str, str]:
-    return "-e", json.dumps({**VARIABLES, "pve_ceph_release": release})
+    """The rack's Ceph repositories are empty: the packages come from Debian."""
+    url = "{{ rack_repository_url }}/debian/ceph-" + release
+    return "-e", json.dumps({**VARIABLES, "pve_ceph_release": release, "pve_ceph_repository_url": url})
 
 
 def log(made: Ceph) -> list[dict]:
@@ -112,7 +123,7 @@ def test_refusals_and_check_mode_leave_ceph_alone(made: Ceph):
 
 
 def test_killed_runs_are_completed(made: Ceph):
-    made.everywhere("sources", lambda node: offer_reef(made, node))
+    made.everywhere("sources", lambda node: offer_reef(made, node), [*made.nodes, "s3"])
     made.run(
         "pve1", "cat > /root/client.py; touch /root/client.log; systemd-run -u client python3 /root/client.py", CLIENT
     )
@@ -147,3 +158,9 @@ def test_objects_written_meanwhile_are_read_back(made: Ceph):
 def test_a_second_run_changes_nothing_and_a_downgrade_is_refused(made: Ceph):
     assert set(made.site.converge(*to("reef"), playbook="ceph_upgrade.yml").changed.values()) == {0}
     refused(made, "cannot be downgraded", *to("quincy"))
+
+
+def test_other_playbooks_keep_the_installed_release(made: Ceph):
+    run = made.site.play(*to("squid"), playbook="ceph.yml")
+    assert "names squid, but reef is installed" in " ".join(run.output.split()), run.output
+    assert set(run.changed.values()) == {0}

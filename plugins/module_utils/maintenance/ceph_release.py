@@ -208,9 +208,14 @@ class Upgrade:
             return
         self._healthy()
         if not self.record and self._does(f"begin the upgrade to {self.release}"):
-            Record(self.release, noout).save(self.machine)
+            self.record = Record(self.release, noout)
+            self.record.save(self.machine)
         if not noout and self._does("set noout"):
             self.cluster.ceph.command("osd set", key="noout")
+        # Before the packages: from then on, a metadata server that changes its role comes back with the new release
+        names = self.cluster.unreduced() if self._old("mds") else []
+        if names and self._does(f"reduce {listed(names)} to one metadata server"):
+            self.cluster.reduce_filesystems(self._begun())
 
     def _install(self) -> None:
         unfinished = self.packages.installed and self.machine.dpkg_unfinished()
@@ -233,6 +238,7 @@ class Upgrade:
         record = self._begun()
         self._healthy()
         if kind == "mds":
+            # in case a file system has changed since the beginning
             self.cluster.reduce_filesystems(record)
             self.cluster.settle(kind)
         self.cluster.restart(own, self.target)

@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Sequence
 
 from ..ceph.connection import Ceph, CephError
 from ..ceph.health import CephWait
+from ..ceph.node import RUNNING
 from ..core.findings import listed
 from ..core.wait import Deadline
 from ..node import ceph_releases as releases
@@ -40,12 +41,13 @@ class Restarts:
     def settle(self, kind: str) -> None:
         """Wait until Ceph lists the local managers or metadata servers. They drop out briefly when their role changes."""
         names = [path.name.removeprefix("ceph-") for path in self.machine.path(f"/var/lib/ceph/{kind}").glob("ceph-*")]
-        states = self.machine.services([f"ceph-{kind}@{name}" for name in names])
-        active = {unit for unit, state in states.items() if state == "active"}
-        self.waits.until(
-            f"Ceph to list the daemons of {self.machine.hostname}",
-            lambda: listed(sorted(active - {one.unit for one in running(self.ceph, kind) if one.release})) or None,
-        )
+
+        def unlisted() -> str | None:
+            states = self.machine.services([f"ceph-{kind}@{name}" for name in names])
+            known = {one.unit for one in running(self.ceph, kind) if one.release}
+            return listed(unit for unit, state in states.items() if state in RUNNING and unit not in known) or None
+
+        self.waits.until(f"Ceph to list the daemons of {self.machine.hostname}", unlisted, interval=1)
 
     def needed(self, group: Sequence[Running]) -> str | None:
         """Return why Ceph cannot spare these daemons, together with those of nodes in maintenance."""
@@ -94,6 +96,11 @@ class Restarts:
                 return f"reports from before the restart of {one}"
         return None
 
+    def unreduced(self) -> list[str]:
+        """Return the file systems that have, or may get, several metadata servers."""
+        settings, maps = self._settings(), [one["mdsmap"] for one in self.ceph.command("fs dump")["filesystems"]]
+        return [one["fs_name"] for one in maps if len(one["info"]) > 1 or settings.get(one["fs_name"])]
+
     def reduce_filesystems(self, record: Record) -> None:
         """Leave each file system one metadata server, because those of different releases cannot work together."""
         found = self._settings()
@@ -103,12 +110,9 @@ class Restarts:
         for name, settings in found.items():
             for key in settings:
                 self.ceph.command("fs set", fs_name=name, var=key, val=_SINGLE[key])
-
-        def several() -> str | None:
-            maps = [one["mdsmap"] for one in self.ceph.command("fs dump")["filesystems"]]
-            return listed(f"{one['fs_name']} has {len(one['info'])}" for one in maps if len(one["info"]) > 1) or None
-
-        self.waits.until("each file system to have a single metadata server", several, interval=1)
+        self.waits.until(
+            "the file systems to have one metadata server each", lambda: listed(self.unreduced()) or None, interval=1
+        )
 
     def restore_filesystems(self, record: Record) -> None:
         for name in self._settings():

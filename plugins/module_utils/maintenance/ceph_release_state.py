@@ -20,7 +20,7 @@ _LONGEST_JUMP = 2
 
 @dataclass(frozen=True)
 class Running:
-    """A daemon. C(release) is 0 until it has reported one. C(active) ones restart after their standbys."""
+    """A daemon. C(release) is 0 until it has reported one. C(active) ones restart last."""
 
     kind: str
     name: str
@@ -55,7 +55,9 @@ def running(ceph: Ceph, *kinds: str) -> list[Running]:
 
 def _members(ceph: Ceph, kind: str) -> dict[str, bool]:
     if kind == "mon":
-        return {one["name"]: False for one in ceph.command("mon dump")["mons"]}
+        # a leader with the new release makes all managers restart
+        status = ceph.command("quorum_status")
+        return {one["name"]: one["name"] == status["quorum_leader_name"] for one in status["monmap"]["mons"]}
     if kind == "osd":
         return {str(one["osd"]): False for one in ceph.command("osd dump")["osds"] if one["up"]}
     if kind == "mgr":

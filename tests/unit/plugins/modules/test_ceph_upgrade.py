@@ -21,12 +21,12 @@ HOSTS = ["pve1", "pve2", "pve3"]
 KINDS = ("mon", "mgr", "osd", "mds")
 WRITES = [
     "osd set noout",
-    *(f"install on {host}" for host in HOSTS),
-    *(f"restart ceph-mon@{host}" for host in HOSTS),
-    *(f"restart ceph-mgr@pve{number}" for number in (2, 3, 1)),
-    *(f"restart ceph-osd@{number} ceph-osd@{number + 3}" for number in range(3)),
     "fs set allow_standby_replay false",
     "fs set max_mds 1",
+    *(f"install on {host}" for host in HOSTS),
+    *(f"restart ceph-mon@pve{number}" for number in (1, 3, 2)),
+    *(f"restart ceph-mgr@pve{number}" for number in (2, 3, 1)),
+    *(f"restart ceph-osd@{number} ceph-osd@{number + 3}" for number in range(3)),
     *(f"restart ceph-mds@pve{number}" for number in (2, 3, 1)),
     "fs set max_mds 2",
     "fs set allow_standby_replay true",
@@ -56,8 +56,7 @@ class Cluster:
         self.ceph = FakeCeph(
             {
                 **{f"{kind} metadata": lambda _given, kind=kind: self.metadata(kind) for kind in KINDS},
-                "mon dump": mons,
-                "quorum_status": {"quorum_names": HOSTS, "monmap": mons},
+                "quorum_status": {"quorum_names": HOSTS, "quorum_leader_name": "pve2", "monmap": mons},
                 "mgr dump": {"active_name": "pve1", "available": True, "standbys": mons["mons"][1:]},
                 "osd dump": self.osd_dump,
                 "fs dump": self.fs_dump,
@@ -196,7 +195,7 @@ def test_stale_placement_groups_do_not_count_as_clean(cluster):
     cluster.reported = 8
     with pytest.raises(ProxmoxError, match="reports from before the restart"):
         cluster.upgrade()
-    assert cluster.writes == WRITES[:11]
+    assert cluster.writes == WRITES[:13]
 
 
 def test_insecure_keys_are_reported_after_the_upgrade(cluster):
@@ -243,7 +242,7 @@ def test_a_step_out_of_order_is_refused(cluster, step):
     cluster.step("packages")
     with pytest.raises(ProxmoxError, match=r"mon\.pve1, .* must run squid first"):
         cluster.step(step)
-    assert cluster.writes == WRITES[:2]
+    assert cluster.writes == WRITES[:4]
 
 
 @pytest.mark.parametrize("name", ["radosgw", "ceph-mds"])
