@@ -22,6 +22,7 @@ from ..core.errors import InputError, Timeout
 from ..core.findings import Finding, listed
 from ..core.run import Options
 from ..core.wait import Deadline
+from ..node import ceph_record
 from ..node.machine import Machine, require_root
 from . import checks, lock, steps
 from .arming import Arming
@@ -172,6 +173,7 @@ class Gate:
 
         votes()
         if kind == "reboot":
+            ceph_record.require_finished(self.machine)
             checks.patiently(self.module, lambda deadline: checks.until_idle(self.api, self.node, deadline))
         if self.ceph:
             daemons = Daemons(self.ceph, self.node)

@@ -21,6 +21,7 @@ from ..core.errors import ProxmoxError
 from ..core.findings import listed
 from ..core.wait import Deadline
 from ..gate.lock import held
+from . import ceph_record
 from .commands import Command
 from .machine import Machine, require_root
 from .packages import UPDATE, UPGRADE, Apt, booted_unfinished
@@ -55,6 +56,7 @@ def converge(module: Options) -> dict[str, Any]:
 
 
 def _converge(module: Options, machine: Machine) -> dict[str, Any]:
+    ceph_record.require_finished(machine)
     unfinished = machine.dpkg_unfinished() or bool(begun(machine))
     apt = Apt(machine, Deadline(module.params["timeout"]))
     if not module.check_mode:
@@ -89,6 +91,7 @@ def _upgrade(apt: Apt, *, check: bool) -> Plan:
     # also in check mode, or the answer would be old
     apt.update()
     plan = _planned(apt, SIMULATE)
+    ceph_record.require_same_release(apt.machine, plan.packages)
     if plan.packages and not check:
         apt.check("cannot upgrade the packages", UPGRADE)
     return plan

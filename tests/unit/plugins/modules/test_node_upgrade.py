@@ -108,6 +108,15 @@ def test_power_cut_while_dpkg_configures(machine, monkeypatch):
     assert (again["changed"], again["reboot_required"]) == (False, reasons)
 
 
+def test_release_of_ceph_is_not_changed(machine, monkeypatch):
+    for path in ("/usr/bin/ceph-mon", "/etc/pve/ceph.conf"):
+        write(machine, path, "")
+    plan = Call(SIMULATE, stdout="Inst ceph-base [18.2.7-pve1] (19.2.3-pve1 Proxmox:stable [amd64])\n")
+    assert "would change Ceph from reef to squid" in run(machine, monkeypatch, Call(DPKG), Call(UPDATE), plan)["msg"]
+    write(machine, "/etc/pve/priv/baremetal-proxmox-ceph-upgrade.json", '{"release": "squid", "noout": false}')
+    assert "the upgrade of Ceph to squid is unfinished" in run(machine, monkeypatch)["msg"]
+
+
 def test_proxmox_ve_is_never_removed(machine: Machine, monkeypatch: Any) -> None:
     plan = Call(SIMULATE, stdout="Remv proxmox-ve [9.2.0]\nRemv pve-manager [9.2.10]\n")
     result = run(machine, monkeypatch, Call(DPKG), Call(UPDATE), plan)
