@@ -19,6 +19,7 @@ extends_documentation_fragment:
 notes:
   - Before the first migration, the module checks all guests for whatever would stop it, such as nodes that are offline, local
     ISO images, devices without a hardware mapping, storages that the target does not have, and HA rules.
+  - A node in maintenance takes no guests.
 options:
   guests:
     description: Guests and their nodes. They are migrated one after another.

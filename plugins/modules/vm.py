@@ -44,7 +44,8 @@ options:
         type: str
       node:
         description: Node to create the guest on. Defaults to the one that has promised the smallest part of its memory
-          to guests, of all that have the storages and images. A clone is created on the node of its source.
+          to guests, of all that have the storages and images and are not in maintenance. A clone is created on the node
+          of its source.
         type: str
       overcommit:
         description: How much of a node's memory may be promised to guests when this one is created, in percent. Not limited
@@ -258,10 +259,11 @@ options:
           - Proxmox defaults to V(false).
         type: bool
       running:
-        description: Start or shut down the guest.
+        description: Start or shut down the guest. It has the C(down) time of C(startup) to shut down, by default 60 seconds,
+          and is then stopped. No guest is started on a node in maintenance.
         type: bool
       restart:
-        description: Restart a running guest if a change requires it.
+        description: Restart a running guest if a change requires it, also a pending one of an earlier run.
         type: bool
       rename:
         description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to

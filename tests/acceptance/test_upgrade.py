@@ -240,7 +240,7 @@ def test_a_node_that_is_off_ends_the_run(made: Site, home: dict[int, tuple[str, 
 
 
 def test_a_migration_is_refused(made: Site, home: dict[int, tuple[str, str, str]]):
-    """The next test continues this run."""
+    """The drain is undone."""
     made.rack.fault(home[130][0], "task-fail", "qmigrate", message="no such CPU")
     run = made.play("-e", RULES, "--limit", home[130][0], playbook="upgrade.yml")
     assert run.code != 0

@@ -71,7 +71,9 @@ class Forecast:
         self._rules, self._services, self._online, self._others = list(rules), services, set(online), list(others)
         self.idle = {sid for sid, one in services.items() if one["state"] in _IDLE}
         self._used = {
-            sid: [node for node in (None if sid in self.idle else one["node"], one.get("target")) if node in online]
+            sid: [
+                str(node) for node in (None if sid in self.idle else one["node"], one.get("target")) if node in online
+            ]
             for sid, one in services.items()
         }
 

@@ -48,7 +48,7 @@ class Placement:
         entry = self.services.get(service)
         if entry is None or entry["state"] in ("stopped", "disabled", "request_start"):
             return []
-        return [node for node in (entry["node"], entry.get("target")) if node in self.online]
+        return [str(node) for node in (entry["node"], entry.get("target")) if node in self.online]
 
     def select(self, service: str, *, failback: bool = True) -> str:
         """Its present node if there is no other."""

@@ -32,23 +32,27 @@ from ..mappings import HardwareMapping
 from ..sdn.objects import Vnet
 from ..storage import Storage
 from . import addresses, creation, hardware, impact
+from .drained import DrainedNodes, own_tags
 from .fields import CREATION, Part
 from .images import GuestImage, volume_id
 from .located import offline
 from .placement import Files, Placement
 from .reading import ExistingGuests, on_offline_node
 from .slots import Entry, given, merged, number_of_bytes
+from .startup import Startup, in_startup_order
 
 # of a file system, ZFS and LVM
 _FULL = re.compile("No space left on device|out of space|insufficient free space")
 
 
 class GuestModule(ResourceModule):
-    """Warns of settings that wait for a restart."""
+    """Warns of settings that wait for a restart, and of guests that wait for the end of a maintenance."""
 
     def result(self, module: Any, api: Any, wanted: Any, **limits: Any) -> dict[str, Any]:
         self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
         found = super().result(module, api, wanted, **limits)
+        for text in self.resource.not_started if module.params["state"] != "gathered" else ():
+            module.warn(f"{self.resource.name} {text}.")
         for vmid, names in sorted(found.get("pending", {}).items()):
             module.warn(f"{self.resource.name} {vmid}: {', '.join(names)} will only take effect after a restart.")
         return found
@@ -96,9 +100,11 @@ class ManagedGuest(ExistingGuests):
 
     def __init__(self) -> None:
         self.resets_omitted = False
+        self.not_started: list[str] = []
         # the items of this run as they were given, and the guests that it removes
         self._given: dict[str, Any] = {}
         self._removed: set[str] = set()
+        self._rows: dict[str, Mapping[str, Any]] = {}
 
     # -- what the subclasses know
 
@@ -116,7 +122,23 @@ class ManagedGuest(ExistingGuests):
 
     # -- planning
 
+    def named(self, api: Any, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:
+        self._rows = {row["vmid"]: row for row in super().named(api, identities)}
+        return self._rows.values()
+
+    def outstanding(self, values: Item, row: Mapping[str, Any]) -> Item:
+        """The restart that an interrupted run has left out. What waits for other options is not this item's change."""
+        if not (values.get("restart") and row["running"]):
+            return {}
+        slots = {part.option: part.slot for part in self.parts}
+        stated = "|".join(slots.get(option) or self.field(option).name for option in values)
+        due = any(self.resets_omitted or re.fullmatch(stated, name) for name in row["waiting"])
+        return {"restart": True} if due else {}
+
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        drained = DrainedNodes(api)
+        items = [drained.without_start(item, self._rows.get(item.key)) for item in items]
+        self.not_started = drained.warnings
         self._given = {item.key: item for item in self._with_stored_tags(api, items)}
         return list(self._given.values())
 
@@ -151,7 +173,9 @@ class ManagedGuest(ExistingGuests):
         if not self.resets_omitted:
             return values
         kept = present if self.copied(values) else values.get("create_only") or ()
-        return {**{name: present[name] for name in kept if name in present and name != "running"}, **values}
+        values = {**{name: present[name] for name in kept if name in present and name != "running"}, **values}
+        home = [tag for tag in present.get("tags") or () if tag.startswith(HOME_TAG)]
+        return {"tags": home, **values} if home else values
 
     def _for_existing(self, values: Item, present: Item) -> None:
         """Leaves out what only applies to a new guest, and moves devices to the slots that this one uses."""
@@ -293,7 +317,7 @@ class ManagedGuest(ExistingGuests):
 
         for change in gone:
             add(change)
-        return [change for change in changes if change.action != "delete"] + ordered
+        return in_startup_order([change for change in changes if change.action != "delete"]) + ordered
 
     def effects(self, change: Any) -> Iterable[str]:
         return impact.of_change(change, self.type, self.parts)
@@ -306,6 +330,7 @@ class ManagedGuest(ExistingGuests):
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
+        drained = DrainedNodes(api)
         for change in (one for one in changes if one.action == "update" and self.title in one.to_set):
             name = change.present.raw.get(self.title)
             if name and not change.goal.values.get("rename"):
@@ -318,6 +343,10 @@ class ManagedGuest(ExistingGuests):
         for change in (one for one in changes if one.action != "delete"):
             item = {**(change.present.values if change.present else {}), **change.to_set}
             yield from (one.inside(change.where) for one in self.advice(item))
+            # the start that completes an interrupted creation cannot be left out
+            starts = change.present and change.to_set.get("running")
+            if starts and (reason := drained.reasons.get(change.present.raw["location"])):
+                yield change.finding("running", reason, "End the maintenance first")
         new = [change for change in changes if change.action == "create"]
         if not new:
             return
@@ -325,7 +354,8 @@ class ManagedGuest(ExistingGuests):
         guests = {str(row["vmid"]): row for row in rows if row["type"] in KINDS}
         yield from self._namesakes(api, [one for one in new if one.goal.values.get("unique_name")], guests)
         files = Files(api, {volume_id(one) for one in api.expected(GuestImage)})
-        yield from self._place(api, new, Placement(rows), files)
+        yield from drained.divert_clones(new, rows)
+        yield from self._place(api, new, Placement(rows, drained.reasons), files)
         own = {vmid for vmid, row in guests.items() if row["type"] == self.type} | {change.key for change in new}
         for change in new:
             if change.key in guests:
@@ -334,6 +364,8 @@ class ManagedGuest(ExistingGuests):
                 yield change.finding("vmid", f"already used by {whom} on {row['node']}")
             node = self._node(api, change)
             source = change.goal.values.get("clone")
+            if reason := drained.reasons.get(change.goal.values.get("node")):
+                yield change.finding("node", reason, "End the maintenance first, or choose another node")
             if source and str(source) not in own:
                 yield change.finding("clone", missing(self.name, source, own), pending=True)
             for place, volume in self.files(change.goal.values):
@@ -467,6 +499,10 @@ class ManagedGuest(ExistingGuests):
             **self.mark(values, settings.get("description")),
         }
         api.post(f"{path}/clone", newid=change.key, **options)
+        if HOME_TAG in str(settings.get("tags")):
+            tags = ";".join(own_tags(TAGS.read(settings["tags"])))
+            clone = f"/nodes/{values.get('node') or source['node']}/{self.type}/{change.key}"
+            api.put(f"{clone}/config", **({"tags": tags} if tags else self.unset(["tags"])))
 
     def complete(self, api: Any, change: Any) -> None:
         """What a clone or an imported image does not have yet."""
@@ -493,11 +529,11 @@ class ManagedGuest(ExistingGuests):
         if plain or devices or gone:
             write = api.post if self.asynchronous else api.put
             write(f"{path}/config", **plain, **devices, **self.unset(gone), **digest)
-        running = change.to_set.get("running")
+        running, down = change.to_set.get("running"), Startup.after(change).down
         if running is not None:
-            self.switch(api, path, running)
+            self.switch(api, path, running, down)
         elif change.present.raw["running"] and change.goal.values.get("restart") and self._waits(api, path):
-            api.post(f"{path}/status/reboot")
+            api.post(f"{path}/status/reboot", timeout=down)
             # the task of a VM ends when it is off, before qmeventd starts it again
             self._await(api, path, True)
         if last:
@@ -508,27 +544,27 @@ class ManagedGuest(ExistingGuests):
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         path = self._path(change)
         if change.present.raw["running"]:
-            self.switch(api, path, False)
+            self.switch(api, path, False, Startup.after(change).down)
         api.delete(path, purge=True)
 
     def _path(self, change: Any) -> str:
         return f"/nodes/{change.present.raw['location']}/{self.type}/{change.key}"
 
-    def switch(self, api: Any, path: str, running: bool) -> None:
+    def switch(self, api: Any, path: str, running: bool, down: int | None = None) -> None:
         if running:
             api.post(f"{path}/status/start")
         else:
-            api.post(f"{path}/status/shutdown", forceStop=True, timeout=60)
+            api.post(f"{path}/status/shutdown", forceStop=True, timeout=down or 60)
         # for one that HA manages, the task only tells the HA manager
-        self._await(api, path, running)
+        self._await(api, path, running, 120 + (down or 0))
 
-    def _await(self, api: Any, path: str, running: bool) -> None:
+    def _await(self, api: Any, path: str, running: bool, seconds: int = 120) -> None:
         def switched() -> tuple[bool, str]:
             status = str(api.get(f"{path}/status/current")["status"])
             return (status == "running") is running, status
 
         what = f"the {self.name} to be {'running' if running else 'stopped'}"
-        Deadline(120).until(what, switched, interval=1)
+        Deadline(seconds).until(what, switched, interval=1)
 
     @staticmethod
     def _waits(api: Any, path: str) -> bool:

@@ -22,7 +22,7 @@ CREATION = (
     Field(
         "node",
         "Node to create the guest on. Defaults to the one that has promised the smallest part of its memory to guests, of all"
-        " that have the storages and images. A clone is created on the node of its source.",
+        " that have the storages and images and are not in maintenance. A clone is created on the node of its source.",
         pattern=NODE.pattern,
         meaning="a node name without its domain",
         transient=True,
@@ -96,8 +96,19 @@ FIELDS = (
         default=False,
         generated=True,
     ),
-    Field("running", "Start or shut down the guest.", BOOL, generated=True),
-    Field("restart", "Restart a running guest if a change requires it.", BOOL, transient=True),
+    Field(
+        "running",
+        "Start or shut down the guest. It has the C(down) time of C(startup) to shut down, by default 60 seconds, and is"
+        " then stopped. No guest is started on a node in maintenance.",
+        BOOL,
+        generated=True,
+    ),
+    Field(
+        "restart",
+        "Restart a running guest if a change requires it, also a pending one of an earlier run.",
+        BOOL,
+        transient=True,
+    ),
     Field(
         "rename",
         "Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to another guest.",

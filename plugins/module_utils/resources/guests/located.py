@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ...gate.away import in_maintenance
 from ..cluster import KINDS
 
 Row = Mapping[str, Any]
@@ -28,6 +29,11 @@ def path(row: Row) -> str:
 def title(row: Row) -> str:
     """C(VM 110 web), as it is called in a sentence."""
     return " ".join(filter(None, [KINDS[row["type"]], str(row["vmid"]), row.get("name")]))
+
+
+def drained(api: Any) -> dict[str, str]:
+    """The nodes that take no guests, each with a sentence that says why."""
+    return {node: f"{node} is in maintenance ({why})" for node, why in in_maintenance(api).items()}
 
 
 def offline(api: Any, found: Sequence[Row]) -> list[Row]:

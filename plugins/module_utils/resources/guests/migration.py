@@ -102,6 +102,9 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
         found, findings = named(api, items)
     moves = []
     for guest in _away(found):
+        if reason := cluster.drained.get(guest.item["node"]):
+            findings.append(guest.finding("node", reason, "End the maintenance first, or choose another node"))
+            continue
         wrong, options = cluster.ask(guest)
         findings += wrong
         moves += [] if any(not one.warning for one in wrong) else [Move(guest, options)]
@@ -141,6 +144,10 @@ class Cluster:
         self.storages = {str(row["storage"]): row for row in api.get("/storage")}
 
     @cached_property
+    def drained(self) -> Mapping[str, str]:
+        return located.drained(self.api)
+
+    @cached_property
     def copies(self) -> Mapping[int, set[str]]:
         """By VMID, the nodes that guests are replicated to."""
         found: dict[int, set[str]] = {}
@@ -155,11 +162,14 @@ class Cluster:
         if self.nodes.get(node) != "online":
             known = node in self.nodes
             raise InputError(f"all_of: {f'{node} is offline' if known else missing('node', node, self.nodes)}.")
-        places = Placement(
-            row for row in self.api.get("/cluster/resources") if (row["type"], row.get("node")) != ("node", node)
-        )
-        if not places.memory:
+        rows = self.api.get("/cluster/resources")
+        if not Placement(rows, [node]).memory:
             raise InputError(f"all_of: no other node than {node} is online.")
+        if not any(row.get("node") == node and "vmid" in row for row in rows):
+            return
+        places = Placement(rows, [node, *self.drained])
+        if not places.memory:
+            raise InputError(f"all_of: no other node can take guests: {'; '.join(self.drained.values())}.")
         for vmid, row in sorted(located.guests(self.api).items(), key=lambda one: int(one[0])):
             item = {**common, "vmid": int(vmid)}
             if row["node"] != node or int(vmid) in others:

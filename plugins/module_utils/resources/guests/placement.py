@@ -43,9 +43,12 @@ class Files:
 
 
 class Placement:
-    """C(rows): the answer of C(/cluster/resources), which lists a storage on each node that may use it."""
+    """C(rows): the answer of C(/cluster/resources), which lists a storage on each node that may use it.
 
-    def __init__(self, rows: Iterable[Mapping[str, Any]]) -> None:
+    C(closed): nodes that are never chosen.
+    """
+
+    def __init__(self, rows: Iterable[Mapping[str, Any]], closed: Collection[str] = ()) -> None:
         self.memory: dict[str, float] = {}
         self.promised: dict[str, int] = {}
         self.storages: set[tuple[str, str]] = set()
@@ -53,7 +56,7 @@ class Placement:
         self.nodes: dict[int, str] = {}
         for row in rows:
             node = str(row.get("node"))
-            if row["type"] == "node" and row["status"] == "online":
+            if row["type"] == "node" and row["status"] == "online" and node not in closed:
                 # who lacks Sys.Audit is not told
                 self.memory[node] = int(row.get("maxmem") or 0) or inf
             elif row["type"] == "storage":

@@ -15,6 +15,7 @@ from ...core.errors import ApiError, ProxmoxError, TaskError
 from ...core.kinds import option_name, parse_property_string
 from ...core.resource import Item
 from ..cluster import Guest
+from .drained import own_tags
 from .fields import Part
 from .located import offline
 
@@ -30,8 +31,13 @@ class ExistingGuests(Guest):
         return parse_property_string(text, part.short)
 
     def inventory_value(self, items: Sequence[Item]) -> Any:
-        """An inventory that somebody has gathered does not start and stop guests."""
-        return [{name: value for name, value in one.items() if name != "running"} for one in items]
+        """An inventory that somebody has gathered does not start and stop guests, and outlasts a maintenance."""
+        found = [{name: value for name, value in one.items() if name != "running"} for one in items]
+        for one in (one for one in found if isinstance(one.get("tags"), list)):
+            one["tags"] = own_tags(one["tags"])
+            if not one["tags"]:
+                del one["tags"]
+        return found
 
     def names(self, api: Api) -> set[str]:
         return {str(row["vmid"]) for row in self._listed(api)}

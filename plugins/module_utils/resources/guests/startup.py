@@ -6,10 +6,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from math import inf
 
+from ...core.changes import Change
 from ...core.kinds import parse_property_string
 
 
@@ -29,3 +30,26 @@ class Startup:
         given = parse_property_string(str(setting), "order") if isinstance(setting, (str, int)) else setting or {}
         numbers = {key: int(str(value)) for key, value in given.items() if str(value).isdigit()}
         return cls(numbers.get("order", inf), numbers.get("up", 0), numbers.get("down") or None)
+
+    @classmethod
+    def after(cls, change: Change) -> Startup:
+        before = change.present.raw.get("startup") if change.present and "startup" not in change.to_unset else None
+        return cls.read(change.to_set.get("startup", before))
+
+
+def in_startup_order(changes: Sequence[Change]) -> list[Change]:
+    """Existing guests that stop swap places among themselves, as do those that start. Sources stay before their clones."""
+    ordered = list(changes)
+    sources = {str(one.goal.values.get("clone")) for one in changes if one.action == "create"}
+    for running in (False, True):
+        places = [
+            place
+            for place, one in enumerate(changes)
+            if one.action == "update" and one.to_set.get("running") is running and one.key not in sources
+        ]
+        moved = sorted(
+            (changes[place] for place in places), key=lambda one: Startup.after(one).order, reverse=not running
+        )
+        for place, one in zip(places, moved, strict=True):
+            ordered[place] = one
+    return ordered

@@ -77,8 +77,13 @@ def test_the_node_of_another_guest_is_the_last_choice() -> None:
 )
 def test_new_guests_are_apart(nodes: list[str], given: dict[int, str], chosen: list[str], warnings: list[str]) -> None:
     answers = {"/cluster/resources": rows(*nodes), "/nodes": [{"node": one, "status": "online"} for one in nodes]}
+    answers["/cluster/ha/status/manager_status"] = {"manager_status": {}}
     api = SimpleNamespace(
-        get=lambda path, **_: answers[path], expected=lambda _kind: (), client=SimpleNamespace(node="pve1"), options={}
+        get=lambda path, **_: answers[path],
+        expected=lambda _kind: (),
+        client=SimpleNamespace(node="pve1"),
+        options={},
+        host="pve1",
     )
     new = [
         Change(

@@ -1,0 +1,11 @@
+---
+bugfixes:
+  - node_maintenance - refuse a drain for which the HA rules leave no node, and name the rules. Accept guests with a preferred node.
+  - node_maintenance - end a drain that fails or makes no progress, and bring the guests back.
+  - node_maintenance - refuse ``keep`` for a container that the HA manager would restart, and wait until such containers have moved.
+  - node_maintenance - report the node that the HA manager chose. In check mode, ``to`` is null if it has a choice.
+  - guest_migrate, node_maintenance - migrate replicated VMs with snapshots live, and check the HA rules of containers beforehand.
+  - container, node_maintenance, vm - stop and start guests in their ``startup`` order, and give them their ``down`` time.
+  - container, guest_migrate, vm - put no guests on a node in maintenance, and start none there.
+  - container, vm - keep the ``back-to`` tag with ``replaced`` and ``overridden``, and copy it neither to clones nor to inventories.
+  - container, vm - with ``restart``, also restart a guest whose change is still pending after an interrupted run.
