@@ -9,5 +9,14 @@
   vars:
     # The whole group, regardless of --limit
     pve_access_members: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
-  roles:
-    - role: baremetal.proxmox.pve_access
+  tasks:
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
+
+    - name: Run the phase
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_access
+        rolespec_validate: false

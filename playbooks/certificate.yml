@@ -6,5 +6,18 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [certificate]
-  roles:
-    - role: baremetal.proxmox.pve_certificate
+  tasks:
+    - name: Skip the phase if it has nothing to do
+      ansible.builtin.meta: end_play
+      when: not lookup('baremetal.proxmox.due', 'certificate')
+
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
+
+    - name: Run the phase
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_certificate
+        rolespec_validate: false

@@ -6,5 +6,14 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [firewall]
-  roles:
-    - role: baremetal.proxmox.pve_firewall
+  tasks:
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
+
+    - name: Run the phase
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_firewall
+        rolespec_validate: false

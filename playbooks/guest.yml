@@ -6,8 +6,17 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [guest]
-  roles:
-    - role: baremetal.proxmox.pve_guest
+  tasks:
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
+
+    - name: Run the phase
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_guest
+        rolespec_validate: false
 
 - name: Systems of the guests
   ansible.builtin.import_playbook: guest_system.yml

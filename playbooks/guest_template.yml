@@ -7,39 +7,22 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [guest]
-  vars_files:
-    - ../roles/pve_guest/vars/main.yml
   tasks:
-    - name: Skip the phase if compare.yml found nothing to do in it
+    - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: "'templates' in __pve_settled | default([])"
+      when: not lookup('baremetal.proxmox.due', 'templates')
 
-    - name: Skip the phase if no template has packages
-      ansible.builtin.meta: end_play
-      when: __pve_guest_late == {}
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
 
     - name: Check which templates are already converted
-      baremetal.proxmox.resources:
-        config:
-          container: {config: "{{ templates }}", state: gathered}
-          vm: {config: "{{ templates }}", state: gathered}
-      vars:
-        templates: >-
-          {{ __pve_guest_items.hosts | selectattr('template') | map(attribute='vmid') | map('regex_replace', '^', 'vmid=') }}
+      baremetal.proxmox.step: {name: templates.converted}
       run_once: true
-      register: __pve_guest_templates
+      register: __pve_guest_gathered
 
     - name: Finish templates and clones
-      baremetal.proxmox.resources:
-        config: "{{ __pve_guest_late }}"
-      vars:
-        converted: >-
-          {{ __pve_guest_templates.modules.values() | map(attribute='gathered') | flatten
-             | selectattr('template', 'defined') | selectattr('template') | map(attribute='vmid') }}
-        installed: >-
-          {{ groups.guest_system | default([]) | map('extract', hostvars) | selectattr('__guest_system.files', 'defined')
-             | rejectattr('__guest_system.failed') | map(attribute='__pve_guest_vmid', default=0) }}
-        # Check mode installs nothing, and predicts a run that succeeds
-        __pve_guest_ready: >-
-          {{ 'all' if ansible_check_mode and ansible_limit is undefined else converted | default([]) + installed | default([]) }}
+      baremetal.proxmox.step: {name: templates.finish}
       run_once: true

@@ -20,50 +20,25 @@
   gather_facts: false
   any_errors_fatal: true
   strategy: ansible.builtin.linear
-  vars:
-    __pve_changes: "{{ __pve_plan | selectattr('kind', 'eq', 'change') }}"
+  tags: [always]
   tasks:
-    - name: Check that all hosts were compared
-      ansible.builtin.assert:
-        that: __pve_plan is defined
-        fail_msg: >-
-          {{ 'plan.yml compares the whole rack, so it does not support --limit' if ansible_limit is defined
-             else 'Cannot be compared: ' ~ __pve_missing | join(', ') }}
-        quiet: true
-      vars:
-        __pve_all: "{{ ansible_play_hosts_all | map('extract', hostvars) }}"
-        __pve_unread: "{{ __pve_all | rejectattr('__pve_read.node', 'defined') | map(attribute='inventory_hostname') }}"
-        __pve_missing: >-
-          {{ __pve_unread or __pve_all | rejectattr('__pve_compared.planned', 'defined') | map(attribute='inventory_hostname') }}
-      run_once: true
-
     - name: Show the plan
       ansible.builtin.debug:
-        msg: "{{ __pve_plan | baremetal.proxmox.plan_page or ['Nothing to do.'] }}"
+        msg: "{{ __pve_plan.lines | baremetal.proxmox.plan_page(values=true) or ['Nothing to do.'] }}"
       run_once: true
 
     - name: Write the plan to a file
-      ansible.builtin.copy:
-        content: "{{ __pve_plan | to_nice_json }}\n"
-        # Ansible would take the directory of the playbook
-        dest: "{{ pve_plan_file | expanduser | realpath }}"
-        mode: "0644"
+      baremetal.proxmox.step: {name: compare.file}
       delegate_to: localhost
       run_once: true
-      changed_when: false
-      when: pve_plan_file is defined
 
-    # AWX keeps this as an artifact of the job. Without our prefix, the next job in a workflow accepts it as a variable.
+    # AWX keeps this as an artifact of the job, and passes it to site.yml in a workflow
     - name: Return the plan
       ansible.builtin.set_stats:
         data:
-          proxmox_plan: "{{ __pve_plan }}"
+          proxmox_plan: "{{ __pve_plan.lines }}"
       run_once: true
 
-    - name: Fail if there is something to do
-      ansible.builtin.assert:
-        that: __pve_plan | rejectattr('kind', 'eq', 'unknown') | length == 0
-        fail_msg: "The plan has {{ __pve_changes | length }} changes."
-        quiet: true
+    - name: Fail if a host is missing, or with pve_plan_fail if there is something to do
+      baremetal.proxmox.step: {name: compare.verdict}
       run_once: true
-      when: pve_plan_fail | default(false) | baremetal.proxmox.switch('pve_plan_fail')

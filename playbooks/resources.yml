@@ -7,77 +7,72 @@
   gather_facts: false
   any_errors_fatal: true
   strategy: ansible.builtin.linear
-  vars_files:
-    - ../roles/pve_mapping/vars/main.yml
-    - ../roles/pve_storage/vars/main.yml
-    - ../roles/pve_guest/vars/main.yml
-    - ../roles/pve_access/vars/main.yml
-    - ../roles/pve_datacenter/vars/main.yml
-    - ../roles/pve_sdn/vars/main.yml
-    - ../roles/pve_firewall/vars/main.yml
-    - ../roles/pve_backup/vars/main.yml
   vars:
     # The whole group, regardless of --limit
     pve_access_members: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
-    __pve_resources:
-      mapping: "{{ __pve_mapping_resources }}"
-      storage: "{{ __pve_storage_resources }}"
-      guest: "{{ __pve_guest_resources }}"
-      access: "{{ __pve_access_resources }}"
-      datacenter: "{{ __pve_datacenter_resources }}"
-      sdn: "{{ __pve_sdn_resources }}"
-      firewall: "{{ __pve_firewall_resources }}"
-      backup: "{{ __pve_backup_resources }}"
-    __pve_resources_node:
-      datacenter: "{{ __pve_datacenter_node }}"
-      firewall: "{{ __pve_firewall_node }}"
-    __pve_resources_phases: >-
-      {{ query('ansible.builtin.varnames', '^__pve_phase_') | map('replace', '__pve_phase_', '') | list }}
+    __pve_phases: []
   tasks:
-    - name: Skip the phase if compare.yml found nothing to do in it
+    - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: "'resources' in __pve_settled | default([]) and 'node_options' in __pve_settled"
+      when: >-
+        not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'resources', 'release', 'node_options', 'firewall')
+      tags: [always]
+
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+        apply: {tags: [always]}
+      when: __pve_site is undefined
       tags: [always]
 
     # One task cannot have a tag for each phase: --skip-tags with one of them would skip the others, too
-    - name: Select the mapping phase
+    - name: Select the phase mapping
       ansible.builtin.set_fact:
-        __pve_phase_mapping: true
+        __pve_phases: "{{ __pve_phases + ['mapping'] }}"
+      run_once: true
       tags: [mapping]
 
-    - name: Select the storage phase
+    - name: Select the phase storage
       ansible.builtin.set_fact:
-        __pve_phase_storage: true
+        __pve_phases: "{{ __pve_phases + ['storage'] }}"
+      run_once: true
       tags: [storage]
 
-    - name: Select the guest phase
+    - name: Select the phase guest
       ansible.builtin.set_fact:
-        __pve_phase_guest: true
+        __pve_phases: "{{ __pve_phases + ['guest'] }}"
+      run_once: true
       tags: [guest]
 
-    - name: Select the access phase
+    - name: Select the phase access
       ansible.builtin.set_fact:
-        __pve_phase_access: true
+        __pve_phases: "{{ __pve_phases + ['access'] }}"
+      run_once: true
       tags: [access]
 
-    - name: Select the datacenter phase
+    - name: Select the phase datacenter
       ansible.builtin.set_fact:
-        __pve_phase_datacenter: true
+        __pve_phases: "{{ __pve_phases + ['datacenter'] }}"
+      run_once: true
       tags: [datacenter]
 
-    - name: Select the SDN phase
+    - name: Select the phase sdn
       ansible.builtin.set_fact:
-        __pve_phase_sdn: true
+        __pve_phases: "{{ __pve_phases + ['sdn'] }}"
+      run_once: true
       tags: [sdn]
 
-    - name: Select the firewall phase
+    - name: Select the phase firewall
       ansible.builtin.set_fact:
-        __pve_phase_firewall: true
+        __pve_phases: "{{ __pve_phases + ['firewall'] }}"
+      run_once: true
       tags: [firewall]
 
-    - name: Select the backup phase
+    - name: Select the phase backup
       ansible.builtin.set_fact:
-        __pve_phase_backup: true
+        __pve_phases: "{{ __pve_phases + ['backup'] }}"
+      run_once: true
       tags: [backup]
 
     - name: Use the disks of each node
@@ -85,7 +80,7 @@
         name: baremetal.proxmox.pve_storage
         tasks_from: disks
         apply: {tags: [storage]}
-      when: pve_storage_local | default([]) | length > 0
+      when: lookup('baremetal.proxmox.due', 'storage') and lookup('baremetal.proxmox.due', 'storage.survey')
       tags: [storage]
 
     - name: Connect the cluster to its backup servers
@@ -93,7 +88,7 @@
         name: baremetal.proxmox.pve_backup
         tasks_from: storages
         apply: {tags: [backup]}
-      when: pve_backup_storages | default([]) | length > 0
+      when: lookup('baremetal.proxmox.due', 'backup') and lookup('baremetal.proxmox.due', 'backup.servers')
       tags: [backup]
 
     - name: Reserve addresses in NetBox
@@ -101,17 +96,16 @@
         name: baremetal.proxmox.pve_guest
         tasks_from: reserve
         apply: {tags: [guest]}
-      when: pve_guest_netbox is defined
+      when: lookup('baremetal.proxmox.due', 'reservation.reserve')
       tags: [guest]
 
     - name: Configure storages, users, networks and other resources
-      baremetal.proxmox.resources:
-        config: "{{ __pve_resources_phases | map('extract', __pve_resources) | combine }}"
-      delegate_to: "{{ __pve_access_keeper if 'access' in __pve_resources_phases else inventory_hostname }}"
+      baremetal.proxmox.step: {name: resources.cluster, only: "{{ __pve_phases }}"}
+      delegate_to: >-
+        {{ lookup('baremetal.proxmox.decided', 'resources.keeper') if 'access' in __pve_phases else inventory_hostname }}
       run_once: true
       register: pve_access_result
-      no_log: "{{ 'access' in __pve_resources_phases and __pve_access_hidden }}"
-      when: __pve_resources_phases | length > 0
+      no_log: "{{ lookup('baremetal.proxmox.due', 'resources.secret') }}"
       tags: [always]
 
     - name: Set deprecated results
@@ -126,16 +120,11 @@
         name: baremetal.proxmox.pve_guest
         tasks_from: release
         apply: {tags: [guest]}
-      when: __pve_guest_reserved.unused | default([]) | length > 0
+      when: lookup('baremetal.proxmox.due', 'release.remaining')
       tags: [guest]
 
     - name: Configure the options and firewall of each node
-      baremetal.proxmox.resources:
-        config: >-
-          {{ __pve_resources_phases | select('in', __pve_resources_node) | map('extract', __pve_resources_node) | combine }}
-      when: >-
-        ('datacenter' in __pve_resources_phases and pve_datacenter_node_options is defined)
-        or ('firewall' in __pve_resources_phases and (pve_firewall_node_rules is defined or pve_firewall_node_options is defined))
+      baremetal.proxmox.step: {name: node_options.node, only: "{{ __pve_phases }}"}
       tags: [always]
 
     - name: Complete the firewall
@@ -143,5 +132,5 @@
         name: baremetal.proxmox.pve_firewall
         tasks_from: finish
         apply: {tags: [firewall]}
-      when: pve_firewall_options is defined or __pve_firewall_how.state == 'overridden'
+      when: lookup('baremetal.proxmox.due', 'firewall.unlisted', 'firewall.options')
       tags: [firewall]

@@ -8,48 +8,63 @@
 
 - name: Preflight
   ansible.builtin.import_playbook: preflight.yml
+  # The phases follow the plan, and do not validate again
+  vars: &site {__pve_site: true}
 
 - name: Network
   ansible.builtin.import_playbook: network.yml
+  vars: *site
 
 - name: Packages of the backup servers
   ansible.builtin.import_playbook: packages.yml
+  vars: *site
 
 - name: Host
   ansible.builtin.import_playbook: host.yml
+  vars: *site
 
 - name: Cluster
   ansible.builtin.import_playbook: cluster.yml
+  vars: *site
 
 - name: Certificates
   ansible.builtin.import_playbook: certificate.yml
+  vars: *site
 
 - name: Ceph
   ansible.builtin.import_playbook: ceph.yml
+  vars: *site
 
 - name: Backup servers
   ansible.builtin.import_playbook: backup_server.yml
+  vars: *site
 
 - name: QDevice
   ansible.builtin.import_playbook: qdevice.yml
+  vars: *site
 
 - name: Mappings, storages, guests, access, datacenter, SDN, firewall and backups
   ansible.builtin.import_playbook: resources.yml
+  vars: *site
 
 - name: HA
   ansible.builtin.import_playbook: ha.yml
+  vars: *site
 
 - name: Verify
   ansible.builtin.import_playbook: verify.yml
+  vars: *site
 
 # Last, because a play in which all guests fail ends the run
 - name: Systems of the guests
   ansible.builtin.import_playbook: guest_system.yml
+  vars: *site
 
 - name: Templates with packages, and their clones
   ansible.builtin.import_playbook: guest_template.yml
+  vars: *site
 
 # Only if pve_report_files names a file
 - name: Report
   ansible.builtin.import_playbook: report.yml
-  vars: {__pve_site: true}
+  vars: *site

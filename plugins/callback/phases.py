@@ -51,6 +51,7 @@ MEMORABLE = 10
 SHOWN = 8
 COLORS = {"ok": C.COLOR_OK, "changed": C.COLOR_CHANGED, "ended": None}
 DEBUG = ("debug", "ansible.builtin.debug")
+STEP = "baremetal.proxmox.step"
 _FILTER = re.compile(r"^.*The filter plugin 'baremetal\.proxmox\.\w+' failed: ")
 
 
@@ -237,6 +238,10 @@ class CallbackModule(Default):
         if task.action in DEBUG and "msg" in told:
             message = told["msg"]
             lines = [str(line) for line in (message if isinstance(message, list) else str(message).splitlines())]
+        elif task.action == STEP and "done" in told:
+            lines = list(told["done"])
+            for note in told.get("notes", ()):
+                self.lines.setdefault((str(note), False), [])
         else:
             lines = list(changes(told, task.action.rpartition(".")[2])) or [title(task)]
         if told.get("changed"):

@@ -17,6 +17,10 @@ options:
     type: list
     elements: dict
     required: true
+  values:
+    description: Show old and new values, under a heading for each phase and its hosts, as C(plan.yml) does.
+    type: bool
+    default: false
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -35,12 +39,18 @@ _value:
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..plugin_utils.plan.lines import complete
+from ..plugin_utils.plan.page import page
+from ..plugin_utils.validation.inventory import plain
+
 WORDS = {"problem": "fails: ", "change": "", "unknown": "not compared: "}
 
 LEGEND = "Lines with ! fail, interrupt a host, or destroy data. All others do not."
 
 
-def plan_page(changes: Sequence[Mapping[str, Any]]) -> list[str]:
+def plan_page(changes: Sequence[Mapping[str, Any]], values: bool = False) -> list[str]:
+    if values:
+        return page([complete(plain(one)) for one in changes])
     rows: dict[tuple[str, str], tuple[list[str], Mapping[str, Any]]] = {}
     for one in changes:
         rows.setdefault((one["step"], one["change"]), ([], one))[0].append(str(one["host"]))

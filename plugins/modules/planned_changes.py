@@ -12,6 +12,7 @@ version_added: 0.1.0
 description:
   - Runs the modules of several steps in check mode, in one remote execution, and returns one line for each change.
   - The playbook C(compare.yml) uses it for everything that C(site.yml) does. Nothing is changed.
+  - What a module refuses is a line of the kind V(problem), and the other modules are still compared.
 options:
   steps:
     description: The steps of the run in their order.
@@ -23,12 +24,16 @@ options:
         description: Name of the step.
         type: str
         required: true
+      id:
+        description: Identifies the step in the result, if several have the same name.
+        type: str
       modules:
         description:
           - The options of each module, by the name of the module without its collection.
           - These are all modules of M(baremetal.proxmox.resources), and M(baremetal.proxmox.apt_repositories),
             M(baremetal.proxmox.ceph_init), M(baremetal.proxmox.ceph_mgr_module), M(baremetal.proxmox.ceph_osd),
             M(baremetal.proxmox.ceph_rgw), M(baremetal.proxmox.cluster), M(baremetal.proxmox.cluster_links),
+            M(baremetal.proxmox.certificate), M(baremetal.proxmox.cluster_gate), M(baremetal.proxmox.guest_system),
             M(baremetal.proxmox.node_network),
             M(baremetal.proxmox.node_settings), M(baremetal.proxmox.node_storage), M(baremetal.proxmox.pbs_disk) and
             M(baremetal.proxmox.subscription).
@@ -101,6 +106,24 @@ planned:
     change:
       description: The change in words.
       type: str
+    id:
+      description: The option O(steps[].id).
+      type: str
+    action:
+      description: The verb of the change, such as V(create) or V(update).
+      type: str
+    subject:
+      description: What is changed, such as V(vm 200).
+      type: str
+    name:
+      description: The name of a guest.
+      type: str
+    old:
+      description: The values that differ, as they are. Of a file, the lines that go.
+      type: dict
+    new:
+      description: The same values after the change. Secrets are hidden.
+      type: dict
     kind:
       description: V(change), V(problem) or V(unknown).
       type: str
@@ -111,19 +134,20 @@ planned:
   sample: [{step: storage, host: pve1, change: create storage backup, kind: change, effects: []}]
 """
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
-from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA
+from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
 from ..module_utils.core.masking import Module, secrets
-from ..module_utils.core.wording import with_effects
+from ..module_utils.core.wording import changes_in
 from ..module_utils.resources import batch
 
 TEXTS = {"type": "list", "elements": "str", "default": []}
 STEP: dict[str, Any] = {
     "step": {"type": "str", "required": True},
+    "id": {"type": "str"},
     "modules": {"type": "dict", "default": {}},
     "work": {**TEXTS, "elements": "raw"},
     "problems": TEXTS,
@@ -140,6 +164,8 @@ NODE = {
     "subscription": False,
     "node_settings": True,
     "cluster": True,
+    "certificate": False,
+    "guest_system": True,
     "cluster_links": True,
     "ceph_init": True,
     "ceph_mgr_module": False,
@@ -166,6 +192,11 @@ def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, An
         from ..module_utils.cluster.converge import ARGUMENTS, converge
     elif name == "cluster_links":
         from ..module_utils.cluster.links import ARGUMENTS, converge
+    elif name == "certificate":
+        from ..module_utils.resources.certificate import ARGUMENTS
+        from ..module_utils.resources.certificate import compare as converge
+    elif name == "guest_system":
+        from ..module_utils.node.guest_system import ARGUMENTS, converge
     elif name == "ceph_init":
         from ..module_utils.ceph.init import ARGUMENTS, converge
     elif name == "ceph_mgr_module":
@@ -201,7 +232,7 @@ class _Module(Module):
     @property
     def masked_spec(self) -> dict[str, Any]:
         modules = batch.spec()
-        for name in ("ceph_rgw", "cluster", "subscription"):
+        for name in ("ceph_rgw", "certificate", "cluster", "subscription"):
             modules["options"][name] = {"type": "dict", "options": node_module(name)[0]}
         return {**self.argument_spec, "steps": {"type": "list", "options": {**STEP, "modules": modules}}}
 
@@ -212,64 +243,66 @@ class View:
     check_mode = True
 
     def __init__(self, module: _Module, options: Mapping[str, Any]) -> None:
-        self.warn = module.warn
+        self.warn, self.no_log_values = module.warn, module.no_log_values
         self.params = {name: option.get("default") for name, option in ANY_CONNECTION_SPEC.items()} | dict(options)
 
 
 class Line(NamedTuple):
-    change: str
-    effects: Sequence[str] = ()
+    change: Change
     kind: str = "change"
 
 
 def compare(module: _Module) -> dict[str, Any]:
-    stopped = module.params["stopped"]
     planned = []
     with batch.Connections(View(module, {})) as connections:
         for step, given in zip(module.params["steps"], module.given, strict=True):
             found = [*map(_work, step["work"]), *_changes(module, step, given, connections)]
-            lines = [Line(text, kind="problem") for text in step["problems"]]
+            lines = [Line(Change("", text), "problem") for text in step["problems"]]
             lines += sorted(found, key=lambda line: line.kind != "change")
-            lines += [Line(text, kind="unknown") for text in step["unknown"]]
+            lines += [Line(Change("", text), "unknown") for text in step["unknown"]]
             planned += [_item(module, step, line) for line in lines]
-    if stopped:
-        line = Line(f"what the API manages, because {', '.join(stopped)} does not run", kind="unknown")
+    if stopped := module.params["stopped"]:
+        line = Line(Change("", f"what the API manages, because {', '.join(stopped)} does not run"), "unknown")
         planned.append(_item(module, module.params["steps"][-1], line))
     return {"changed": False, "planned": planned}
 
 
 def _work(entry: object) -> Line:
-    return Line(**batch.checked("work", entry, WORK)) if isinstance(entry, Mapping) else Line(str(entry))
+    work = batch.checked("work", entry if isinstance(entry, Mapping) else {"change": str(entry)}, WORK)
+    return Line(Change("", work["change"], tuple(work["effects"])))
 
 
 def _changes(
     module: _Module, step: Mapping[str, Any], given: Mapping[str, Any], connections: batch.Connections
 ) -> Iterator[Line]:
     modules = step["modules"]
+    failures: list[errors.ProxmoxError] = []
     own = [name for name in NODE if name in modules]
     for name in own:
         if NODE[name] or not module.params["stopped"]:
-            yield from _on_node(module, name, modules[name], reboots=step["reboots"])
+            with errors.collected(failures):
+                yield from _on_node(module, name, modules[name], reboots=step["reboots"])
     others = {name: options for name, options in modules.items() if name not in own}
     if others and not module.params["stopped"]:
-        yield from (Line(*one) for one in with_effects(batch.Batch(others, given, connections).result()))
+        with errors.collected(failures):
+            yield from map(Line, changes_in(batch.Batch(others, given, connections).survey(failures)))
+    texts = (text for error in failures for text in error.fields.get("problems") or [str(error)])
+    yield from (Line(Change("", text), "problem") for text in dict.fromkeys(texts))
 
 
 def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots: bool) -> Iterator[Line]:
     arguments, converge = node_module(name)
     result = converge(View(module, batch.checked(name, options, arguments)))
-    if name == "node_network" and result["changed"]:
-        yield Line("change the network", [INTERRUPTS])
-    else:
-        yield from (Line(*one) for one in with_effects({"modules": {name: result}}))
+    yield from map(Line, changes_in({"modules": {name: result}}))
     for reason in result.get("reboot_required") or ():
-        text = f"reboot for {reason}"
-        yield Line(text, [INTERRUPTS]) if reboots else Line(f"{text}, by hand", kind="unknown")
+        by_hand = Line(Change("reboot", f"for {reason}, by hand"), "unknown")
+        yield Line(Change("reboot", f"for {reason}", (INTERRUPTS,))) if reboots else by_hand
 
 
 def _item(module: _Module, step: Mapping[str, Any], line: Line) -> dict[str, Any]:
-    effects = [name for name in line.effects if not (step["new"] and name == MOVES_DATA)]
-    return {"step": step["step"], "host": module.params["host"], **line._asdict(), "effects": effects}
+    effects = [name for name in line.change.effects if not (step["new"] and name == MOVES_DATA)]
+    place = {"step": step["step"], "id": step["id"], "host": module.params["host"]}
+    return {**place, **line.change.as_dict(), "kind": line.kind, "effects": effects}
 
 
 def main() -> None:

@@ -7,19 +7,53 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
 
 DESTROYS = "destroys"
 INTERRUPTS = "interrupts"
 MOVES_DATA = "moves data"
 EFFECTS = (DESTROYS, INTERRUPTS, MOVES_DATA)
 
+Values = Mapping[str, object]
+
 
 class Declared(dict[str, object]):
     """An entry of C(changes), or a whole result without such a list, with its effects. Playbooks get a plain dict."""
 
-    def __init__(self, values: Mapping[str, object] | None = None, effects: Iterable[str] = ()) -> None:
+    def __init__(
+        self,
+        values: Mapping[str, object] | None = None,
+        effects: Iterable[str] = (),
+        sides: tuple[Values, Values] | None = None,
+    ) -> None:
+        """C(sides): the item before and after, without secrets."""
         super().__init__(values or {})
         self.effects = tuple(sorted(set(effects), key=EFFECTS.index))
+        self.sides = sides
+
+
+@dataclass(frozen=True)
+class Change:
+    """One line of a plan, and of the output of a run. C(old) and C(new) have what differs, and never a secret.
+
+    C(options): the names of what differs. C(name): what people call a subject that has a number.
+    """
+
+    action: str
+    subject: str
+    effects: tuple[str, ...] = ()
+    old: Values = field(default_factory=dict)
+    new: Values = field(default_factory=dict)
+    options: tuple[str, ...] = ()
+    name: str = ""
+
+    def __str__(self) -> str:
+        what = " ".join(filter(None, (self.action, self.subject)))
+        return f"{what}: {', '.join(self.options)}" if self.options else what
+
+    def as_dict(self) -> dict[str, object]:
+        values = {"old": dict(self.old), "new": dict(self.new), "effects": list(self.effects)}
+        return {"change": str(self), "action": self.action, "subject": self.subject, "name": self.name, **values}
 
 
 def effects_of(change: object) -> tuple[str, ...]:

@@ -163,6 +163,19 @@ def writing(path: Any) -> Iterator[None]:
         raise
 
 
+@contextlib.contextmanager
+def collected(failures: list[ProxmoxError]) -> Iterator[None]:
+    """For a comparison, in which a problem is a result."""
+    try:
+        yield
+    except ProxmoxError as error:
+        failures.append(error)
+    except OSError as error:
+        if error.errno is None:
+            raise
+        failures.append(FileError(error))
+
+
 def run(module: AnsibleModule, main: Callable[[AnsibleModule], Mapping[str, Any]]) -> None:
     """Calls main(module) and leaves with its result, or with the error it raised in words.
 

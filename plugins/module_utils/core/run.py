@@ -228,7 +228,10 @@ class Run:
             "changed": bool(changes),
             "before": self._shown(self.listing(self._own(present))),
             "after": self._shown(self.listing(self._own(after))),
-            "changes": [Declared(change.summary(), self.resource.effects(change)) for change in changes],
+            "changes": [
+                Declared(change.summary(), self.resource.effects(change), outcome(self.resource, change))
+                for change in changes
+            ],
             "diff": self.diff(changes),
             **self.api.results,
             **({"left": len(left)} if unlisted is not None else {}),

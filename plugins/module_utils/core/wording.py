@@ -6,56 +6,99 @@
 
 from __future__ import annotations
 
+import difflib
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
-from .effects import effects_of
+from .effects import INTERRUPTS, Change, Declared, Values, effects_of
 
 
 def changes(result: Mapping[str, Any], module: str = "") -> Iterator[str]:
     """One line for each change in the result of a module, or of M(baremetal.proxmox.resources)."""
-    return (line for line, _effects in with_effects(result, module))
+    return map(str, changes_in(result, module))
 
 
 def with_effects(result: Mapping[str, Any], module: str = "") -> Iterator[tuple[str, tuple[str, ...]]]:
     """The same lines, each with its declared effects."""
+    return ((str(one), one.effects) for one in changes_in(result, module))
+
+
+def changes_in(result: Mapping[str, Any], module: str = "") -> Iterator[Change]:
+    """Effects, and the values of resources, are only known in the process that has made the result."""
     parts, listed = result.get("modules"), result.get("changes")
     if isinstance(parts, Mapping):
         for name, part in parts.items():
             if isinstance(part, Mapping) and part.get("changed"):
-                whole = f"change {str(name).replace('_', ' ')}", effects_of(part)
-                yield from list(with_effects(part, str(name))) or [whole]
+                whole = Change("change", str(name).replace("_", " "), effects_of(part), *_of_diff(part))
+                yield from list(changes_in(part, str(name))) or [whole]
+    elif module == "node_network":
+        yield Change("change", "the network", (INTERRUPTS,), *_of_diff(result))
     elif isinstance(listed, list):
-        yield from ((_change(one, module), effects_of(one)) for one in listed if isinstance(one, Mapping) and one)
+        yield from (_with_values(_change(one, module), one) for one in listed if isinstance(one, Mapping) and one)
     else:
-        yield from ((line, effects_of(result)) for line in _without_list(result))
+        yield from (replace(one, effects=effects_of(result)) for one in _without_list(result, module))
 
 
-def _without_list(result: Mapping[str, Any]) -> Iterator[str]:
+def _with_values(change: Change, entry: Mapping[str, Any]) -> Change:
+    if not (isinstance(entry, Declared) and entry.sides):
+        details = {key: value for key, value in entry.items() if key not in ("action", "item")}
+        return replace(change, effects=effects_of(entry), new=details)
+    before, after = entry.sides
+    name = str(before.get("name") or after.get("name") or "") if "vmid" in {**before, **after} else ""
+    old, new = _differing(before, after)
+    return replace(change, effects=entry.effects, old=old, new=new, name=name)
+
+
+def _differing(before: Values, after: Values) -> tuple[Values, Values]:
+    old, new = ({key: one[key] for key in one if before.get(key) != after.get(key)} for one in (before, after))
+    return old, new
+
+
+def _of_diff(result: Mapping[str, Any], header: str | None = None) -> tuple[Values, Values]:
+    """Of files, the lines that go and come."""
+    diff = result.get("diff") or []
+    old: dict[str, object] = {}
+    new: dict[str, object] = {}
+    for one in diff if isinstance(diff, list) else [diff]:
+        before, after, name = one.get("before"), one.get("after"), one.get("after_header")
+        if header not in (None, name):
+            continue
+        if isinstance(before, str) and isinstance(after, str):
+            lines = list(difflib.unified_diff(before.splitlines(), after.splitlines(), n=0))[2:]
+            before, after = ({name: [line[1:].strip() for line in lines if line[0] == sign]} for sign in "-+")
+        if isinstance(before, Mapping) and isinstance(after, Mapping):
+            for side, values in zip((old, new), _differing(before, after), strict=True):
+                side.update(values)
+    return old, new
+
+
+def _without_list(result: Mapping[str, Any], module: str) -> Iterator[Change]:
     files, cluster = result.get("files"), result.get("cluster")
     installed, packages = result.get("installed"), result.get("packages")
-    if isinstance(files, list):
-        yield from (f"change {path}" for path in files)
-    elif isinstance(installed, list):
+    if isinstance(files, list) or isinstance(installed, list):
         if result.get("upgraded"):
-            yield "upgrade the installed packages"
+            yield Change("upgrade", "the installed packages")
         if installed:
-            yield f"install {', '.join(map(str, installed))}"
+            yield Change("install", ", ".join(map(str, installed)))
+        yield from (Change("change", path, (), *_of_diff(result, path)) for path in files or ())
     elif packages == [] and result.get("unfinished"):
-        yield "finish the interrupted upgrade"
+        yield Change("finish", "the interrupted upgrade")
     elif isinstance(packages, list):
         reboot = ", which requires a reboot" if result.get("reboot_required") else ""
-        yield f"upgrade {len(packages)} package{'s' if len(packages) != 1 else ''}{reboot}"
+        yield Change("upgrade", f"{len(packages)} package{'s' if len(packages) != 1 else ''}{reboot}")
     elif isinstance(result.get("actions"), list):
         daemon = next((one for one in ("monitor", "manager", "MDS") if one in result), "daemon")
-        yield from (f"{action} {daemon}" for action in result["actions"])
+        yield from (Change(action, daemon) for action in result["actions"])
     elif isinstance(result.get("missing"), list) and result["missing"]:
-        yield "initialize Ceph"
+        yield Change("initialize", "Ceph")
     elif isinstance(cluster, Mapping) and cluster.get("action") not in (None, "none"):
-        yield f"{cluster['action']} cluster {cluster.get('name')}"
+        yield Change(cluster["action"], f"cluster {cluster.get('name')}")
+    elif module == "certificate" and result.get("action"):
+        yield Change(result["action"], "the certificate", (), *_of_diff(result))
 
 
-def _change(one: Mapping[str, Any], module: str) -> str:
+def _change(one: Mapping[str, Any], module: str) -> Change:
     action = str(one.get("action", "create"))
     if "vmid" in one:
         return _of_guest(one)
@@ -64,26 +107,25 @@ def _change(one: Mapping[str, Any], module: str) -> str:
     item = str(one["item"])
     # of some there is only one, which is called like its module
     kind = "" if item.replace(" ", "_") == module or module == "cluster_gate" else module
-    what = " ".join(word for word in (action, kind, item) if word)
-    options = [str(option) for key in ("set", "unset") for option in one.get(key) or ()]
-    return f"{what}: {', '.join(options)}" if options and action == "update" else what
+    options = tuple(str(option) for key in ("set", "unset") for option in one.get(key) or ())
+    return Change(action, " ".join(filter(None, (kind, item))), options=options if action == "update" else ())
 
 
-def _of_guest(one: Mapping[str, Any]) -> str:
+def _of_guest(one: Mapping[str, Any]) -> Change:
     """Of M(baremetal.proxmox.guest_migrate), M(baremetal.proxmox.guest_rollback) and M(baremetal.proxmox.node_maintenance)."""
     action = one.get("action") or ("migrate" if "to" in one else "roll back")
     names = [str(one[key]) for key in ("vmid", "name") if one.get(key)]
-    return " ".join([str(action), "guest", *names, *([f"to {one['to']}"] if one.get("to") else [])])
+    return Change(str(action), " ".join(["guest", *names, *([f"to {one['to']}"] if one.get("to") else [])]))
 
 
-def _on_disk(one: Mapping[str, Any], action: str) -> str:
+def _on_disk(one: Mapping[str, Any], action: str) -> Change:
     """Steps of M(baremetal.proxmox.ceph_osd), M(baremetal.proxmox.node_storage) and M(baremetal.proxmox.pbs_disk)."""
     if "replaces" in one:
-        return f"replace disk {one['replaces']} of ZFS pool {one['name']}"
+        return Change("replace", f"disk {one['replaces']} of ZFS pool {one['name']}")
     if "class" in one:
-        return f"add {one['class']} device to ZFS pool {one['name']}"
+        return Change("add", f"{one['class']} device to ZFS pool {one['name']}")
     if "filesystem" in one:
         kind = {"zfs": "ZFS pool", "lvm": "volume group", "lvmthin": "LVM-thin pool"}.get(one["filesystem"])
-        return f"{action} {kind or one['filesystem'] + ' file system'} {one['name'] if kind else one['path']}"
+        return Change(action, f"{kind or one['filesystem'] + ' file system'} {one['name'] if kind else one['path']}")
     what = f"osd.{one['osd']}" if "osd" in one else "OSD" if action in ("create", "complete") else ""
-    return " ".join(word for word in (action, what, f"on {one['device']}" if one.get("device") else "") if word)
+    return Change(action, " ".join(word for word in (what, f"on {one['device']}" if one.get("device") else "") if word))

@@ -13,7 +13,7 @@ from ansible.module_utils.common.arg_spec import ModuleArgumentSpecValidator
 
 from ..api.client import Client
 from ..core.changes import refuse
-from ..core.errors import InputError, ProxmoxError, Refused
+from ..core.errors import ConnectionLost, InputError, ProxmoxError, Refused, collected
 from ..core.findings import did_you_mean
 from ..core.run import ResourceModule, as_dict, version_of
 from .all import RESOURCES
@@ -75,6 +75,8 @@ class Connections:
         self.module = module
         self.clients: dict[Any, Client] = {}
         self.ceph: Any = None
+        # in check mode, what the batches so far would create or change
+        self.planned: list[tuple[type, str]] = []
 
     def __enter__(self) -> Connections:
         return self
@@ -161,7 +163,7 @@ class Batch:
         self.check_mode = connections.module.check_mode
         self.results: dict[str, dict[str, Any]] = {}
         self.notes: list[str] = []
-        self.planned: list[tuple[type, str]] = []
+        self.planned = connections.planned
         modules = dict(config)
         ha = modules.pop("ha", None) or {}
         if not isinstance(ha, Mapping):
@@ -185,6 +187,16 @@ class Batch:
             "notes": self.notes,
             "diff": [one.pop("diff") for one in self.results.values() if "diff" in one],
         }
+
+    def survey(self, failures: list[ProxmoxError]) -> dict[str, Any]:
+        """C(result) in check mode, without the parts that fail."""
+        parts = [one for one in self.parts if not one.removes] + [one for one in reversed(self.parts) if one.removes]
+        for part in parts:
+            with collected(failures):
+                self._run(part)
+            if failures and isinstance(failures[-1], ConnectionLost):
+                break
+        return {"modules": self.results}
 
     def _ha(self, options: Mapping[str, Any]) -> dict[str, Any]:
         given = checked("ha", options, HA)
@@ -213,7 +225,11 @@ class Batch:
                     # its own words say that nothing was changed
                     error.message = "; ".join(error.fields["problems"])
                 error.fields["changed"] = True
-                error.fields["modules"] = self.results
+            if error.fields.get("changed"):
+                made = error.fields.get("changes")
+                error.fields["modules"] = self.results | (
+                    {part.name: {"changed": True, "changes": made}} if made else {}
+                )
             raise
         if self.check_mode:
             kind = type(part.runner.resource)

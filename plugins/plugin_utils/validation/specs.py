@@ -77,7 +77,9 @@ def load_specs(roles: Path, load: Load) -> Specs:
 class Checker:
     """Checks values and collects findings. Returns converted values without the invalid ones."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, keep_null: bool = False) -> None:
+        """C(keep_null): to a module, null and a missing key may differ."""
+        self.keep_null = keep_null
         self.findings: list[Finding] = []
 
     def options(self, place: Place, options: Options, values: Mapping[Any, Any], relations: Mapping[str, Any]) -> dict:
@@ -91,6 +93,7 @@ class Checker:
                 continue
             option = options[names[key]]
             if value is None and nullable(option):
+                clean |= {names[key]: None} if self.keep_null else {}
                 continue
             result = self.value(place.inside(key, option), option, value)
             if result is not NOTHING:
@@ -103,7 +106,10 @@ class Checker:
         rules = {rule: relations[rule] for rule in _RELATIONS if relations.get(rule)}
         if rules and len(self.findings) == before:
             judge = ArgumentSpecValidator({name: {"type": "raw"} for name in options}, **rules)
-            self.findings += [place.finding(text) for text in judge.validate(dict(clean)).error_messages]
+            self.findings += [
+                place.finding(text)
+                for text in judge.validate({key: one for key, one in clean.items() if one is not None}).error_messages
+            ]
         return clean
 
     def value(self, place: Place, option: Mapping[str, Any], value: Any) -> Any:

@@ -1,11 +1,10 @@
 ---
 - name: Configure realms, users, permissions and API tokens
-  baremetal.proxmox.resources:
-    config: "{{ __pve_access_resources }}"
-  delegate_to: "{{ __pve_access_keeper }}"
-  register: pve_access_result
-  no_log: "{{ __pve_access_hidden }}"
+  baremetal.proxmox.step: {name: resources.cluster, only: [access]}
   run_once: true
+  delegate_to: "{{ lookup('baremetal.proxmox.decided', 'resources.keeper') }}"
+  register: pve_access_result
+  no_log: "{{ lookup('baremetal.proxmox.due', 'resources.secret') }}"
 
 - name: Set deprecated results
   ansible.builtin.import_tasks: deprecated.yml

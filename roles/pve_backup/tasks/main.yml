@@ -1,17 +1,12 @@
 ---
 - name: Check the backup configuration
-  ansible.builtin.assert:
-    that: __pve_backup_plan.findings | length == 0
-    fail_msg: "{{ __pve_backup_plan.findings }}"
-    quiet: true
+  baremetal.proxmox.step: {name: backup.inventory}
   run_once: true
 
 - name: Connect the cluster to its backup servers
   ansible.builtin.include_tasks: storages.yml
-  when: pve_backup_storages | length > 0
+  when: lookup('baremetal.proxmox.due', 'backup.servers')
 
 - name: Configure backup jobs
-  baremetal.proxmox.resources:
-    config: "{{ __pve_backup_resources }}"
+  baremetal.proxmox.step: {name: resources.cluster, only: [backup]}
   run_once: true
-  when: pve_backup_jobs is defined

@@ -1,42 +1,33 @@
 ---
 - name: Gather the fingerprints of the backup servers
-  baremetal.proxmox.pbs_info:
-  loop: "{{ __pve_backup_hosts }}"
+  baremetal.proxmox.step: {name: backup.servers, item: "{{ item }}"}
+  loop: "{{ query('baremetal.proxmox.decided', 'backup.servers') }}"
   delegate_to: "{{ item }}"
   run_once: true
   register: __pve_backup_servers
 
 - name: Check which storages can log in
-  baremetal.proxmox.storage_pbs_info:
-    config: "{{ __pve_backup_plan.asked }}"
+  baremetal.proxmox.step: {name: backup.logins}
   run_once: true
   register: __pve_backup_known
 
 - name: Check the backup servers and storages
-  ansible.builtin.assert:
-    that: __pve_backup_plan.findings | length == 0
-    fail_msg: "{{ __pve_backup_plan.findings }}"
-    quiet: true
+  baremetal.proxmox.step: {name: backup.check}
   run_once: true
 
 - name: Create namespaces, users and API tokens on the backup servers
-  baremetal.proxmox.resources:
-    config: "{{ __pve_backup_plan.servers[item] }}"
-  loop: "{{ __pve_backup_hosts }}"
+  baremetal.proxmox.step: {name: backup.accounts, item: "{{ item }}"}
+  loop: "{{ query('baremetal.proxmox.decided', 'backup.accounts') }}"
   delegate_to: "{{ item }}"
   run_once: true
   register: __pve_backup_accounts
-  no_log: "{{ __pve_backup_secret and not ansible_check_mode }}"
+  no_log: "{{ lookup('baremetal.proxmox.due', 'backup.secret') }}"
 
 - name: Configure storages
-  baremetal.proxmox.storage:
-    config: >-
-      {{ pve_backup_storages | baremetal.proxmox.backup_definitions(hostvars=hostvars, user=pve_backup_user,
-         servers=__pve_backup_servers.results, known=__pve_backup_known.storages, accounts=__pve_backup_accounts.results) }}
+  baremetal.proxmox.step: {name: backup.storages}
   run_once: true
-  no_log: "{{ (__pve_backup_secret or __pve_backup_plan.save | length > 0) and not ansible_check_mode }}"
+  no_log: "{{ lookup('baremetal.proxmox.due', 'backup.secret') }}"
 
-- name: Save encryption keys
+- name: Save encryption keys on the controller
   ansible.builtin.include_tasks: keys.yml
-  run_once: true
-  when: __pve_backup_plan.save | length > 0
+  when: lookup('baremetal.proxmox.due', 'backup.cluster_keys')

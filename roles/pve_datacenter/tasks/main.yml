@@ -1,10 +1,7 @@
 ---
 - name: Configure datacenter options, metrics, notifications and replication
-  baremetal.proxmox.resources:
-    config: "{{ __pve_datacenter_resources }}"
+  baremetal.proxmox.step: {name: resources.cluster, only: [datacenter]}
   run_once: true
 
 - name: Configure node options
-  baremetal.proxmox.resources:
-    config: "{{ __pve_datacenter_node }}"
-  when: pve_datacenter_node_options is defined
+  baremetal.proxmox.step: {name: node_options.node, only: [datacenter]}

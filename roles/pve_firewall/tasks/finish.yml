@@ -1,13 +1,16 @@
 ---
 - name: Remove unlisted aliases, IP sets and security groups
-  baremetal.proxmox.resources:
-    config:
-      firewall_alias: "{{ __pve_firewall_aliases }}"
-      firewall_ipset: "{{ __pve_firewall_ipsets }}"
-      firewall_group: "{{ __pve_firewall_groups }}"
+  baremetal.proxmox.step: {name: firewall.unlisted}
   run_once: true
-  when: pve_firewall_state == 'overridden'
 
 - name: Configure cluster options
-  ansible.builtin.include_tasks: options.yml
-  when: pve_firewall_options is defined
+  baremetal.proxmox.step: {name: firewall.options}
+  run_once: true
+  register: __pve_firewall
+
+- name: Reconnect through the firewall
+  baremetal.proxmox.step: {name: firewall.confirm}
+
+- name: Keep the firewall enabled
+  baremetal.proxmox.step: {name: firewall.keep}
+  run_once: true

@@ -1,13 +1,10 @@
 ---
 - name: Configure aliases, IP sets, security groups and cluster rules
-  baremetal.proxmox.resources:
-    config: "{{ __pve_firewall_resources }}"
+  baremetal.proxmox.step: {name: resources.cluster, only: [firewall]}
   run_once: true
 
 - name: Configure the rules and options of the node
-  baremetal.proxmox.resources:
-    config: "{{ __pve_firewall_node }}"
-  when: pve_firewall_node_rules is defined or pve_firewall_node_options is defined
+  baremetal.proxmox.step: {name: node_options.node, only: [firewall]}
 
 - name: Remove unlisted items and configure the cluster options
-  ansible.builtin.include_tasks: finish.yml
+  ansible.builtin.import_tasks: finish.yml

@@ -1,8 +1,8 @@
 ---
 - name: Configure fencing
   ansible.builtin.include_tasks: fencing.yml
-  when: __pve_ha_wanted and 'fencing' not in __pve_settled | default([])
+  when: lookup('baremetal.proxmox.due', 'fencing')
 
-- name: Configure HA resources and their placement
-  ansible.builtin.include_tasks: converge.yml
-  when: __pve_ha_wanted or pve_ha_shutdown_policy is defined
+- name: Configure the shutdown policy, HA resources and their placement
+  baremetal.proxmox.step: {name: ha.resources}
+  run_once: true

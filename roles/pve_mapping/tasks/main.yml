@@ -1,5 +1,4 @@
 ---
 - name: Configure hardware mappings
-  baremetal.proxmox.resources:
-    config: "{{ __pve_mapping_resources }}"
+  baremetal.proxmox.step: {name: resources.cluster, only: [mapping]}
   run_once: true

@@ -1,5 +1,4 @@
 ---
 - name: Configure software-defined networks
-  baremetal.proxmox.resources:
-    config: "{{ __pve_sdn_resources }}"
+  baremetal.proxmox.step: {name: resources.cluster, only: [sdn]}
   run_once: true

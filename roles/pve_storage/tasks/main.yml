@@ -1,9 +1,8 @@
 ---
 - name: Use the disks of the node
   ansible.builtin.include_tasks: disks.yml
-  when: pve_storage_local | length > 0
+  when: lookup('baremetal.proxmox.due', 'storage.survey')
 
 - name: Configure storages
-  baremetal.proxmox.resources:
-    config: "{{ __pve_storage_resources }}"
+  baremetal.proxmox.step: {name: resources.cluster, only: [storage]}
   run_once: true

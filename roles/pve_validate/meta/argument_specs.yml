@@ -20,6 +20,10 @@ argument_specs:
       pve_plan_file:
         type: str
         description: File on the controller to which C(plan.yml) writes its plan as JSON.
+      pve_plan_approved:
+        type: str
+        description: >-
+          A file that C(plan.yml) has written. C(site.yml) stops before its first change if it would do anything else.
       pve_plan_fail:
         type: bool
         default: false

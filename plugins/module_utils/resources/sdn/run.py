@@ -12,7 +12,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import Client
-from ...core.changes import Change, Present, Wanted, read_wanted, refuse
+from ...core.changes import Change, Present, Wanted, outcome, read_wanted, refuse
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError, Refused
 from ...core.findings import Finding, listed, missing
@@ -270,5 +270,6 @@ def _missing(items: checks.Items) -> Iterator[checks.Problem]:
 
 def _summaries(changes: list[tuple[str, Change]]) -> list[dict[str, Any]]:
     return [
-        Declared({"table": option, **change.summary()}, TABLES[option].effects(change)) for option, change in changes
+        Declared({"table": option, **change.summary()}, TABLES[option].effects(change), outcome(TABLES[option], change))
+        for option, change in changes
     ]

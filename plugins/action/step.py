@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+from ansible.executor import module_common
+from ansible.plugins.action import ActionBase
+
+from ..module_utils.core import wording
+from ..module_utils.core.errors import ProxmoxError
+from ..plugin_utils.phases.context import Data, Run
+from ..plugin_utils.phases.model import Call, Step
+from ..plugin_utils.plan import tasks
+from ..plugin_utils.validation.inventory import plain
+
+SPEC = {"name": {"type": "str", "required": True}, "item": {"type": "raw"}, "only": {"type": "list", "elements": "str"}}
+
+
+class ActionModule(ActionBase):
+    """Makes the calls of a step as if each was the module of this task."""
+
+    TRANSFERS_FILES = False
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        given, variables = plain(self.validate_argument_spec(SPEC)[1]), task_vars or {}
+        run = Run(variables, self._loader, check_mode=self._task.check_mode, only=given["only"])
+        try:
+            task = tasks.task(run, given["name"])
+        except (ProxmoxError, AnsibleFilterError) as error:
+            return {"failed": True, "changed": False, "msg": str(error)}
+        if task.problems:
+            return {"failed": True, "changed": False, "msg": "\n".join(task.problems)}
+        result: dict[str, Any] = {}
+        done: list[str] = []
+        calls = [one for one in task.calls if given["item"] in (None, one.key)]
+        for call in (one for one in calls if one.changes or task.step.checkable or not run.check_mode):
+            answer = self._make(task.step, call, variables)
+            done += _done(task.step, call, answer)
+            result |= {**answer, **call.returns, "changed": bool(result.get("changed") or answer.get("changed"))}
+            if answer.get("failed") or answer.get("unreachable"):
+                result["msg"] = "\n".join([str(answer.get("msg", "")), *(f"Already done: {line}" for line in done)])
+                return result
+        if notes := [*task.notes, *result.get("notes", ())]:
+            result |= {"notes": notes, **({} if task.calls else {"_ansible_verbose_always": True})}
+        if not result:
+            return {"changed": False, **({"skipped": True} if task.step.module else {})}
+        return {**result, "done": done, **({"changed": False} if task.step.reads else {})}
+
+    def _make(self, step: Step, call: Call, variables: dict[str, Any]) -> Data:
+        if not step.module or (self._task.check_mode and not step.checkable):
+            return {"changed": bool(call.changes)}
+        own = "." not in step.module
+        task = self._task.copy()
+        task.action = f"baremetal.proxmox.{step.module}" if own else step.module
+        task.args = self._with_defaults(task.action, dict(call.arguments))
+        actions = self._shared_loader_obj.action_loader
+        usual = "baremetal.proxmox.node_module" if own else "ansible.legacy.normal"
+        action = actions.get(
+            task.action if actions.has_plugin(task.action) else usual,
+            task=task,
+            connection=self._connection,
+            play_context=self._play_context,
+            loader=self._loader,
+            templar=self._templar,
+            shared_loader_obj=self._shared_loader_obj,
+        )
+        answer = dict(action.run(task_vars=variables))
+        if not own:
+            # see untrusted_results.py
+            answer = {key: value for key, value in answer.items() if key not in ("ansible_facts", "ansible_stats")}
+        return answer
+
+    def _with_defaults(self, module: str, arguments: dict[str, Any]) -> dict[str, Any]:
+        """The keyword module_defaults, as Ansible's own action C(package) applies it in each release."""
+        task = self._task
+        if hasattr(module_common, "_apply_action_arg_defaults"):
+            return dict(module_common._apply_action_arg_defaults(module, task, arguments, self._templar))
+        groups = task._parent._play._action_groups
+        apply = module_common.get_action_args_with_defaults
+        return dict(apply(module, arguments, task.module_defaults, self._templar, action_groups=groups))
+
+
+def _done(step: Step, call: Call, answer: Data) -> list[str]:
+    """In the words of the plan."""
+    if not answer.get("changed") or step.reads or (step.part_of and call.changes is None):
+        return []
+    if answer.get("failed"):
+        return list(wording.changes(answer, step.module)) if "modules" in answer or "changes" in answer else []
+    if call.changes is not None:
+        return list(map(str, call.changes))
+    return list(wording.changes(answer if step.module == "resources" else {"modules": {step.module: answer}}))

@@ -1,0 +1,92 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(certificate)."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..api.client import Client
+from ..core.errors import NotInstalled
+from ..node.certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
+from ..node.pem import KeyPair, blocks, gaps, read_pair
+
+ARGUMENTS: dict[str, Any] = {
+    "state": {"type": "str", "choices": ["own", "acme", "absent"], "default": "own"},
+    "certificate": {"type": "str"},
+    "key": {"type": "str", "no_log": True},
+    "domains": {"type": "list", "elements": "str"},
+    "min_days": {"type": "int", "default": 30},
+    "force": {"type": "bool", "default": False},
+    "revoke": {"type": "bool", "default": False},
+    "timeout": {"type": "int", "default": 900},
+}
+
+
+def compare(module: AnsibleModule) -> dict[str, Any]:
+    return converge(module, Client.from_module, Endpoint.from_params(module.params))
+
+
+def converge(module: AnsibleModule, connect: Callable[[AnsibleModule], Client], endpoint: Endpoint) -> dict[str, Any]:
+    params, now = module.params, time.time()
+    pair = None
+    if params["state"] == "own":
+        # a key in the wrong option must not appear in the error
+        module.no_log_values.update(blocks(params["certificate"], "PRIVATE KEY"))
+        pair = read_pair(params["certificate"], params["key"], now)
+        for warning in gaps(pair.chain):
+            module.warn(warning)
+        if (days := int((pair.chain[0].notafter - now) / DAY)) < params["min_days"]:
+            module.warn(f"certificate: expires in {days} days.")
+    client = connect(module)
+    try:
+        if not client.installed:
+            return _before_installation(module, pair)
+        node = NodeCertificate(client, endpoint, timeout=float(params["timeout"]), warn=module.warn)
+        before = node.current()
+        plan = _plan(module, node, pair, before, now)
+        if plan is None:
+            return _result(None, before, before)
+        return _result(plan, before, dict(plan.after) if module.check_mode else node.apply(plan, pair))
+    finally:
+        client.close()
+
+
+def _plan(
+    module: AnsibleModule, node: NodeCertificate, pair: KeyPair | None, before: Any, now: float
+) -> CertificateChange | None:
+    params = module.params
+    if pair:
+        return node.plan_upload(pair, before)
+    if params["state"] == "acme":
+        wanted = (params["domains"], params["min_days"], params["force"])
+        return node.plan_acme(*wanted, before, now, module.check_mode)
+    return CertificateChange("revoke" if params["revoke"] else "remove", "state is absent", {}) if before else None
+
+
+def _before_installation(module: AnsibleModule, pair: KeyPair | None) -> dict[str, Any]:
+    if not module.check_mode:
+        raise NotInstalled("Proxmox VE is not installed on this machine.", hint="Install it first (role pve_host).")
+    if module.params["state"] == "absent":
+        return _result(None, {}, {})
+    after = predicted_fields(pair) if pair else {"san": sorted(module.params["domains"] or ())}
+    return _result(
+        CertificateChange("upload" if pair else "order", "the node has no custom certificate", after), {}, after
+    )
+
+
+def _result(plan: CertificateChange | None, before: dict[str, Any], after: dict[str, Any]) -> dict[str, Any]:
+    action = {"action": plan.action, "reason": plan.reason} if plan else {"action": "none"}
+    return {
+        "changed": plan is not None,
+        **action,
+        "before": before,
+        "after": after,
+        "diff": {"before": before, "after": after},
+    }

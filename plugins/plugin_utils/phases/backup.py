@@ -1,0 +1,124 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Backup jobs, and storages on backup servers with their accounts and encryption keys."""
+
+from __future__ import annotations
+
+import base64
+import os
+from typing import Any
+
+from ...filter.backup_definitions import backup_definitions
+from ...filter.backup_plan import backup_plan
+from ...filter.backup_stagger import backup_stagger
+from ...module_utils.core.effects import Change
+from .context import Data, Host, cached
+from .model import Call, Phase, Problem, Unknown, Work
+
+PHASE = Phase("backup", title="resources")
+
+
+def modules(host: Host) -> Data:
+    options = host.values.pick(config="pve_backup_jobs", state="pve_backup_jobs_state")
+    if "config" in options and (window := host.values["pve_backup_window"]):
+        options["config"] = backup_stagger(options["config"], **window)
+    return {"backup_job": options}
+
+
+def _names(host: Host) -> list[str]:
+    return list(dict.fromkeys(one["host"] for one in host.values["pve_backup_storages"]))
+
+
+def _inventory(host: Host) -> dict[str, Any]:
+    return {
+        "config": host.values["pve_backup_storages"],
+        "hostvars": {name: host.run.host(name).values for name in (host.name, *_names(host)) if host.run.knows(name)},
+        "user": host.values["pve_backup_user"],
+        "decrypt": host.run.decrypt,
+    }
+
+
+def _state(host: Host) -> dict[str, Any]:
+    """The comparison does not try to log in: a storage that is active can, and C(check) says so of the others."""
+    if not host.run.planning:
+        found = host.result("__pve_backup_servers").get("results", [])
+        return {"servers": found, "known": host.result("__pve_backup_known").get("storages")}
+    apis = {name: host.run.host(name).node.get("api", {}) for name in _names(host)}
+    return {
+        "servers": [{"item": name, "fingerprint": api.get("backup_fingerprint")} for name, api in apis.items()],
+        "known": {one["storage"]: {**one, "secret": "works", "defined": True} for one in host.node.get("storage", ())},
+    }
+
+
+@cached
+def _plan(host: Host) -> Data:
+    return dict(backup_plan(host=host.name, **_inventory(host), **_state(host)))
+
+
+@PHASE.decision
+def secret(host: Host) -> bool:
+    """Whether the results have new tokens or keys."""
+    return not host.run.check_mode and bool(_plan(host)["new"] or _plan(host)["save"])
+
+
+@PHASE.step(reads=True)
+def inventory(host: Host) -> Work:
+    return map(Problem, backup_plan(host=host.name, **_inventory(host))["findings"])
+
+
+@PHASE.step("pbs_info", reads=True)
+def servers(host: Host) -> Work:
+    return (Call(on=name) for name in _names(host))
+
+
+@PHASE.step("storage_pbs_info", reads=True)
+def logins(host: Host) -> Work:
+    yield Call({"config": _plan(host)["asked"]})
+
+
+@PHASE.step(once=True)
+def check(host: Host) -> Work:
+    yield from map(Problem, _plan(host)["findings"])
+    if host.run.planning:
+        wanted = {one["storage"] for one in host.values["pve_backup_storages"]}
+        inactive = [one["storage"] for one in host.node.get("storage", ()) if one["error"] and one["storage"] in wanted]
+        yield from (Unknown(f"connect the storage {name}") for name in inactive)
+        yield from (Unknown(f"accounts on {name}") for name in _names(host) if name not in host.run.play)
+
+
+@PHASE.step("resources", once=True, delegates=True, after=["backup.check"])
+def accounts(host: Host) -> Work:
+    return (Call({"config": config}, on=name) for name, config in _plan(host)["servers"].items())
+
+
+@PHASE.step("storage", once=True, after=["backup.check"])
+def storages(host: Host) -> Work:
+    if _names(host) and not _plan(host)["findings"]:
+        made = [] if host.run.planning else host.result("__pve_backup_accounts").get("results", [])
+        yield Call({"config": backup_definitions(**_inventory(host), **_state(host), accounts=made)})
+
+
+@PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)
+def cluster_keys(host: Host) -> Work:
+    return (
+        Call({"src": f"/etc/pve/priv/storage/{one['storage']}.enc"}, item=one["storage"]) for one in _plan(host)["save"]
+    )
+
+
+@PHASE.step("ansible.builtin.file", part_of="backup.key_files", checkable=False)
+def key_directories(host: Host) -> Work:
+    paths = {os.path.dirname(one["path"]) for one in _plan(host)["save"]}
+    return (
+        Call({"path": path, "state": "directory", "mode": "0700"}) for path in sorted(paths) if not os.path.exists(path)
+    )
+
+
+@PHASE.step("ansible.builtin.copy", once=True, leaf=True, checkable=False)
+def key_files(host: Host) -> Work:
+    keys = {one["item"]: one.get("content") for one in host.result("__pve_backup_keys").get("results", ())}
+    for one in _plan(host)["save"]:
+        change = Change("save", f"the encryption key of {one['storage']} on the controller as {one['path']}")
+        content = "" if host.run.check_mode else base64.b64decode(keys[one["storage"]]).decode()
+        yield Call({"content": content, "dest": one["path"], "mode": "0600", "force": False}, [change])

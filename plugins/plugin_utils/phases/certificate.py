@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The certificate of the web interface: from ACME, from the inventory, or from the CA of the cluster."""
+
+from __future__ import annotations
+
+from ...filter.acme_options import acme_options
+from .context import Data, Host
+from .model import Call, Phase, Work
+
+PHASE = Phase("certificate")
+
+
+def _acme(host: Host, state: str) -> Work:
+    values = host.values
+    if "pve_certificate_accounts" in values or "pve_certificate_plugins" in values:
+        accounts = values.pick(config="pve_certificate_accounts", allow_remove="pve_certificate_allow_remove")
+        plugins = values.pick(config="pve_certificate_plugins")
+        yield Call(
+            {"config": {"acme_account": {**accounts, "state": state}, "acme_plugin": {**plugins, "state": state}}}
+        )
+
+
+def node_options(host: Host) -> Data:
+    values = host.values
+    if "pve_certificate_domains" not in values:
+        return {}
+    return dict(acme_options(values["pve_certificate_domains"], values["pve_certificate_account"]))
+
+
+@PHASE.step("resources", once=True, leaf=True)
+def accounts(host: Host) -> Work:
+    state = host.values["pve_certificate_state"]
+    return _acme(host, "replaced" if state == "overridden" else state)
+
+
+@PHASE.step("node_options", leaf=True)
+def domains(host: Host) -> Work:
+    if options := node_options(host):
+        yield Call({"config": options})
+
+
+@PHASE.step("certificate", leaf=True, after=["certificate.domains"])
+def order(host: Host) -> Work:
+    if names := [one["domain"] for one in host.values.get("pve_certificate_domains", ())]:
+        yield Call({"state": "acme", "domains": names, "min_days": host.values["pve_certificate_min_days"]})
+
+
+@PHASE.step("certificate", leaf=True)
+def custom(host: Host) -> Work:
+    if "pve_certificate_pem" in host.values:
+        names = {
+            "certificate": "pve_certificate_pem",
+            "key": "pve_certificate_key",
+            "min_days": "pve_certificate_min_days",
+        }
+        yield Call(host.values.pick(**names))
+
+
+@PHASE.step("certificate", leaf=True)
+def removal(host: Host) -> Work:
+    if host.values["pve_certificate_absent"]:
+        yield Call({"state": "absent"})
+
+
+@PHASE.step("resources", once=True, leaf=True, after=["certificate.domains"])
+def unlisted(host: Host) -> Work:
+    """Plugins and accounts in use cannot be removed, so this comes after the domains."""
+    if host.values["pve_certificate_state"] == "overridden":
+        yield from _acme(host, "overridden")

@@ -1,0 +1,121 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a phase knows about a host: its typed values, and what earlier tasks have registered."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from functools import cached_property, wraps
+from typing import Any, TypeVar
+
+from ansible.parsing.dataloader import DataLoader
+
+from ..validation.inventory import plain
+from ..validation.values import Values
+
+# The result of a module, or its options
+Data = Mapping[str, Any]
+Result = TypeVar("Result")
+# Registered results of node_info: by the comparison, by the current phase, and by its first host for hosts outside the play
+SEEN, READ, OTHERS = "__pve_seen", "__pve_read", "__pve_others"
+# What the hosts of a play have in common, and hostvars lacks
+_OF_PLAY = ("hostvars", "omit", "ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "ansible_limit")
+
+
+class Run:
+    """One task's view of the run.
+
+    C(planning): the steps are only described. C(only): the phases whose resources are wanted, None for all. C(current): what
+    the comparison has read still holds. C(idle): it has found nothing to do.
+    """
+
+    def __init__(
+        self, variables: Data, loader: DataLoader, *, check_mode: bool = False, only: Sequence[str] | None = None
+    ) -> None:
+        self.variables, self.loader, self.check_mode, self.only = variables, loader, check_mode, only
+        self.planning = self.current = self.idle = False
+        self.own = Host(self, str(variables.get("inventory_hostname", "localhost")), variables)
+        self._hosts = {self.own.name: self.own}
+
+    @cached_property
+    def play(self) -> list[str]:
+        """The hosts of the play that have not failed."""
+        return list(map(str, self.variables["ansible_play_hosts"]))
+
+    @property
+    def limited(self) -> bool:
+        return "ansible_limit" in self.variables
+
+    def knows(self, name: str) -> bool:
+        return name in self.variables["hostvars"]
+
+    def host(self, name: str) -> Host:
+        if name not in self._hosts:
+            shared = {key: self.variables[key] for key in self.variables if key in _OF_PLAY or _lists_members(key)}
+            own = self.variables["hostvars"].raw_get(name) if self.knows(name) else {"inventory_hostname": name}
+            self._hosts[name] = Host(self, name, {**own, **shared})
+        return self._hosts[name]
+
+    @cached_property
+    def nodes(self) -> list[str]:
+        """The whole group, regardless of --limit."""
+        return self._group("pve")
+
+    @cached_property
+    def servers(self) -> list[str]:
+        return self._group("pbs")
+
+    def _group(self, name: str) -> list[str]:
+        groups, pattern = self.variables["groups"], self.own.values.get(f"{name}_hosts", name)
+        if pattern == name or pattern in groups:
+            return list(map(str, groups.get(pattern, ())))
+        return list(self.own.values.evaluate(f"query('ansible.builtin.inventory_hostnames', {name}_hosts)"))
+
+    def decrypt(self, path: str) -> str:
+        """The plain text of a file in a vault."""
+        return str(self.loader._get_file_contents(path)[0].decode())
+
+
+def _lists_members(variable: str) -> bool:
+    return variable.startswith("pve_") and variable.endswith("_members")
+
+
+class Host:
+    def __init__(self, run: Run, name: str, variables: Data) -> None:
+        self.run, self.name, self._variables = run, name, variables
+        self.memory: dict[object, Any] = {}
+
+    @cached_property
+    def values(self) -> Values:
+        return Values(self.name, self._variables, self.run.loader)
+
+    def result(self, variable: str) -> Data:
+        """Empty if the task has not run. It is never templated."""
+        if variable not in self.memory:
+            found = plain(self._variables.get(variable))
+            self.memory[variable] = found if isinstance(found, dict) and not found.get("skipped") else {}
+        return dict(self.memory[variable])
+
+    @property
+    def node(self) -> Data:
+        """The newest answer of node_info. Empty if the host has not answered."""
+        if self.name not in self.run.play and self is not self.run.own:
+            answers = self.run.host(self.run.play[0]).result(OTHERS).get("results", ())
+            return next((one.get("node", {}) for one in answers if one.get("item") == self.name), {})
+        found = self.result(SEEN) if self.run.planning else self.result(READ) or self.result(SEEN)
+        return dict(found.get("node", {}))
+
+
+def cached(function: Callable[[Host], Result]) -> Callable[[Host], Result]:
+    """For what several steps of a host have in common."""
+
+    @wraps(function)
+    def once(host: Host) -> Result:
+        if function not in host.memory:
+            host.memory[function] = function(host)
+        found: Result = host.memory[function]
+        return found
+
+    return once

@@ -1,0 +1,55 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The firewall of the cluster and of its nodes. It is enabled last, and stays so only if the controller gets through."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .context import Data, Host
+from .model import Call, Phase, Work
+
+PHASE = Phase("firewall", title="resources")
+_OBJECTS = {"firewall_alias": "aliases", "firewall_ipset": "ipsets", "firewall_group": "groups"}
+
+
+def _options(host: Host, variable: str) -> dict[str, Any]:
+    names = {"state": "pve_firewall_state", "allow_lockout": "pve_firewall_allow_lockout"}
+    return dict(host.values.pick(config=f"pve_firewall_{variable}", **names))
+
+
+def modules(host: Host) -> Data:
+    """Unlisted objects are removed after the rules of the nodes, which may use them."""
+    kept = {"state": "replaced"} if host.values["pve_firewall_state"] == "overridden" else {}
+    objects = {module: _options(host, variable) | kept for module, variable in _OBJECTS.items()}
+    return {**objects, "firewall_rule": _options(host, "rules")}
+
+
+def node_modules(host: Host) -> Data:
+    return {"firewall_node_rule": _options(host, "node_rules"), "firewall_node_options": _options(host, "node_options")}
+
+
+@PHASE.step("resources", once=True, leaf=True, after=["resources.cluster", "node_options.node"])
+def unlisted(host: Host) -> Work:
+    if host.values["pve_firewall_state"] == "overridden":
+        yield Call({"config": {module: _options(host, variable) for module, variable in _OBJECTS.items()}})
+
+
+@PHASE.step("firewall_options", once=True, leaf=True)
+def options(host: Host) -> Work:
+    """A firewall that this enables turns itself off after 60 seconds."""
+    if "config" in (given := _options(host, "options")):
+        yield Call({**given, "config": {"trial": True, **given["config"]}})
+
+
+@PHASE.step("firewall_confirm", reads=True)
+def confirm(host: Host) -> Work:
+    if host.result("__pve_firewall").get("after", {}).get("trial"):
+        yield Call()
+
+
+@PHASE.step("firewall_options", part_of="firewall.options", checkable=False)
+def keep(host: Host) -> Work:
+    return (Call(_options(host, "options")) for _call in confirm(host))

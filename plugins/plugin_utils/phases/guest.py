@@ -1,0 +1,128 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Guests: their addresses in NetBox, their options for the modules, and the templates that are converted last."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ...filter.guest_items import guest_items
+from ...module_utils.core.effects import DESTROYS, Change
+from ...module_utils.core.wording import changes_in
+from .context import Data, Host, cached
+from .model import Call, Phase, Work
+
+RESERVATION = Phase("reservation", tags=["guest"], title="resources")
+RELEASE = Phase("release", tags=["guest"], title="resources")
+TEMPLATES = Phase("templates", tags=["guest"])
+KINDS = ("container", "vm")
+_RESERVED, _GATHERED = "__pve_guest_reserved", "__pve_guest_gathered"
+
+
+def _items(host: Host, **more: Any) -> Data:
+    values = host.values
+    made = host.result("__pve_guest_result") or host.result("pve_access_result")
+    names = {name: f"pve_guest_{name}" for name in ("images", "defaults", "storages", "pairs", "state")}
+    found = guest_items(
+        **values.pick(guests="pve_guests", networks="pve_networks", numbers="pve_guest_vmid", **names),
+        created=made.get("modules", {}).get("vm", {}).get("created", []),
+        addresses=host.result(_RESERVED).get("addresses") if "pve_guest_netbox" in values else {},
+        **more,
+    )
+    return dict(found)
+
+
+@cached
+def items(host: Host) -> Data:
+    return _items(host)
+
+
+def modules(host: Host) -> Data:
+    values, found = host.values, items(host)
+    how = values.pick(state="pve_guest_state", allow_remove="pve_guest_remove")
+    guests = {
+        kind: {
+            "config": [*found[kind], *values[f"pve_guest_{kind}s"]],
+            # the phase templates creates them
+            "keep": [str(one["vmid"]) for one in found["late"][kind]],
+            **how,
+        }
+        for kind in KINDS
+    }
+    # without the state: it says what happens to guests, and the list of images is never complete
+    return {"guest_image": {"config": values["pve_guest_images"]}, **guests}
+
+
+def _netbox(host: Host) -> Data:
+    return dict(host.values.pick(netbox="pve_guest_netbox", cluster="pve_cluster_name"))
+
+
+@RESERVATION.step("guest_address", reads=True)
+def survey(host: Host) -> Work:
+    """In check mode."""
+    if "pve_guest_netbox" in host.values:
+        names = {"defaults": "pve_guest_defaults", "state": "pve_guest_state", "allow_remove": "pve_guest_remove"}
+        yield Call({**_netbox(host), **host.values.pick(guests="pve_guests", networks="pve_networks", **names)})
+
+
+@RESERVATION.step("guest_address", once=True)
+def reserve(host: Host) -> Work:
+    """The module runs on the controller, so the comparison has asked it beforehand."""
+    if not host.run.planning:
+        yield from survey(host)
+    elif found := list(changes_in(host.result(_RESERVED), "guest_address")):
+        yield Call(changes=found)
+
+
+def _gather(guests: Sequence[Data]) -> Work:
+    if guests:
+        yield Call({"config": {kind: {"config": guests, "state": "gathered"} for kind in KINDS}})
+
+
+def _gathered(host: Host) -> list[Data]:
+    return [one for part in host.result(_GATHERED).get("modules", {}).values() for one in part["gathered"]]
+
+
+@RELEASE.step("resources", reads=True, checkable=False)
+def remaining(host: Host) -> Work:
+    """pve_guest_vms and pve_guest_containers may list them."""
+    return _gather(host.result(_RESERVED).get("unused", ()))
+
+
+@RELEASE.step("guest_address", once=True, leaf=True)
+def addresses(host: Host) -> Work:
+    kept = set() if host.run.check_mode else {str(one["vmid"]) for one in _gathered(host)}
+    if names := [one["name"] for one in host.result(_RESERVED).get("unused", ()) if str(one["vmid"]) not in kept]:
+        changes = [Change("release", f"the address of {name}", (DESTROYS,)) for name in names]
+        yield Call({**_netbox(host), "release": names}, changes)
+
+
+@TEMPLATES.step("resources", reads=True)
+def converted(host: Host) -> Work:
+    return _gather([{"vmid": str(one["vmid"])} for one in items(host)["hosts"] if one["template"]])
+
+
+def _ready(host: Host) -> Iterator[int]:
+    """A conversion cannot be undone, so it requires that this run has installed the packages."""
+    yield from (one["vmid"] for one in _gathered(host) if one.get("template"))
+    for one in items(host)["hosts"]:
+        result = host.run.host(host_name(one)).result("__guest_system")
+        if "files" in result and not result.get("failed"):
+            yield one["vmid"]
+
+
+def host_name(system: Data) -> str:
+    return f"{system['name']}-{system['vmid']}"
+
+
+@TEMPLATES.step("resources", once=True, leaf=True, after=["resources.cluster"])
+def finish(host: Host) -> Work:
+    late = items(host)["late"]
+    # check mode installs nothing, and predicts a run that succeeds
+    if any(late.values()) and (host.run.limited or not host.run.check_mode):
+        late = _items(host, ready=list(_ready(host)))["late"]
+    if any(late.values()):
+        yield Call({"config": {kind: {"config": late[kind]} for kind in KINDS}})

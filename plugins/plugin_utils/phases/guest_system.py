@@ -1,0 +1,84 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Packages and shared addresses inside the guests, over SSH."""
+
+from __future__ import annotations
+
+import re
+
+from . import guest
+from .context import SEEN, Data, Host
+from .model import Call, Phase, Problem, Work
+
+DISCOVERY = Phase("guests", tags=["guest"], asks=lambda host: {"guests": vmids(host)})
+PHASE = Phase("guest_system", hosts="guests", tags=["guest"])
+_FOUND = "__pve_guest_found"
+
+
+def vmids(host: Host) -> list[int]:
+    return [one["vmid"] for one in guest.items(host)["hosts"]]
+
+
+@DISCOVERY.step("node_info", reads=True)
+def keys(host: Host) -> Work:
+    if not host.run.idle and vmids(host):
+        yield Call({"gather": ["guest_keys", "api"], "guests": vmids(host)})
+
+
+@DISCOVERY.step(reads=True)
+def answered(host: Host) -> Work:
+    node = host.result(_FOUND).get("node")
+    if node and node["proxmox"]["installed"] and node["api"]["error"]:
+        yield Problem(f"{host.name}: {node['api']['error']}")
+
+
+@DISCOVERY.decision
+def running(host: Host) -> list[Data]:
+    """What add_host needs for each."""
+    systems = guest.items(host)["hosts"]
+    if not systems:
+        return []
+    answers = [one.result(_FOUND) or one.result(SEEN) for one in map(host.run.host, host.run.play)]
+    known = {one["vmid"]: one["host_key"] for answer in answers for one in answer.get("node", {}).get("guest_keys", ())}
+    ssh = host.values.evaluate(
+        "lookup('ansible.builtin.config', 'ssh_args', plugin_type='connection', plugin_name='ssh')"
+    )
+    return [
+        {
+            **one,
+            "host": guest.host_name(one),
+            "timezone": host.values.get("pve_host_timezone") if one["timezone"] == "host" else one["timezone"],
+            "ssh_args": ssh + _trust(known[one["vmid"]]),
+        }
+        for one in systems
+        if one["vmid"] in known
+    ]
+
+
+def _trust(key: object) -> str:
+    """A node must not choose other words of this command."""
+    return f' -o "KnownHostsCommand=/bin/echo %H {re.sub("[^A-Za-z0-9+/= -]", "", str(key))}"' if key else ""
+
+
+@PHASE.step("guest_system", leaf=True)
+def system(host: Host) -> Work:
+    values = host.values
+    options = values.pick(
+        **{name: f"guest_system_{name}" for name in ("packages", "pairs", "template")}, port="ansible_port"
+    )
+    yield Call(options | (values.pick(timezone="guest_system_timezone") if values["guest_system_timezone"] else {}))
+
+
+@PHASE.step(reads=True)
+def shared(host: Host) -> Work:
+    for address in (pair["address"] for pair in host.values["guest_system_pairs"]):
+        owners = [
+            name for name in host.run.play if address in host.run.host(name).result("__guest_system").get("shared", ())
+        ]
+        if len(owners) > 1:
+            yield Problem(
+                f"{address} is on {' and '.join(owners)} at the same time. Allow VRRP (IP protocol 112) between them in their"
+                " firewalls."
+            )

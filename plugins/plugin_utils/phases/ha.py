@@ -1,0 +1,55 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""High availability: a watchdog on every node, then the resources and their placement."""
+
+from __future__ import annotations
+
+from ...filter.ha_fencing import ha_fencing
+from .context import Data, Host
+from .model import Call, Note, Phase, Problem, Work
+
+FENCING, PHASE = Phase("fencing", tags=["ha"]), Phase("ha")
+
+
+def _wanted(host: Host) -> bool:
+    """Lists that are not set are not managed."""
+    lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement")
+    return any(lists.values()) or (bool(lists) and host.values["pve_ha_state"] == "overridden")
+
+
+def datacenter_options(host: Host) -> Data:
+    policy = host.values.pick(shutdown_policy="pve_ha_shutdown_policy")
+    return {"ha": policy} if policy else {}
+
+
+@FENCING.step("node_settings", leaf=True)
+def watchdog(host: Host) -> Work:
+    if _wanted(host):
+        yield Call({"config": {"watchdog": host.values["pve_ha_watchdog"]}}, comparison={"reboots": False})
+
+
+@FENCING.step("node_info", reads=True)
+def read(host: Host) -> Work:
+    if _wanted(host):
+        yield Call({"gather": ["host"]})
+
+
+@FENCING.step(leaf=True)
+def check(host: Host) -> Work:
+    if _wanted(host):
+        found = ha_fencing({host.name: host.node["watchdogs"]}, {host.name: host.values["pve_ha_watchdog"]})
+        # Proxmox VE loads the watchdog, and may not be installed yet
+        early = not host.node["proxmox"]["installed"] if host.run.planning else host.run.check_mode
+        if host.values["pve_ha_watchdog_check"] and not early:
+            yield from map(Problem, found["findings"])
+        yield from map(Note, found["notes"])
+
+
+@PHASE.step("resources", once=True, leaf=True, after=["resources.cluster"])
+def resources(host: Host) -> Work:
+    policy = datacenter_options(host)
+    if policy or _wanted(host):
+        lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement", state="pve_ha_state")
+        yield Call({"config": {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}})

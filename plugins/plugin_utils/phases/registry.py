@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The phases of site.yml in their order, and those of the other playbooks."""
+
+from __future__ import annotations
+
+from . import backup, certificate, firewall, guest, guest_system, ha, resources, storage
+from .model import Phase
+
+SITE: tuple[Phase, ...] = (
+    certificate.PHASE,
+    storage.PHASE,
+    backup.PHASE,
+    guest.RESERVATION,
+    resources.CLUSTER,
+    guest.RELEASE,
+    resources.NODE,
+    firewall.PHASE,
+    ha.FENCING,
+    ha.PHASE,
+    guest_system.DISCOVERY,
+    guest_system.PHASE,
+    guest.TEMPLATES,
+)
+# They are not planned: they only read, or belong to other playbooks
+OTHER: tuple[Phase, ...] = ()
+
+STEPS = {name: step for phase in SITE for name, step in phase.steps.items()}
+POSITION = {name: number for number, name in enumerate(STEPS)}

@@ -1,0 +1,115 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the API of the cluster configures, in one call, so that the order follows what refers to what."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ansible.module_utils.compat.version import LooseVersion
+from ansible.release import __version__
+
+from . import backup, certificate, firewall, guest, ha, storage
+from .context import Data, Host
+from .model import Call, Phase, Unknown, Work
+
+
+def _lists(host: Host, role: str, /, **variables: str) -> dict[str, dict[str, Any]]:
+    """A list that is not set is not managed."""
+    return {
+        module: host.values.pick(config=f"pve_{role}_{name}", state=f"pve_{role}_state")
+        for module, name in variables.items()
+    }
+
+
+def _plurals(*modules: str) -> dict[str, str]:
+    return {module: f"{module}s" for module in modules}
+
+
+def _including(options: dict[str, Any], others: Data) -> None:
+    """Settings whose variable belongs to another role, so that the state C(replaced) keeps them."""
+    if "config" in options:
+        options["config"] = {**options["config"], **others}
+
+
+def _mapping(host: Host) -> Data:
+    return _lists(host, "mapping", hardware_mapping="resources")
+
+
+def _access(host: Host) -> Data:
+    return _lists(
+        host, "access", **_plurals("realm", "realm_sync_job", "role", "group", "user", "token", "pool", "acl")
+    )
+
+
+def _datacenter(host: Host) -> Data:
+    lists = _plurals("metric_server", "notification_target", "notification_matcher", "replication_job")
+    found = _lists(host, "datacenter", datacenter_options="options", **lists)
+    _including(found["datacenter_options"], ha.datacenter_options(host))
+    return found
+
+
+def _node_options(host: Host) -> Data:
+    found = _lists(host, "datacenter", node_options="node_options")
+    _including(found["node_options"], certificate.node_options(host))
+    return found
+
+
+def _sdn(host: Host) -> Data:
+    names = ("controllers", "zones", "vnets", "subnets", "state", "apply_pending")
+    return {"sdn": host.values.pick(**{name: f"pve_sdn_{name}" for name in names})}
+
+
+Parts = Mapping[str, Callable[[Host], Data]]
+# By their tags
+OF_CLUSTER: Parts = {
+    "mapping": _mapping,
+    "storage": storage.modules,
+    "guest": guest.modules,
+    "access": _access,
+    "datacenter": _datacenter,
+    "sdn": _sdn,
+    "firewall": firewall.modules,
+    "backup": backup.modules,
+}
+OF_NODE: Parts = {"datacenter": _node_options, "firewall": firewall.node_modules}
+CLUSTER, NODE = Phase("resources", tags=tuple(OF_CLUSTER)), Phase("node_options", tags=tuple(OF_NODE))
+
+
+def _selected(host: Host, parts: Parts) -> Data:
+    wanted = (part for tag, part in parts.items() if host.run.only is None or tag in host.run.only)
+    return {module: options for part in wanted for module, options in part(host).items()}
+
+
+@CLUSTER.decision
+def keeper(host: Host) -> str:
+    """Files below /etc/pve/priv exist on all nodes. Any other file must be on the same node regardless of --limit."""
+    files = [one["secret_file"] for one in host.values.get("pve_access_tokens", ()) if one.get("secret_file")]
+    shared = all(file.startswith("/etc/pve/priv/") for file in files)
+    return str(host.name if shared else host.values["pve_access_members"][0])
+
+
+@CLUSTER.decision
+def secret(host: Host) -> bool:
+    """Without secret_file, the result has the secrets of new tokens. Since ansible-core 2.17.6, the module hides them itself."""
+    old = LooseVersion(__version__) < LooseVersion("2.17.6")
+    return bool(old) and not all(one.get("secret_file") for one in host.values.get("pve_access_tokens", ()))
+
+
+@CLUSTER.step("resources", once=True, leaf=True)
+def cluster(host: Host) -> Work:
+    config = dict(_selected(host, OF_CLUSTER))
+    if host.run.planning and "token" in config and keeper(host) != host.name:
+        del config["token"]
+        yield Unknown(f"the API tokens, whose files are on {keeper(host)}")
+    if config:
+        yield Call({"config": config})
+
+
+@NODE.step("resources", leaf=True)
+def node(host: Host) -> Work:
+    if config := {module: options for module, options in _selected(host, OF_NODE).items() if "config" in options}:
+        yield Call({"config": config})

@@ -1,0 +1,53 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Storages of the cluster, and those on the disks of each node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from .context import Data, Host
+from .model import Call, Phase, Problem, Work
+
+PHASE = Phase("storage", title="resources")
+_DISKS = "__pve_storage_disks"
+
+
+def modules(host: Host) -> Data:
+    options = host.values.pick(config="pve_storage_definitions", state="pve_storage_state")
+    return {"storage": {**options, "keep": list(_elsewhere(host)) if options["state"] == "overridden" else []}}
+
+
+def _elsewhere(host: Host) -> Iterator[str]:
+    """Storages that other variables define or use."""
+    values = host.values
+    local = [one for name in {host.name, *host.run.nodes} for one in host.run.host(name).values["pve_storage_local"]]
+    yield from sorted(one["name"] for one in (*values["pve_ceph_pools"], *values["pve_ceph_filesystems"], *local))
+    for variable in ("pve_ceph_external", "pve_backup_storages", "pve_backup_jobs"):
+        yield from (one["storage"] for one in values.get(variable, ()) if one.get("storage"))
+
+
+@PHASE.step("node_storage", reads=True)
+def survey(host: Host) -> Work:
+    """In check mode."""
+    if config := host.values["pve_storage_local"]:
+        yield Call({"config": config})
+
+
+@PHASE.step(reads=True)
+def luns(host: Host) -> Work:
+    own = set(host.result(_DISKS).get("wwns", ()))
+    for name in host.run.variables["ansible_play_hosts_all"] if own else ():
+        if name != host.name and (shared := own & set(host.run.host(name).result(_DISKS).get("wwns", ()))):
+            yield Problem(
+                f"{host.name}: pve_storage_local: {name} claims the same LUN (WWN {', '.join(sorted(shared))}). Only one host"
+                " can use a disk. For a LUN that nodes share, see SAN in the README of the role pve_storage."
+            )
+
+
+@PHASE.step("node_storage")
+def disks(host: Host) -> Work:
+    if host.run.planning or host.result(_DISKS).get("changes"):
+        yield from survey(host)

@@ -1,0 +1,104 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a run stays within a plan that somebody has approved. It may do less, so that a plan can be resumed."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from ...module_utils.core.errors import InputError
+from ..phases.context import Host
+from ..phases.registry import STEPS
+from ..validation.inventory import plain
+from .lines import Line, complete
+from .page import page
+
+VARIABLE = "pve_plan_approved"
+# AWX passes the artifact of plan.yml to the later jobs of a workflow
+ARTIFACT = "proxmox_plan"
+SET_UP = "set up"
+# What an interrupted run leaves to the next one
+_RESUMING = ("finish", "complete", "arm")
+_CREATING = ("create", "recreate", "join", "add")
+
+
+def required(host: Host) -> bool:
+    return VARIABLE in host.run.variables or ARTIFACT in host.run.variables
+
+
+def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
+    """The lines of the error, if there is one."""
+    extra = unapproved(lines, _read(host))
+    heading = f"{VARIABLE}: the approved plan does not have the following. Nothing was changed."
+    return [heading, *page(extra), "Run plan.yml again, and approve the new plan."] if extra else []
+
+
+def _read(host: Host) -> list[Line]:
+    from_file = VARIABLE in host.run.variables
+    path = host.values.get(VARIABLE, "")
+    source = f"{VARIABLE}: '{path}'" if from_file else ARTIFACT
+    try:
+        found = json.loads(Path(path).expanduser().read_bytes()) if from_file else plain(host.run.variables[ARTIFACT])
+    except OSError as error:
+        raise InputError(f"{source} cannot be read: {error.strerror}.") from None
+    except ValueError:
+        found = None
+    if not isinstance(found, list) or not all(map(_is_line, found)):
+        raise InputError(f"{source} is not a plan.", hint="Write one with plan.yml and -e pve_plan_file=FILE.")
+    return list(map(complete, found))
+
+
+def _is_line(one: object) -> bool:
+    if not isinstance(one, dict) or not {"host", "change", "kind", "effects"} <= one.keys():
+        return False
+    kinds = {"effects": list, "old": dict, "new": dict, **dict.fromkeys(("host", "change", "subject", "action"), str)}
+    return all(isinstance(one[key], kind) for key, kind in kinds.items() if key in one)
+
+
+def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
+    by_subject: dict[str, list[Line]] = {}
+    for one in approved:
+        by_subject.setdefault(one["subject"], []).append(one)
+    begun = {(one["host"], one.get("step")) for one in approved if one["kind"] == "change"}
+    founded = {(one["host"], one["step"]) for one in approved if one["id"] in STEPS and STEPS[one["id"]].founds}
+    systems = {one["host"]: one for one in approved if one["id"] == "guest_system.system" and one["action"] == SET_UP}
+
+    def allowed(now: Line) -> bool:
+        place = now["host"], now["step"]
+        if now["kind"] == "unknown" and now["action"]:
+            return True
+        if now["kind"] == "change" and not now["effects"]:
+            if now["action"] == "arm" or (now["action"] in _RESUMING and place in begun):
+                return True
+            if (place in founded and not now["new"]) or (now["host"] in systems and now["action"] != SET_UP):
+                return True
+        return any(_covers(one, now) for key in {now["subject"], now["change"]} for one in by_subject.get(key, ()))
+
+    return [one for one in lines if not allowed(one)]
+
+
+def _covers(approved: Line, now: Line) -> bool:
+    step = STEPS[now["id"]]
+    # any node may speak for the cluster
+    anywhere = step.once and step.module == "resources" and not step.delegates and approved["id"] == now["id"]
+    if approved["kind"] != now["kind"] or not (anywhere or approved["host"] == now["host"]):
+        return False
+    if not set(now["effects"]) <= set(approved["effects"]):
+        return False
+    if not approved["action"]:
+        return approved["change"] == now["change"]
+    if approved["action"] in _CREATING and now["action"] == "update":
+        return _within(now["new"], approved["new"])
+    same = (approved["action"], approved["name"]) == (now["action"], now["name"])
+    dropped = all(key in now["new"] or (key in approved["old"] and key not in approved["new"]) for key in now["old"])
+    if now["action"] in _CREATING:
+        return same and now["new"] == approved["new"]
+    return same and dropped and _within(now["new"], approved["new"]) and _within(now["old"], approved["old"])
+
+
+def _within(part: Mapping[str, object], whole: Mapping[str, object]) -> bool:
+    return all(key in whole and whole[key] == value for key, value in part.items())

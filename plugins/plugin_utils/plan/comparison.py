@@ -1,0 +1,234 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Makes the plan, with two remote executions per host: one reads it, and one makes the calls of all steps in check mode."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterator
+
+from ansible.errors import AnsibleError
+
+from ...module_utils.core.effects import Change
+from ...module_utils.core.errors import ProxmoxError
+from ..phases import guest, registry, resources
+from ..phases.context import SEEN, Data, Host, Run
+from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
+from . import approval
+from .lines import Kind, Line, complete, line, remark
+from .schedule import PLAN, Schedule
+
+PHASE = Phase("compare")
+_COMPARED = "__pve_compared"
+_API = {"nodes": ("pve-cluster", "pvedaemon", "pveproxy"), "servers": ("proxmox-backup", "proxmox-backup-proxy")}
+_TAGS = {tag for phase in registry.SITE for tag in phase.tags or [phase.name]}
+
+
+def _selected(run: Run) -> set[str]:
+    """The tags of the phases that run. A tag of the user's own, on an import of site.yml, selects them all."""
+    wanted, skipped = (set(run.variables.get(f"ansible_{kind}_tags") or ()) for kind in ("run", "skip"))
+    ours = _TAGS | {"always", "compare", "preflight", "report", "validate", "verify"}
+    return (_TAGS & wanted if wanted and wanted <= ours else _TAGS) - skipped
+
+
+def whole(run: Run) -> bool:
+    """Phases that a tag selects always run, and so do all phases with --limit."""
+    return not run.limited and bool({"all", "compare"} & set(run.variables["ansible_run_tags"]))
+
+
+@PHASE.decision
+def thorough(host: Host) -> bool:
+    """Whether somebody reads the plan. Otherwise, it only serves to skip steps."""
+    return bool(host.run.variables.get("__pve_planning")) or approval.required(host)
+
+
+@PHASE.decision
+def wanted(host: Host) -> bool:
+    return thorough(host) or whole(host.run)
+
+
+@PHASE.decision
+def useful(host: Host) -> bool:
+    """A host that is new or cannot be read needs nearly every step."""
+    run = host.run
+    nodes = {name: run.host(name).result(SEEN).get("node") for name in run.variables["ansible_play_hosts_all"]}
+    return thorough(host) or all(
+        one and (one["proxmox"]["installed"] or name not in run.nodes) for name, one in nodes.items()
+    )
+
+
+@PHASE.decision
+def guests(host: Host) -> bool:
+    return thorough(host) and "guest" in _selected(host.run)
+
+
+@PHASE.decision
+def hosts_change(host: Host) -> bool:
+    """Whether the run may do more than settings before it gets to the resources of the cluster."""
+    return not Schedule(host.run).current(registry.STEPS["storage.survey"])
+
+
+def _kinds(host: Host) -> list[str]:
+    groups = {"nodes": host.run.nodes, "servers": host.run.servers}
+    return [kind for kind, names in groups.items() if host.name in names] or ["guests"]
+
+
+def _questions(host: Host) -> Data:
+    """All that the phases would ask node_info."""
+    asked: dict[str, list[object]] = {"packages": [], "services": [], "python": []}
+    phases = [one for one in (*registry.SITE, *registry.OTHER) if one.hosts in _kinds(host) and one.asks]
+    for phase in phases:
+        for option, names in phase.asks(host).items() if phase.asks else ():
+            asked[option] = list(dict.fromkeys([*asked.get(option, ()), *names]))
+    return asked
+
+
+@PHASE.step("node_info", reads=True)
+def read(host: Host) -> Work:
+    yield Call(_questions(host))
+
+
+@PHASE.step("node_info", reads=True)
+def others(host: Host) -> Work:
+    """Members outside --limit decide whether to create or to join."""
+    if host.name == host.run.play[0]:
+        yield from (Call(on=name) for name in host.run.nodes if name not in host.run.play)
+
+
+def _first(run: Run) -> Host | None:
+    """The node on which the steps for the whole cluster are compared."""
+    return next((run.host(name) for name in run.nodes if name in run.play and run.host(name).node), None)
+
+
+@PHASE.step("guest_address", reads=True)
+def addresses(host: Host) -> Work:
+    if "nodes" in _kinds(host) and "guest" in _selected(host.run):
+        yield from guest.survey(host)
+
+
+def _work(step: Step, host: Host) -> list[Call | Problem | Note | Unknown]:
+    try:
+        return list(step.decide(host))
+    except ProxmoxError as error:
+        return [Problem(text) for text in error.fields.get("problems") or [str(error)]]
+    except AnsibleError as error:
+        return [Problem(error.message)]
+
+
+def _entry(step: Step, call: Call) -> Data:
+    modules = call.arguments["config"] if step.module == "resources" else {step.module: call.arguments}
+    return {"step": step.phase.title or step.phase.name, "id": step.id, "modules": modules, **call.comparison}
+
+
+def describe(host: Host) -> tuple[list[Line], list[Data]]:
+    """The lines that the state of a host tells, and the steps that planned_changes has to compare on it."""
+    run, kinds, tags = host.run, _kinds(host), _selected(host.run)
+    run.planning = run.check_mode = True
+    run.only = [tag for tag in resources.OF_CLUSTER if tag in tags]
+    first = None if kinds == ["guests"] else _first(run)
+    lines: list[Line] = []
+    entries: list[Data] = []
+    for step in registry.STEPS.values():
+        if not step.planned or not tags & set(step.phase.tags or [step.phase.name]):
+            continue
+        own = host is first if step.once else step.phase.hosts in kinds
+        source = host if own else first if step.delegates else None
+        for one in _work(step, source) if source else ():
+            if isinstance(one, Call) and one.changes is None:
+                entries += [_entry(step, one)] if one.on == host.name or (own and not one.on) else []
+            elif isinstance(one, Call):
+                lines += [line(step, one.on or host.name, change) for change in one.changes or () if own]
+            elif own:
+                action = "note" if isinstance(one, Note) else ""
+                lines.append(remark(step, host.name, one, "problem" if isinstance(one, Problem) else "unknown", action))
+    return lines, entries
+
+
+@PHASE.step("planned_changes", reads=True)
+def check(host: Host) -> Work:
+    node, kinds = host.result(SEEN).get("node", {}), _kinds(host)
+    if node or kinds == ["guests"]:
+        lines, entries = describe(host)
+        states = node.get("services", {})
+        stopped = [name for kind in kinds for name in _API.get(kind, ()) if states.get(name) in ("failed", "inactive")]
+        arguments = {"steps": entries, "host": host.name, "stopped": stopped if entries else []}
+        yield Call(arguments, returns={"declared": lines})
+
+
+def collect(run: Run) -> list[Line]:
+    """The lines of all hosts in the order of the run. What two steps would both find, the first one does."""
+    lines: list[Line] = []
+    for name in run.variables["ansible_play_hosts_all"]:
+        lines += _of_host(run.host(name), next(iter(registry.STEPS.values())), "problem")
+    if guests(run.own) and not run.limited and (first := _first(run)):
+        lines += _of_guests(first, list(lines))
+    return sorted(lines, key=lambda one: registry.POSITION[one["id"]])
+
+
+def _of_host(host: Host, step: Step, kind: Kind) -> list[Line]:
+    """C(step) and C(kind): of the line for a host that could not be compared."""
+    result = host.result(_COMPARED)
+    if "planned" in result and "declared" in result:
+        # a host speaks only for itself
+        found = [complete({**one, "host": host.name}) for one in result["planned"] if one.get("id") in registry.STEPS]
+        return [*result["declared"], *found]
+    failure = result or host.result(SEEN)
+    reason = " ".join(str(failure.get("msg") or "no answer").split())
+    return [remark(step, host.name, f"cannot be compared: {reason}", kind)]
+
+
+def _of_guests(first: Host, lines: list[Line]) -> Iterator[Line]:
+    step = registry.STEPS["guest_system.system"]
+    starting = {one["subject"] for one in lines if one["action"] in ("create", "recreate") or one["new"].get("running")}
+    for system in guest.items(first)["hosts"]:
+        name = guest.host_name(system)
+        if starting & {f"{kind} {system['vmid']}" for kind in guest.KINDS}:
+            wanted = {key: system[key] for key in ("packages", "pairs") if system[key]}
+            yield line(step, name, Change(approval.SET_UP, "the system", new=wanted))
+        elif first.run.knows(name):
+            yield from _of_host(first.run.host(name), step, "unknown")
+
+
+@PHASE.step(reads=True)
+def plan(host: Host) -> Work:
+    run = host.run
+    if not (wanted(host) and useful(host)):
+        return
+    run.planning = True
+    lines = collect(run)
+    work: dict[str, list[str]] = {}
+    for one in lines:
+        work[one["id"]] = sorted({*work.get(one["id"], ()), one["host"]})
+    prepares = {one["id"] for one in lines if one["kind"] != "unknown" and not registry.STEPS[one["id"]].leaf}
+    unique: dict[tuple[str, str, str], Line] = {}
+    for one in lines:
+        unique.setdefault((one["host"], one["change"], repr(one["new"])), one)
+    shown = list(unique.values())
+    approved = approval.required(host) and not run.variables.get("__pve_planning")
+    if approved and (refusal := approval.refusal(host, shown)):
+        yield from map(Problem, refusal)
+    compared = all("planned" in run.host(name).result(_COMPARED) for name in run.variables["ansible_play_hosts_all"])
+    schedule = {"work": work, "prepares": sorted(prepares), "complete": whole(run) and compared, "approved": approved}
+    yield Call(returns={"lines": shown, **schedule})
+
+
+@PHASE.step("ansible.builtin.copy", reads=True)
+def file(host: Host) -> Work:
+    if path := host.values.get("pve_plan_file"):
+        content = json.dumps(host.result(PLAN)["lines"], indent=4, sort_keys=True) + "\n"
+        # Ansible would take the directory of the playbook
+        yield Call({"content": content, "dest": os.path.realpath(os.path.expanduser(path)), "mode": "0644"})
+
+
+@PHASE.step(reads=True)
+def verdict(host: Host) -> Work:
+    run, lines = host.run, host.result(PLAN)["lines"]
+    if silent := [
+        name for name in run.variables["ansible_play_hosts_all"] if "planned" not in run.host(name).result(_COMPARED)
+    ]:
+        yield Problem(f"Cannot be compared: {', '.join(silent)}")
+    elif host.values.get("pve_plan_fail") and any(one["kind"] != "unknown" for one in lines):
+        yield Problem(f"The plan has {sum(one['kind'] == 'change' for one in lines)} changes.")

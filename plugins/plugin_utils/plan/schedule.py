@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which steps of site.yml run: those with a line in the plan, and those that depend on one that has."""
+
+from __future__ import annotations
+
+from ..phases.context import Data, Run
+from ..phases.model import Phase, Step
+from ..phases.registry import POSITION, STEPS
+
+PLAN = "__pve_plan"
+# Set by site.yml for its plays. Elsewhere, a plan may be outdated, or made from other values.
+SITE = "__pve_site"
+
+
+class Schedule:
+    """Without a plan for the whole rack, everything runs."""
+
+    def __init__(self, run: Run) -> None:
+        plan: Data = (run.variables.get(PLAN) or {}) if run.variables.get(SITE) else {}
+        self.approved, self.known = bool(plan.get("approved")), bool(plan.get("complete"))
+        # hosts by step
+        self._work: Data = plan.get("work", {})
+        self._prepared = min((POSITION[name] for name in plan.get("prepares", ())), default=len(POSITION))
+
+    @property
+    def idle(self) -> bool:
+        return self.known and not self._work
+
+    def current(self, step: Step) -> bool:
+        """Whether no earlier step changes what this one was compared with."""
+        return self.known and POSITION.get(step.id, len(POSITION)) <= self._prepared
+
+    def runs(self, step: Step, host: str | None = None) -> bool:
+        if step.id not in STEPS or step.phase.hosts == "guests" or not self.current(step):
+            return True
+        hosts = self._work.get(step.id, ())
+        return bool(hosts and (step.once or host in (None, *hosts))) or any(name in self._work for name in step.after)
+
+    def enters(self, phase: Phase) -> bool:
+        return any(map(self.runs, phase.steps.values()))

@@ -1,0 +1,70 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a task gets when it names a phase, a step or a decision."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from ansible.errors import AnsibleLookupError
+from ansible.parsing.dataloader import DataLoader
+
+from ...module_utils.core.errors import InputError, ProxmoxError
+from ...module_utils.core.findings import missing
+from ..phases import registry
+from ..phases.context import Data, Run
+from ..phases.model import Call, Note, Problem, Step
+from . import approval, comparison
+from .schedule import Schedule
+
+PHASES = {phase.name: phase for phase in (*registry.SITE, *registry.OTHER, comparison.PHASE)}
+STEPS = {name: step for phase in PHASES.values() for name, step in phase.steps.items()}
+DECISIONS = {name: one for phase in PHASES.values() for name, one in phase.decisions.items()}
+
+
+@dataclass(frozen=True)
+class Task:
+    step: Step
+    calls: list[Call]
+    problems: list[str]
+    notes: list[str]
+
+
+def task(run: Run, name: str) -> Task:
+    if name not in STEPS:
+        raise InputError(missing("step", name, STEPS))
+    step, schedule = STEPS[name], Schedule(run)
+    run.current, run.idle = schedule.current(step), schedule.idle
+    work = list(step.decide(run.own))
+    calls = [one for one in work if isinstance(one, Call)]
+    if step.planned and not schedule.runs(step, run.own.name):
+        # the comparison has just made these calls in check mode
+        calls = [one for one in calls if one.changes is not None]
+    changes = calls and name in registry.STEPS and not (step.reads or run.check_mode)
+    if changes and not schedule.approved and approval.required(run.own):
+        hint = "Run site.yml, with --tags for single phases, and do not skip the tag compare."
+        raise InputError(f"{run.own.name}: pve_plan_approved: this run has not been compared with the plan.", hint=hint)
+    problems, notes = ([str(one) for one in work if isinstance(one, kind)] for kind in (Problem, Note))
+    return Task(step, calls, problems, notes)
+
+
+def decided(run: Run, name: str) -> object:
+    """Whether a phase runs, the items of a step's calls, or the value of a decision."""
+    schedule = Schedule(run)
+    if name in PHASES:
+        return schedule.enters(PHASES[name])
+    if name in DECISIONS:
+        run.idle = schedule.idle
+        return DECISIONS[name](run.own)
+    return [call.key for call in task(run, name).calls]
+
+
+def looked_up(names: Sequence[str], variables: Data, loader: DataLoader) -> Iterator[object]:
+    run = Run(variables, loader, check_mode=bool(variables.get("ansible_check_mode")))
+    try:
+        yield from (decided(run, str(name)) for name in names)
+    except ProxmoxError as error:
+        raise AnsibleLookupError(str(error)) from None
