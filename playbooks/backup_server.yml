@@ -7,9 +7,18 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [backup_server]
-  pre_tasks:
-    - name: Skip the phase if compare.yml found nothing to do in it
+  tasks:
+    - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: "'backup_server' in __pve_settled | default([])"
-  roles:
-    - role: baremetal.proxmox.pbs_server
+      when: not lookup('baremetal.proxmox.due', 'backup_server')
+
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
+
+    - name: Run the phase
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pbs_server
+        rolespec_validate: false

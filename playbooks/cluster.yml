@@ -9,9 +9,18 @@
   vars:
     # The whole group, regardless of --limit
     pve_cluster_members: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
-  pre_tasks:
-    - name: Skip the phase if compare.yml found nothing to do in it
+  tasks:
+    - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: "'cluster' in __pve_settled | default([])"
-  roles:
-    - role: baremetal.proxmox.pve_cluster
+      when: not lookup('baremetal.proxmox.due', 'cluster')
+
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
+
+    - name: Run the phase
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_cluster
+        rolespec_validate: false

@@ -10,13 +10,13 @@
   strategy: ansible.builtin.linear
   tags: [backup_server]
   tasks:
+    - name: Skip the phase if it has nothing to do
+      ansible.builtin.meta: end_play
+      when: not lookup('baremetal.proxmox.due', 'backup_server')
+
     - name: Start to install Proxmox Backup Server
       ansible.builtin.include_role:
         name: baremetal.proxmox.pbs_server
         tasks_from: install
-      vars:
-        __pbs_server_background: true
-      when: >-
-        __pve_read.node.packages is defined and __pve_read.node.packages['proxmox-backup-server'] is none
-        and inventory_hostname not in query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve'))
-        and not ansible_check_mode
+      when: lookup('baremetal.proxmox.due', 'backup_server.ahead')
+      vars: {__pve_background: true}

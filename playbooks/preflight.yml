@@ -9,9 +9,18 @@
   vars:
     # The whole group, regardless of --limit
     pve_preflight_rack: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
-  pre_tasks:
-    - name: Skip the phase if compare.yml found nothing to do on the hosts
+  tasks:
+    - name: Skip the phase if the plan changes no more than settings of the hosts
       ansible.builtin.meta: end_play
-      when: "'backup_server' in __pve_settled | default([]) and not pve_preflight_artifact | default('')"
-  roles:
-    - role: baremetal.proxmox.pve_preflight
+      when: not lookup('baremetal.proxmox.due', 'compare.hosts_change', 'preflight.artifact')
+
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
+
+    - name: Run the phase
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_preflight
+        rolespec_validate: false

@@ -11,12 +11,18 @@
     # The whole group, regardless of --limit
     pve_cluster_members: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
   tasks:
-    - name: Skip the phase if compare.yml found nothing to do in it
+    - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: "'qdevice' in __pve_settled | default([])"
+      when: not lookup('baremetal.proxmox.due', 'qdevice')
+
+    - name: Validate the inventory
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: phase
+      when: __pve_site is undefined
 
     - name: Manage the QDevice
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_cluster
         tasks_from: qdevice
-      when: pve_cluster_qdevice is defined
+      when: lookup('baremetal.proxmox.due', 'qdevice.server')

@@ -38,9 +38,7 @@
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: [__pve_gateways]
-      loop: >-
-        {{ pve_ceph_rgw | default([])
-           | difference(query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve'))) }}
+      loop: "{{ query('baremetal.proxmox.decided', 'upgrade.gateways') }}"
       changed_when: false
 
 - name: Upgrade the nodes
@@ -52,8 +50,11 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [upgrade]
-  roles:
-    - role: baremetal.proxmox.pve_upgrade
+  tasks:
+    - name: Upgrade the node
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_upgrade
+        rolespec_validate: false
 
 - name: Release the cluster
   hosts: "{{ pve_hosts | default('pve') }}"

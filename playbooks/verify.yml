@@ -6,5 +6,8 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [verify]
-  roles:
-    - role: baremetal.proxmox.pve_verify
+  tasks:
+    - name: Run the phase
+      ansible.builtin.import_role:
+        name: baremetal.proxmox.pve_verify
+        rolespec_validate: false

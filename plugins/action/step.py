@@ -48,7 +48,11 @@ class ActionModule(ActionBase):
             result |= {"notes": notes, **({} if task.calls else {"_ansible_verbose_always": True})}
         if not result:
             return {"changed": False, **({"skipped": True} if task.step.module else {})}
-        return {**result, "done": done, **({"changed": False} if task.step.reads else {})}
+        return {
+            **result,
+            "done": done,
+            **({"changed": False, "differs": bool(result.get("changed"))} if task.step.reads else {}),
+        }
 
     def _make(self, step: Step, call: Call, variables: dict[str, Any]) -> Data:
         if not step.module or (self._task.check_mode and not step.checkable):
@@ -86,7 +90,7 @@ class ActionModule(ActionBase):
 
 def _done(step: Step, call: Call, answer: Data) -> list[str]:
     """In the words of the plan."""
-    if not answer.get("changed") or step.reads or (step.part_of and call.changes is None):
+    if not answer.get("changed") or step.reads:
         return []
     if answer.get("failed"):
         return list(wording.changes(answer, step.module)) if "modules" in answer or "changes" in answer else []

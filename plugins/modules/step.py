@@ -44,6 +44,10 @@ done:
   returned: changed
   type: list
   elements: str
+differs:
+  description: Whether a step that only compares has found a difference.
+  returned: for such steps
+  type: bool
 notes:
   description: What the step has to say.
   returned: if there is anything

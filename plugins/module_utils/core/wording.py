@@ -33,6 +33,7 @@ def changes_in(result: Mapping[str, Any], module: str = "") -> Iterator[Change]:
                 whole = Change("change", str(name).replace("_", " "), effects_of(part), *_of_diff(part))
                 yield from list(changes_in(part, str(name))) or [whole]
     elif module == "node_network":
+        yield from (Change("install", name) for name in result.get("missing_packages") or ())
         yield Change("change", "the network", (INTERRUPTS,), *_of_diff(result))
     elif isinstance(listed, list):
         yield from (_with_values(_change(one, module), one) for one in listed if isinstance(one, Mapping) and one)

@@ -111,7 +111,9 @@ def cluster_keys(host: Host) -> Work:
 def key_directories(host: Host) -> Work:
     paths = {os.path.dirname(one["path"]) for one in _plan(host)["save"]}
     return (
-        Call({"path": path, "state": "directory", "mode": "0700"}) for path in sorted(paths) if not os.path.exists(path)
+        Call({"path": path, "state": "directory", "mode": "0700"}, ())
+        for path in sorted(paths)
+        if not os.path.exists(path)
     )
 
 

@@ -20,6 +20,8 @@ Data = Mapping[str, Any]
 Result = TypeVar("Result")
 # Registered results of node_info: by the comparison, by the current phase, and by its first host for hosts outside the play
 SEEN, READ, OTHERS = "__pve_seen", "__pve_read", "__pve_others"
+# A result that only the next few tasks use
+LAST = "__pve_result"
 # What the hosts of a play have in common, and hostvars lacks
 _OF_PLAY = ("hostvars", "omit", "ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "ansible_limit")
 
@@ -36,6 +38,8 @@ class Run:
     ) -> None:
         self.variables, self.loader, self.check_mode, self.only = variables, loader, check_mode, only
         self.planning = self.current = self.idle = False
+        # whether none of the steps from one to another has to run
+        self.settled: Callable[[str, str], bool] = lambda _first, _last: False
         self.own = Host(self, str(variables.get("inventory_hostname", "localhost")), variables)
         self._hosts = {self.own.name: self.own}
 
@@ -47,6 +51,16 @@ class Run:
     @property
     def limited(self) -> bool:
         return "ansible_limit" in self.variables
+
+    @property
+    def background(self) -> bool:
+        """Whether an installation is only started, ahead of its phase."""
+        return bool(self.variables.get("__pve_background"))
+
+    def reaches(self, tag: str) -> bool:
+        """Whether site.yml will really run this phase on all hosts."""
+        selected = "all" in self.variables["ansible_run_tags"] and tag not in self.variables["ansible_skip_tags"]
+        return selected and not (self.limited or self.check_mode)
 
     def knows(self, name: str) -> bool:
         return name in self.variables["hostvars"]

@@ -52,4 +52,4 @@ def confirm(host: Host) -> Work:
 
 @PHASE.step("firewall_options", part_of="firewall.options", checkable=False)
 def keep(host: Host) -> Work:
-    return (Call(_options(host, "options")) for _call in confirm(host))
+    return (Call(_options(host, "options"), ()) for _call in confirm(host))

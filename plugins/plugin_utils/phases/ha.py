@@ -13,7 +13,7 @@ from .model import Call, Note, Phase, Problem, Work
 FENCING, PHASE = Phase("fencing", tags=["ha"]), Phase("ha")
 
 
-def _wanted(host: Host) -> bool:
+def wanted(host: Host) -> bool:
     """Lists that are not set are not managed."""
     lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement")
     return any(lists.values()) or (bool(lists) and host.values["pve_ha_state"] == "overridden")
@@ -26,19 +26,19 @@ def datacenter_options(host: Host) -> Data:
 
 @FENCING.step("node_settings", leaf=True)
 def watchdog(host: Host) -> Work:
-    if _wanted(host):
+    if wanted(host):
         yield Call({"config": {"watchdog": host.values["pve_ha_watchdog"]}}, comparison={"reboots": False})
 
 
 @FENCING.step("node_info", reads=True)
 def read(host: Host) -> Work:
-    if _wanted(host):
+    if wanted(host):
         yield Call({"gather": ["host"]})
 
 
 @FENCING.step(leaf=True)
 def check(host: Host) -> Work:
-    if _wanted(host):
+    if wanted(host):
         found = ha_fencing({host.name: host.node["watchdogs"]}, {host.name: host.values["pve_ha_watchdog"]})
         # Proxmox VE loads the watchdog, and may not be installed yet
         early = not host.node["proxmox"]["installed"] if host.run.planning else host.run.check_mode
@@ -50,6 +50,6 @@ def check(host: Host) -> Work:
 @PHASE.step("resources", once=True, leaf=True, after=["resources.cluster"])
 def resources(host: Host) -> Work:
     policy = datacenter_options(host)
-    if policy or _wanted(host):
+    if policy or wanted(host):
         lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement", state="pve_ha_state")
         yield Call({"config": {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}})

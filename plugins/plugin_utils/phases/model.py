@@ -86,12 +86,14 @@ class Phase:
 
     C(tags) select it, by default its name. C(title) is its key C(step) in the JSON of a plan, by default its name.
     C(asks): lists for node_info, such as C(packages) and C(services), that the comparison has to read for it.
+    C(applies): whether the inventory wants it at all.
     """
 
     name: str
     hosts: Literal["nodes", "servers", "guests"] = "nodes"
     tags: Sequence[str] = ()
     title: str = ""
+    applies: Callable[[Host], bool] = lambda _host: True
     asks: Callable[[Host], Data] | None = None
     steps: dict[str, Step] = field(default_factory=dict, repr=False)
     decisions: dict[str, Callable[[Host], object]] = field(default_factory=dict, repr=False)

@@ -6,11 +6,41 @@
 
 from __future__ import annotations
 
-from . import backup, certificate, firewall, guest, guest_system, ha, resources, storage
+from . import (
+    backup,
+    backup_server,
+    ceph,
+    ceph_gateways,
+    certificate,
+    cluster,
+    firewall,
+    guest,
+    guest_system,
+    ha,
+    host,
+    network,
+    preflight,
+    qdevice,
+    reboot,
+    resources,
+    storage,
+    upgrade,
+    verify,
+)
 from .model import Phase
 
 SITE: tuple[Phase, ...] = (
+    network.PHASE,
+    host.PHASE,
+    reboot.PHASE,
+    cluster.PHASE,
     certificate.PHASE,
+    ceph.PHASE,
+    ceph_gateways.PHASE,
+    ceph.END,
+    ceph.EXTERNAL,
+    backup_server.PHASE,
+    qdevice.PHASE,
     storage.PHASE,
     backup.PHASE,
     guest.RESERVATION,
@@ -25,7 +55,7 @@ SITE: tuple[Phase, ...] = (
     guest.TEMPLATES,
 )
 # They are not planned: they only read, or belong to other playbooks
-OTHER: tuple[Phase, ...] = ()
+OTHER: tuple[Phase, ...] = (preflight.PHASE, verify.PHASE, verify.REPORT, upgrade.PHASE, upgrade.SERVER)
 
 STEPS = {name: step for phase in SITE for name, step in phase.steps.items()}
 POSITION = {name: number for number, name in enumerate(STEPS)}

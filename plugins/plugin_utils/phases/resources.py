@@ -94,9 +94,13 @@ def keeper(host: Host) -> str:
 
 @CLUSTER.decision
 def secret(host: Host) -> bool:
+    return shows_secrets(host, "pve_access_tokens")
+
+
+def shows_secrets(host: Host, variable: str) -> bool:
     """Without secret_file, the result has the secrets of new tokens. Since ansible-core 2.17.6, the module hides them itself."""
     old = LooseVersion(__version__) < LooseVersion("2.17.6")
-    return bool(old) and not all(one.get("secret_file") for one in host.values.get("pve_access_tokens", ()))
+    return bool(old) and not all(one.get("secret_file") for one in host.values.get(variable, ()))
 
 
 @CLUSTER.step("resources", once=True, leaf=True)

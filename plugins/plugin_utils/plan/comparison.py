@@ -111,7 +111,7 @@ def addresses(host: Host) -> Work:
 
 def _work(step: Step, host: Host) -> list[Call | Problem | Note | Unknown]:
     try:
-        return list(step.decide(host))
+        return list(step.decide(host)) if step.phase.applies(host) else []
     except ProxmoxError as error:
         return [Problem(text) for text in error.fields.get("problems") or [str(error)]]
     except AnsibleError as error:

@@ -41,3 +41,6 @@ class Schedule:
 
     def enters(self, phase: Phase) -> bool:
         return any(map(self.runs, phase.steps.values()))
+
+    def settled(self, first: str, last: str) -> bool:
+        return not any(map(self.runs, list(STEPS.values())[POSITION[first] : POSITION[last] + 1]))

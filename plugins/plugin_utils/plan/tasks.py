@@ -55,9 +55,9 @@ def decided(run: Run, name: str) -> object:
     """Whether a phase runs, the items of a step's calls, or the value of a decision."""
     schedule = Schedule(run)
     if name in PHASES:
-        return schedule.enters(PHASES[name])
+        return schedule.enters(PHASES[name]) and PHASES[name].applies(run.own)
     if name in DECISIONS:
-        run.idle = schedule.idle
+        run.idle, run.settled = schedule.idle, schedule.settled
         return DECISIONS[name](run.own)
     return [call.key for call in task(run, name).calls]
 

@@ -1,25 +1,27 @@
 ---
 - name: Install Proxmox Backup Server and its dependencies
-  ansible.builtin.include_tasks: install.yml
+  ansible.builtin.import_tasks: install.yml
 
-- name: Start stopped services
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    state: started
-  loop: "{{ __pbs_server_stopped }}"
+- name: Disable the repositories that Proxmox Backup Server has added
+  baremetal.proxmox.step: {name: backup_server.added_repositories}
 
-- name: Prepare file systems for datastores
+- name: Start and enable the services
+  baremetal.proxmox.step: {name: backup_server.services}
+
+- name: Wait for the API port
+  baremetal.proxmox.step: {name: backup_server.port}
+
+- name: Format and mount empty disks
+  baremetal.proxmox.step: {name: backup_server.disks}
+
+- name: Mount remote file systems
   ansible.builtin.include_tasks: places.yml
-  when: pbs_server_disks | length > 0 or pbs_server_mounts | length > 0
+  when: lookup('baremetal.proxmox.due', 'backup_server.fstab')
 
 - name: Configure datastores, jobs, users and permissions
-  baremetal.proxmox.resources:
-    config: "{{ __pbs_server_resources }}"
+  baremetal.proxmox.step: {name: backup_server.configuration}
   register: pbs_server_result
-  # Without secret_file, the result contains the secrets. Since ansible-core 2.17.6, the module hides them itself.
-  no_log: >-
-    {{ ansible_version.full is version('2.17.6', '<')
-       and pbs_server_tokens | default([]) | rejectattr('secret_file', 'defined') | length > 0 }}
+  no_log: "{{ lookup('baremetal.proxmox.due', 'backup_server.secret') }}"
 
 - name: Set the deprecated result pbs_server_tokens_made
   ansible.builtin.set_fact:

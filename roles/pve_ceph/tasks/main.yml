@@ -1,9 +1,8 @@
 ---
-# Without monitors, the inventory describes no Ceph cluster
 - name: Configure Ceph
   ansible.builtin.include_tasks: converge.yml
-  when: pve_ceph_mons | length > 0
+  when: lookup('baremetal.proxmox.due', 'ceph', 'gateways', 'ceph_end')
 
 - name: Configure storages on external Ceph clusters
   ansible.builtin.include_tasks: external.yml
-  when: pve_ceph_external | length > 0
+  when: lookup('baremetal.proxmox.due', 'ceph_external')

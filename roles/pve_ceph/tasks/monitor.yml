@@ -1,4 +1,4 @@
 ---
 - name: Create the monitor and wait for quorum
-  baremetal.proxmox.ceph_mon:
-    timeout: "{{ pve_ceph_timeout }}"
+  baremetal.proxmox.step: {name: ceph.monitor}
+  when: inventory_hostname == __pve_turn

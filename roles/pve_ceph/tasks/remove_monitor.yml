@@ -1,5 +1,4 @@
 ---
 - name: Remove the monitor
-  baremetal.proxmox.ceph_mon:
-    state: absent
-    timeout: "{{ pve_ceph_timeout }}"
+  baremetal.proxmox.step: {name: ceph_end.monitor_removal}
+  when: inventory_hostname == __pve_turn

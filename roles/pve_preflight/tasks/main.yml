@@ -3,25 +3,18 @@
   ansible.builtin.import_tasks: facts.yml
 
 - name: Test connectivity between hosts
-  baremetal.proxmox.node_probe:
-    targets: "{{ __pve_preflight_wanted.targets }}"
-    names: "{{ __pve_preflight_wanted.names }}"
-    addresses: "{{ __pve_preflight_wanted.addresses }}"
-    declared: "{{ __pve_preflight_declared }}"
+  baremetal.proxmox.step: {name: preflight.probe}
   register: __pve_preflight_probe
   ignore_unreachable: true
   any_errors_fatal: false
-  when: __pve_preflight_facts.facts is defined
 
-# Needed to recognize the OSDs of a reinstalled node
 - name: Gather Ceph information from other members
   any_errors_fatal: false
   block:
     - name: Gather Ceph information from members outside this run
-      baremetal.proxmox.node_info:
-        gather: [ceph]
+      baremetal.proxmox.step: {name: preflight.others, item: "{{ item }}"}
       delegate_to: "{{ item }}"
-      loop: "{{ __pve_preflight_outside if __pve_preflight_without_ceph | length > 0 else [] }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'preflight.others') }}"
       register: __pve_preflight_ceph
       # Not run_once, because a member that cannot be read would end the run
       when: inventory_hostname == ansible_play_hosts[0]
@@ -35,13 +28,7 @@
              | join(', ') }}
 
 - name: Evaluate the preflight results
-  baremetal.proxmox.preflight_verdict:
-    members: "{{ pve_preflight_members }}"
-    rack: "{{ pve_preflight_rack }}"
-    facts: __pve_preflight_facts
-    probe: __pve_preflight_probe
-    ceph_fsids: "{{ __pve_preflight_ceph.results | map(attribute='node.ceph.fsid', default='') | select | unique | list }}"
-    artifact: "{{ pve_preflight_artifact }}"
+  baremetal.proxmox.step: {name: preflight.verdict}
   register: __pve_preflight_verdict
   run_once: true
 

@@ -1,10 +1,7 @@
 ---
 - name: Look for updates
-  baremetal.proxmox.node_upgrade:
-    release: "{{ __pve_upgrade_release }}"
-    accept: "{{ pve_upgrade_accept }}"
+  baremetal.proxmox.step: {name: upgrade.look}
   check_mode: true
-  changed_when: false
   register: __pve_upgrade_found
 
 # Before anything asks the API, which may not run until then

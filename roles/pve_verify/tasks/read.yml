@@ -1,7 +1,6 @@
 ---
 - name: Gather node information
-  baremetal.proxmox.node_info:
-    services: "{{ __pve_verify_all_services }}"
+  baremetal.proxmox.step: {name: verify.read}
   register: __pve_verify
   # root's SSH keys are in /etc/pve. If that hangs, so does the login.
   timeout: 180

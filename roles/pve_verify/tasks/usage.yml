@@ -8,6 +8,5 @@
   any_errors_fatal: false
 
 - name: Gather guests, capacity and backups
-  baremetal.proxmox.usage_info:
+  baremetal.proxmox.step: {name: verify.usage}
   register: __pve_verify_used
-  when: inventory_hostname == __pve_verify_source

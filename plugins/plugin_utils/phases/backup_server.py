@@ -1,0 +1,167 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Proxmox Backup Server: its installation, the places for its datastores, and what its API configures."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from ...module_utils.core.effects import Change
+from . import debian, resources
+from .context import LAST, SEEN, Data, Host
+from .debian import PBS
+from .model import Call, Phase, Unknown, Work
+
+_PACKAGE = "proxmox-backup-server"
+_SERVICES = ("proxmox-backup", "proxmox-backup-proxy")
+_LISTS = (
+    *("s3_endpoint", "datastore", "namespace", "prune_job", "verify_job", "remote", "sync_job", "traffic_control"),
+    *("user", "token", "acl"),
+)
+
+
+def _wanted(host: Host, default: Sequence[str] = ()) -> list[str]:
+    values = host.values
+    nfs = any((one.get("fstype") or "nfs") == "nfs" for one in values["pbs_server_mounts"])
+    xfs = any(one.get("filesystem") == "xfs" for one in values["pbs_server_disks"])
+    tools = [*(["nfs-common"] if nfs else []), *(["xfsprogs"] if xfs else [])]
+    return [_PACKAGE, *debian.PYTHON_PACKAGES, *tools, *values.get("pbs_server_packages", default)]
+
+
+def _questions(host: Host) -> Data:
+    return {"packages": _wanted(host), "services": list(_SERVICES)}
+
+
+PHASE = Phase("backup_server", hosts="servers", asks=_questions)
+
+
+def _unfinished(host: Host) -> bool:
+    return bool(not host.node["packages"][_PACKAGE] or host.node["unfinished"]["backup_server"])
+
+
+@PHASE.decision
+def ahead(host: Host) -> bool:
+    """Whether the installation starts in the background, while the nodes are installed."""
+    seen = host.result(SEEN).get("node")
+    return bool(
+        seen and not seen["packages"][_PACKAGE] and host.name not in host.run.nodes and host.run.reaches(PHASE.name)
+    )
+
+
+@PHASE.decision
+def secret(host: Host) -> bool:
+    return bool(resources.shows_secrets(host, "pbs_server_tokens"))
+
+
+@PHASE.step("node_info", reads=True)
+def read(host: Host) -> Work:
+    if not host.run.current:
+        yield Call({"gather": ["host", "cluster", "packages", "services"], **_questions(host)})
+
+
+@PHASE.step()
+def check(host: Host) -> Work:
+    return PBS.problems(host, cluster_name="", installed=not _unfinished(host))
+
+
+@PHASE.step("node_settings")
+def name(host: Host) -> Work:
+    return PBS.naming(host)
+
+
+@PHASE.step("packages")
+def interrupted(host: Host) -> Work:
+    for call in debian.finishing(host, "backup_server"):
+        # this run has started it
+        yield Call({}, ()) if ahead(host) else call
+
+
+@PHASE.step("apt_repositories", leaf=True)
+def repositories(host: Host) -> Work:
+    if found := PBS.sources(host, installed=bool(host.node["packages"][_PACKAGE] or host.node["proxmox"]["installed"])):
+        yield Call(found)
+
+
+@PHASE.step("packages")
+def packages(host: Host) -> Work:
+    if not _unfinished(host):
+        yield from debian.installing(host, debian.missing(host, _wanted(host)))
+
+
+@PHASE.step("packages", founds=True)
+def install(host: Host) -> Work:
+    if _unfinished(host):
+        # for new servers only: existing ones may use another time service
+        names = _wanted(host, ["chrony"])
+        # nodes have their own upgrade procedure
+        upgrade = host.values["pbs_server_upgrade"] and not host.node["proxmox"]["installed"]
+        options = {"name": names, "upgrade": upgrade, "record": "backup_server", "background": host.run.background}
+        yield Call(options, [Change("install", "Proxmox Backup Server", new={"packages": names})])
+
+
+@PHASE.step("apt_repositories", part_of="backup_server.install", checkable=False)
+def added_repositories(host: Host) -> Work:
+    """The package adds the enterprise repository."""
+    if _unfinished(host) and (found := PBS.sources(host, installed=True)):
+        yield Call(found, ())
+
+
+@PHASE.step("ansible.builtin.wait_for", reads=True, checkable=False)
+def port(host: Host) -> Work:
+    if _unfinished(host):
+        yield Call({"port": 8007, "timeout": 120})
+
+
+@PHASE.step("ansible.builtin.systemd_service")
+def services(host: Host) -> Work:
+    for one in debian.stopped(host, _SERVICES):
+        yield Call({"name": one, "state": "started"}, [Change("start", one)])
+    yield from debian.enabling(host, () if _unfinished(host) else _SERVICES)
+
+
+@PHASE.step("pbs_disk")
+def disks(host: Host) -> Work:
+    if config := host.values["pbs_server_disks"]:
+        yield Call({"config": config})
+
+
+@PHASE.step("ansible.builtin.lineinfile", part_of="backup_server.mounts")
+def fstab(host: Host) -> Work:
+    for one in host.values["pbs_server_mounts"]:
+        line = f"{one['src']} {one['path']} {one.get('fstype') or 'nfs'} {one.get('opts') or 'defaults,_netdev'} 0 0"
+        pattern = rf"^[^#\s]\S*\s+{re.escape(one['path'])}\s"
+        options = {"path": "/etc/fstab", "regexp": pattern, "line": line, "create": True, "mode": "0644"}
+        yield Call(options, [Change("change", "/etc/fstab")], item=one["path"])
+
+
+@PHASE.step("ansible.builtin.systemd_service", part_of="backup_server.mounts", checkable=False)
+def reload(host: Host) -> Work:
+    if host.result(LAST).get("changed"):
+        yield Call({"daemon_reload": True}, ())
+
+
+@PHASE.step("ansible.builtin.command", reads=True)
+def mounted(host: Host) -> Work:
+    return (
+        Call({"argv": ["mountpoint", "--quiet", one["path"]]}, item=one["path"])
+        for one in host.values["pbs_server_mounts"]
+    )
+
+
+@PHASE.step("ansible.builtin.command", checkable=False)
+def mounts(host: Host) -> Work:
+    """Without the mount, the datastore would fill the root file system."""
+    if host.run.planning:
+        return (Unknown(f"mount {one['path']}") for one in host.values["pbs_server_mounts"])
+    paths = [one["item"] for one in host.result(LAST).get("results", ()) if one["rc"]]
+    return (Call({"argv": ["mount", "--mkdir", path]}, [Change("mount", path)]) for path in paths)
+
+
+@PHASE.step("resources", after=["backup_server.mounts"])
+def configuration(host: Host) -> Work:
+    config = {f"pbs_{one}": host.values.pick(config=f"pbs_server_{one}s", state="pbs_server_state") for one in _LISTS}
+    config["pbs_datastore"]["allow_remove"] = host.values["pbs_server_datastores_remove"]
+    yield Call({"config": config})

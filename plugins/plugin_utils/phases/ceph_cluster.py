@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the phases of Ceph have in common: its members, who administers it, and its repository."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ...filter.ceph_plan import ceph_plan
+from ..ceph_release import Choice, choose
+from . import debian
+from .context import SEEN, Data, Host, cached
+from .model import Call, Work
+
+# What `pveceph install` installs (PVE/CLI/pveceph.pm)
+PACKAGES = ("ceph", "ceph-common", "ceph-fuse", "ceph-mds", "ceph-volume", "gdisk", "nvme-cli")
+_KINDS = ("mons", "mgrs", "mds", "rgw")
+
+
+def satellites(host: Host) -> list[str]:
+    """Machines outside of the cluster that have, or had, an object gateway."""
+    values = host.values
+    names = dict.fromkeys([*values["pve_ceph_rgw"], *values["pve_ceph_rgw_remove"]])
+    return [] if host.run.limited else [name for name in names if name not in values["pve_ceph_members"]]
+
+
+@cached
+def nodes(host: Host) -> dict[str, Any]:
+    """By inventory name. Empty for members that did not answer. Ahead of the phase, only the comparison has read them."""
+    members = [host.run.host(name) for name in host.values["pve_ceph_members"]]
+    if host.run.background:
+        return {one.name: one.result(SEEN).get("node", {}) for one in members}
+    outside = [] if host.run.planning else [host.run.host(name) for name in satellites(host)]
+    return {one.name: one.node for one in members} | {one.name: one.node for one in outside if one.node}
+
+
+@cached
+def plan(host: Host) -> Data:
+    values, run, known = host.values, host.run, nodes(host)
+    present = [run.host(name) for name in run.play if name in known]
+    names = ("network", "cluster_network", "release", "repository", *_KINDS)
+    found = ceph_plan(
+        known,
+        {name: node.get("ceph", {}) for name, node in known.items()},
+        osds={one.name: one.values["pve_ceph_osds"] for one in present},
+        osds_remove={one.name: one.values["pve_ceph_osds_remove"] for one in present},
+        remove={kind: values[f"pve_ceph_{kind}_remove"] for kind in _KINDS},
+        hosts=[*run.play, *satellites(host)],
+        early=run.check_mode,
+        **values.pick(
+            networks="pve_networks", url="pve_ceph_repository_url", **{name: f"pve_ceph_{name}" for name in names}
+        ),
+    )
+    return dict(found)
+
+
+def release(host: Host) -> Choice:
+    return choose(nodes(host), host.values.get("pve_ceph_release"), host.values.get("pve_ceph_repository_url"))
+
+
+def url(host: Host, name: str) -> str:
+    official = debian.official_url(host.values["pve_ceph_repository"], f"ceph-{name}")
+    return str(host.values.get("pve_ceph_repository_url", official))
+
+
+def repository(host: Host, name: str, satellite: str = "") -> Work:
+    """For the release C(name). On a node, the phase host has installed the keyring."""
+    component = host.values["pve_ceph_repository"]
+    if component != "manual":
+        suite = nodes(host)[satellite or host.name]["debian"]["release"]
+        keyring = debian.PVE.keyring(host, suite, download=bool(satellite))
+        keyring |= {} if satellite else host.values.pick(signed_by="pve_ceph_keyring")
+        source = {"name": "ceph", "uri": url(host, name), "suite": suite, "components": [component], **keyring}
+        yield Call({"config": [source], "disable": ["/debian/ceph-"]}, on=satellite)
+
+
+def described(host: Host) -> bool:
+    """Without monitors, the inventory describes no Ceph cluster."""
+    return bool(host.values["pve_ceph_mons"])
+
+
+def administered(host: Host, arguments: Data) -> Work:
+    """A call for the whole cluster."""
+    if first := plan(host)["first"]:
+        yield Call(arguments, on=first)

@@ -1,0 +1,140 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What nodes, backup servers and object gateways have in common: name, repositories, packages and services."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ...filter.host_findings import host_findings
+from ...module_utils.core.effects import Change
+from .context import LAST, Host
+from .model import Call, Problem, Work
+
+PYTHON = ("proxmoxer", "requests")
+PYTHON_PACKAGES = tuple(f"python3-{name}" for name in PYTHON)
+# A package owns the official one
+MIRROR_KEYRING = "/etc/apt/keyrings/pve-host.gpg"
+
+
+@dataclass(frozen=True)
+class Release:
+    """pve-docs, pve-package-repos.adoc. C(test): the end of the name of the test component."""
+
+    keyring: str
+    url: str
+    checksum: str
+    test: str
+
+
+RELEASES = {
+    "trixie": Release(
+        "/usr/share/keyrings/proxmox-archive-keyring.gpg",
+        "https://enterprise.proxmox.com/debian/proxmox-archive-keyring-trixie.gpg",
+        "sha256:136673be77aba35dcce385b28737689ad64fd785a797e57897589aed08db6e45",
+        "-test",
+    ),
+    "bookworm": Release(
+        "/etc/apt/trusted.gpg.d/proxmox-release-bookworm.gpg",
+        "https://enterprise.proxmox.com/debian/proxmox-release-bookworm.gpg",
+        "sha512:7da6fe34168adc6e479327ba517796d4702fa2f8b4f0a9833f5ea6e6b48f6507"
+        "a6da403a274fe201595edc86a84463d50383d07f64bdde2e3658108db7d6dc87",
+        "test",
+    ),
+}
+
+
+def official_url(repository: str, name: str) -> str:
+    return f"{'https://enterprise' if repository == 'enterprise' else 'http://download'}.proxmox.com/debian/{name}"
+
+
+@dataclass(frozen=True)
+class Product:
+    """C(role): the prefix of its variables. C(short): its name in URLs and components. C(source): its file for APT."""
+
+    role: str
+    short: str
+    source: str
+
+    def value(self, host: Host, name: str) -> Any:
+        return host.values.get(f"{self.role}_{name}")
+
+    def url(self, host: Host) -> str:
+        repository = self.value(host, "repository")
+        official = "" if repository == "none" else official_url(repository, self.short)
+        return str(self.value(host, "repository_url") or official)
+
+    def problems(self, host: Host, **more: Any) -> Work:
+        names = {name: self.value(host, name) for name in ("name", "address")}
+        found = host_findings(
+            dict(host.node),
+            host.name,
+            repository_url=self.url(host),
+            releases=list(RELEASES),
+            prefix=self.role,
+            **names,
+            **more,
+        )
+        return map(Problem, found)
+
+    def naming(self, host: Host) -> Work:
+        node, name, address = host.node, self.value(host, "name"), self.value(host, "address")
+        loopback = any(one.startswith("127.") or one == "::1" for one in node["resolves_to"])
+        if node["hostname"] != name or address not in node["resolves_to"] or loopback or not node["localhost"]:
+            config = {"fqdn": ".".join(filter(None, [name, self.value(host, "domain")])), "address": address}
+            yield Call({"config": config}, [Change("set", "the host name and its address", new=config)])
+
+    def keyring(self, host: Host, suite: str, *, download: bool) -> dict[str, str]:
+        release, mirror = RELEASES.get(suite, RELEASES["trixie"]), self.value(host, "keyring_url")
+        where = {
+            "keyring_url": mirror or release.url,
+            "checksum": self.value(host, "keyring_checksum") or release.checksum,
+        }
+        return {"signed_by": MIRROR_KEYRING if mirror else release.keyring, **(where if download else {})}
+
+    def sources(self, host: Host, *, installed: bool) -> dict[str, Any]:
+        """Options of apt_repositories, which disable all other repositories of the product. Empty if it manages none."""
+        suite, repository, short = host.node["debian"]["release"], self.value(host, "repository"), self.short
+        if repository == "none" or suite not in RELEASES:
+            return {}
+        component = short + (RELEASES[suite].test if repository == "test" else f"-{repository}")
+        keyring = self.keyring(host, suite, download=bool(self.value(host, "keyring_url")) or not installed)
+        return {
+            "config": [
+                {"name": self.source, "uri": self.url(host), "suite": suite, "components": [component], **keyring}
+            ],
+            "disable": [rf"\b({short}-enterprise|{short}-no-subscription|{short}-test|{short}test)\b"],
+        }
+
+
+PVE, PBS = Product("pve_host", "pve", "proxmox"), Product("pbs_server", "pbs", "proxmox-backup")
+
+
+def finishing(host: Host, record: str) -> Work:
+    """This may add repositories, so it comes before they are configured."""
+    if host.node["dpkg_unfinished"] or host.node["unfinished"][record]:
+        yield Call({}, [Change("finish", "interrupted package installations")])
+
+
+def missing(host: Host, names: Sequence[str]) -> list[str]:
+    return [name for name in dict.fromkeys(names) if not host.node["packages"].get(name)]
+
+
+def installing(host: Host, names: Sequence[str]) -> Work:
+    """Right after the repositories, because a new one is tried at once."""
+    if names or host.result(LAST).get("changed"):
+        yield Call({"name": names, "update": True}, [Change("install", name, new={"package": name}) for name in names])
+
+
+def stopped(host: Host, services: Sequence[str]) -> list[str]:
+    return [name for name in services if host.node["services"].get(name) in ("failed", "inactive")]
+
+
+def enabling(host: Host, services: Sequence[str]) -> Work:
+    for name in services:
+        if name in host.node["disabled"]:
+            yield Call({"name": name, "enabled": True}, [Change("enable", f"{name} at boot")])

@@ -1,0 +1,143 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The interfaces of the nodes. Members of a cluster change one at a time, behind the gate."""
+
+from __future__ import annotations
+
+from ...filter.network_pings import network_pings
+from ...module_utils.core.effects import Change
+from . import gate
+from .context import LAST, Data, Host
+from .model import Call, Phase, Work
+
+PHASE = Phase("network")
+_SURVEY, _OVS = "__pve_network_plan", "openvswitch-switch"
+_REASON = "network change"
+
+
+def _due(host: Host) -> bool:
+    return not host.run.check_mode and bool(host.result(_SURVEY).get("due"))
+
+
+def _any_due(host: Host) -> bool:
+    return any(_due(host.run.host(name)) for name in host.run.play)
+
+
+def _missing(host: Host) -> list[str]:
+    return [] if host.run.check_mode else list(host.result(_SURVEY).get("missing_packages", ()))
+
+
+def _force(host: Host) -> bool:
+    return not host.values["pve_network_wait_for_cluster"]
+
+
+def _member(host: Host) -> bool:
+    return bool(host.node["cluster"]["member"])
+
+
+def _options(host: Host) -> Work:
+    if host.values["pve_network_interfaces"]:
+        names = {"state": "pve_network_state", "confirm_timeout": "pve_network_confirm_timeout"}
+        given = host.values.pick(config="pve_network_interfaces", **names)
+        yield Call({**given, "variable": "pve_network_interfaces", "host": host.name})
+
+
+@PHASE.decision
+def alone(host: Host) -> bool:
+    return host.run.check_mode or (_due(host) and not _member(host))
+
+
+@PHASE.decision
+def in_turn(host: Host) -> bool:
+    return _due(host) and _member(host)
+
+
+@PHASE.decision
+def pings(host: Host) -> list[Data]:
+    """The addresses that must respond afterwards."""
+    if host.run.check_mode:
+        return []
+    peers, values = [host.run.host(name) for name in host.run.play], host.values
+    found = network_pings(
+        {one.name: one.values["pve_network_interfaces"] for one in peers},
+        host.name,
+        {one.name: one.node["addresses"] for one in peers},
+        values.get("pve_networks"),
+        one_by_one=_member(host),
+        gateways=values["pve_network_confirm_gateways"],
+        mtus={one.name: one.result(_SURVEY).get("mtus", {}) for one in peers},
+        members=[one.name for one in peers if _member(one)],
+    )
+    return [*found, *values["pve_network_confirm_pings"]]
+
+
+@PHASE.step("node_network", reads=True)
+def survey(host: Host) -> Work:
+    """In check mode, so that the problems of all hosts are known before any of them is changed."""
+    return _options(host)
+
+
+@PHASE.step("packages", part_of="network.change")
+def package_lists(host: Host) -> Work:
+    """A node from the ISO has the enterprise repositories until the phase host."""
+    if _missing(host):
+        yield Call({"update": True, "subscribed": False}, ())
+
+
+@PHASE.step("ansible.builtin.apt", part_of="network.change")
+def packages(host: Host) -> Work:
+    """ifupdown2 replaces ifupdown, and their scripts must not restart the network. Open vSwitch has to start."""
+    if names := [name for name in _missing(host) if name != _OVS]:
+        yield Call(
+            {"name": names, "policy_rc_d": 101, "lock_timeout": 300}, [Change("install", name) for name in names]
+        )
+    if _OVS in _missing(host):
+        yield Call({"name": _OVS, "lock_timeout": 300}, [Change("install", _OVS)])
+
+
+@PHASE.step("node_info", reads=True)
+def read(host: Host) -> Work:
+    """Of all hosts, because those that change check whether they can still reach the others."""
+    if _any_due(host):
+        yield Call({"gather": ["host", "cluster"]})
+
+
+@PHASE.step("cluster_gate", part_of="network.change")
+def lock(host: Host) -> Work:
+    if _any_due(host) and _member(host):
+        yield gate.call(host, "locked", reason=_REASON)
+
+
+@PHASE.step("cluster_gate", part_of="network.change")
+def enter(host: Host) -> Work:
+    # with time for the rollback
+    seconds = host.values["pve_network_confirm_timeout"] + 120
+    yield gate.call(host, "entered", step="network", timeout=seconds, force=_force(host))
+
+
+@PHASE.step("node_network")
+def change(host: Host) -> Work:
+    return _options(host)
+
+
+@PHASE.step("node_network_confirm", part_of="network.change")
+def confirm(host: Host) -> Work:
+    if transaction := host.result(LAST).get("transaction"):
+        yield Call(
+            {"transaction": transaction, "pings": pings(host), "cluster": host.values["pve_network_confirm_cluster"]},
+            (),
+        )
+
+
+@PHASE.step("cluster_gate", part_of="network.change")
+def leave(host: Host) -> Work:
+    yield gate.call(host, "left", force=_force(host))
+
+
+@PHASE.step("cluster_gate", once=True)
+def unlock(host: Host) -> Work:
+    """On all hosts. Without a change of the network, it arms the HA that a killed run has left disarmed."""
+    call = gate.call(host, "unlocked", reason=_REASON, force=_force(host))
+    yield call if _any_due(host) else Call(call.arguments)

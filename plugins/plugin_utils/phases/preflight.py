@@ -1,0 +1,64 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the checks of the hosts have to know about the inventory."""
+
+from __future__ import annotations
+
+from ...filter.preflight_targets import preflight_targets
+from ..validation.inventory import plain
+from .context import Host
+from .model import Call, Phase, Work
+
+PHASE = Phase("preflight")
+_FACTS = "__pve_preflight_facts"
+
+
+@PHASE.decision
+def artifact(host: Host) -> bool:
+    return bool(host.values["pve_preflight_artifact"])
+
+
+@PHASE.step("node_probe", reads=True)
+def probe(host: Host) -> Work:
+    values = host.values
+    if "facts" not in host.result(_FACTS):
+        return
+    networks, members = values.get("pve_networks", {}), values["pve_preflight_members"]
+    wanted = preflight_targets(
+        host.run.variables["hostvars"], host=host.name, members=members, facts=_FACTS, networks=networks
+    )
+    # passed along with the probe, because other hosts cannot see the variables of the play
+    declared = {
+        **values.pick(name="pve_host_name", ceph_osds="pve_ceph_osds"),
+        **values.pick(requirements="pve_preflight_requirements", overrides="pve_preflight_overrides"),
+        "networks": networks,
+        "network_interfaces": bool(values["pve_network_interfaces"]),
+        "disks": {name: values[name] for name in ("pve_storage_local", "pbs_server_disks")},
+        "ceph_allow_wipe": values.get("ceph_allow_wipe", False),
+    }
+    yield Call({**{name: plain(wanted[name]) for name in ("targets", "names", "addresses")}, "declared": declared})
+
+
+@PHASE.step("node_info", reads=True)
+def others(host: Host) -> Work:
+    """To recognize the OSDs of a reinstalled node, which does not belong to a Ceph cluster yet."""
+    members = host.values["pve_preflight_members"]
+    cephs = [
+        one.result(_FACTS).get("facts", {}).get("ceph")
+        for one in map(host.run.host, members)
+        if one.values["pve_ceph_osds"]
+    ]
+    if any(one and not one["fsid"] for one in cephs):
+        yield from (
+            Call({"gather": ["ceph"]}, on=name) for name in host.values["pve_preflight_rack"] if name not in members
+        )
+
+
+@PHASE.step("preflight_verdict", reads=True)
+def verdict(host: Host) -> Work:
+    answers = host.result("__pve_preflight_ceph").get("results", ())
+    fsids = sorted({fsid for one in answers if (fsid := one.get("node", {}).get("ceph", {}).get("fsid"))})
+    options = host.values.pick(**{name: f"pve_preflight_{name}" for name in ("members", "rack", "artifact")})
+    yield Call({**options, "facts": _FACTS, "probe": "__pve_preflight_probe", "ceph_fsids": fsids})

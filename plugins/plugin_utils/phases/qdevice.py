@@ -1,0 +1,80 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The external vote of a cluster with an even number of nodes."""
+
+from __future__ import annotations
+
+import base64
+
+from ...module_utils.core.effects import DESTROYS, Change
+from . import cluster
+from .context import LAST, Host
+from .model import Call, Phase, Work
+
+PHASE = Phase("qdevice")
+
+
+@PHASE.decision
+def server(host: Host) -> str:
+    return str(host.values.get("pve_cluster_qdevice", ""))
+
+
+@PHASE.decision
+def needed(host: Host) -> bool:
+    return bool(server(host)) and len(host.values["pve_cluster_members"]) % 2 == 0
+
+
+def _key(host: Host) -> list[str]:
+    """Type, key and comment. One line, whatever the host has answered."""
+    return base64.b64decode(host.result(LAST).get("content", "")).decode().strip().partition("\n")[0].split()
+
+
+@PHASE.step("packages", part_of="qdevice.vote")
+def client_package(_host: Host) -> Work:
+    yield Call({"name": ["corosync-qdevice"]}, ())
+
+
+@PHASE.step("packages", part_of="qdevice.vote")
+def server_package(_host: Host) -> Work:
+    yield Call({"name": ["corosync-qnetd"]}, ())
+
+
+@PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)
+def node_key(_host: Host) -> Work:
+    """Before the cluster exists, there is none."""
+    yield Call({"src": "/root/.ssh/id_rsa.pub"})
+
+
+@PHASE.step("ansible.builtin.lineinfile", part_of="qdevice.vote", checkable=False)
+def login(host: Host) -> Work:
+    """'pvecm qdevice setup' logs in there."""
+    yield Call({"path": "/root/.ssh/authorized_keys", "line": " ".join(_key(host)), "create": True, "mode": "0600"}, ())
+
+
+@PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)
+def server_key(_host: Host) -> Work:
+    yield Call({"src": "/etc/ssh/ssh_host_ed25519_key.pub"})
+
+
+@PHASE.step("ansible.builtin.known_hosts", part_of="qdevice.vote", checkable=False)
+def trust(host: Host) -> Work:
+    address = host.values["pve_cluster_qdevice_address"]
+    yield Call({"path": "/root/.ssh/known_hosts", "name": address, "key": " ".join([address, *_key(host)[:2]])}, ())
+
+
+@PHASE.step("cluster_qdevice", once=True, leaf=True)
+def vote(host: Host) -> Work:
+    if not server(host):
+        return
+    planning, address = host.run.planning, host.values["pve_cluster_qdevice_address"]
+    found = host.node["cluster"]["qdevice"] if planning else None
+    if needed(host):
+        # a join removes it first
+        if not (
+            found and found["state"].startswith("A,V") and found["address"] == address and not cluster.joiners(host)
+        ):
+            yield Call({"address": address}, [Change("set up", "the QDevice", new={"address": address})])
+    elif not planning or (found and not cluster.joiners(host)):
+        yield Call({"state": "absent"}, [Change("remove", "the QDevice", (DESTROYS,))])

@@ -1,0 +1,145 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the cluster is healthy, and the report about it."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from ...filter.ceph_findings import ceph_findings
+from ...filter.plan_page import plan_page
+from ...filter.report import report
+from ...filter.verify_checks import verify_checks
+from ...filter.verify_findings import verify_findings
+from ...filter.verify_summary import verify_summary
+from .context import SEEN, Data, Host, cached
+from .model import Call, Phase, Work
+
+
+def _questions(host: Host) -> Data:
+    return {
+        "services": [
+            *host.values["pve_verify_services"],
+            *(["corosync"] if host.values["pve_verify_cluster_name"] else []),
+        ]
+    }
+
+
+PHASE, REPORT = (
+    Phase("verify", asks=_questions),
+    Phase("report", applies=lambda host: bool(host.values["pve_report_files"])),
+)
+
+
+def _members(host: Host) -> list[Host]:
+    return [host.run.host(name) for name in host.values["pve_verify_members"]]
+
+
+def _answer(host: Host) -> Data:
+    """If the plan was empty, nothing has been changed since the comparison. That has asked for more services."""
+    if not host.run.idle:
+        return dict(host.result("__pve_verify"))
+    node, asked = host.result(SEEN)["node"], _questions(host)["services"]
+    return {"node": {**node, "services": {name: node["services"][name] for name in asked}}}
+
+
+@cached
+def _nodes(host: Host) -> dict[str, Any]:
+    return {one.name: _answer(one).get("node", {}) for one in _members(host)}
+
+
+def _skips(host: Host, tag: str) -> bool:
+    """Such a run may precede the deployment."""
+    return tag in host.run.variables.get("ansible_skip_tags", ())
+
+
+def _cephs(host: Host) -> dict[str, Any]:
+    wanted = host.values["pve_verify_ceph_mons"] and not _skips(host, "ceph")
+    return {name: node.get("ceph", {}) for name, node in _nodes(host).items()} if wanted else {}
+
+
+def _answering(host: Host) -> list[str]:
+    return [name for name, node in _nodes(host).items() if node and node["api"]["answers"]]
+
+
+def _source(host: Host) -> Host:
+    return host.run.host((_answering(host) or list(_nodes(host)))[0])
+
+
+def _details(host: Host) -> tuple[dict[str, Any], dict[str, Any]]:
+    facts = {one.name: one.result("__pve_verify_host").get("facts", {}) for one in _members(host)}
+    return facts, dict(_source(host).result("__pve_verify_used"))
+
+
+@PHASE.decision
+def own_checks(host: Host) -> bool:
+    """In check mode, this run may still have to create what they look for. Without an API, there is nothing to look at."""
+    return bool(host.values["pve_verify_checks"] and not host.run.check_mode and _answering(host))
+
+
+def _findings(host: Host) -> list[str]:
+    """In check mode, HA and Ceph may still lack what this run would add."""
+    values, nodes, early = host.values, _nodes(host), host.run.check_mode
+    guests = [] if early or _skips(host, "ha") else values["pve_verify_ha_guests"]
+    results = {one.name: _answer(one) for one in _members(host)}
+    found = list(verify_findings(nodes, values["pve_verify_cluster_name"], guests, results))
+    if _cephs(host) and not early:
+        mons = values["pve_verify_ceph_mons"]
+        found += ceph_findings(
+            _cephs(host),
+            names={name: node.get("hostname", "") for name, node in nodes.items()},
+            mons=mons,
+            mgrs=values["pve_ceph_mgrs"] if "pve_ceph_mgrs" in host.run.variables else mons,
+            **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw", accept="pve_ceph_health_accept"),
+        )
+    return found + (
+        list(verify_checks(nodes, *_details(host), values["pve_verify_checks"])) if own_checks(host) else []
+    )
+
+
+@PHASE.step("node_info", reads=True)
+def read(host: Host) -> Work:
+    if not host.run.idle:
+        yield Call(_questions(host))
+
+
+@PHASE.step("usage_info", reads=True)
+def usage(host: Host) -> Work:
+    if _source(host) is host:
+        yield Call()
+
+
+@PHASE.step(reads=True)
+def verdict(host: Host) -> Work:
+    clustered = host.values["pve_verify_cluster_name"]
+    joined = (
+        node["cluster"]["member"] if clustered else node["proxmox"]["installed"]
+        for node in _nodes(host).values()
+        if node
+    )
+    findings, early = _findings(host), host.run.check_mode and not all(joined)
+    if early:
+        summary = ["Check mode: some hosts are not part of the cluster yet, so there is nothing to verify."]
+    else:
+        summary = [] if findings else verify_summary(_nodes(host), ceph=_cephs(host))
+    yield Call(returns={"findings": findings, "passed": early or not findings, "summary": summary})
+
+
+@REPORT.step("ansible.builtin.copy", reads=True)
+def files(host: Host) -> Work:
+    changes = plan_page([one for one in host.result("__pve_plan").get("lines", ()) if one["kind"] == "change"])
+    # Ansible would take the directory of the playbook
+    for path in (Path(name).expanduser().resolve() for name in host.values["pve_report_files"]):
+        previous = path.read_text(errors="replace") if path.is_file() else ""
+        text = report(
+            _nodes(host),
+            *_details(host),
+            format=path.suffix[1:],
+            findings=_findings(host),
+            changes=changes,
+            previous=previous,
+        )
+        yield Call({"content": text, "dest": str(path), "mode": "0644"})

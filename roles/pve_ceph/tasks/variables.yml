@@ -1,3 +1,0 @@
----
-# Importing this makes the variables of the role available to playbooks/compare.yml
-[]
