@@ -89,8 +89,16 @@ class Switch:
 
     def findings(self, accept: Sequence[str]) -> Iterator[Finding]:
         """C(accept): texts of failures that do not matter."""
-        if self.begun:
-            return
+        return iter(()) if self.begun else self._checked(accept)
+
+    def require_boot_loader(self, accept: Sequence[str]) -> None:
+        """On a machine that boots with systemd-boot, Proxmox's check only judges the boot loader after the upgrade."""
+        found = self._checked(accept) if self.machine.path("/usr/share/doc/systemd-boot").exists() else ()
+        if problems := [str(one) for one in found if not one.warning and "systemd-boot" in one.problem]:
+            text = "\n".join(["The packages are upgraded, but this machine must not be rebooted yet.", *problems])
+            raise ProxmoxError(text, hint=f"{_ACCEPT}, and run the upgrade again.", changed=True)
+
+    def _checked(self, accept: Sequence[str]) -> Iterator[Finding]:
         for package, version in self.machine.packages(list(self.release.checks)).items():
             if version is None:
                 continue

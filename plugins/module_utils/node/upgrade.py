@@ -102,7 +102,8 @@ def _next_release(module: Options, machine: Machine, apt: Apt) -> Plan | None:
     switch = Switch(machine, RELEASES[begun(machine) or module.params["release"]])
     if not switch.due:
         return None
-    judge(module, switch.findings([text for text in module.params["accept"] if text.strip()]))
+    accept = [text for text in module.params["accept"] if text.strip()]
+    judge(module, switch.findings(accept))
     try:
         switch.prepare()
         apt.update(TRY_UPDATE)
@@ -113,6 +114,7 @@ def _next_release(module: Options, machine: Machine, apt: Apt) -> Plan | None:
         switch.begin()
         apt.update()
         apt.check("cannot upgrade the packages", UPGRADE)
+        switch.require_boot_loader(accept)
         switch.end()
     return plan
 

@@ -223,6 +223,15 @@ class TestNextRelease:
         tried = [Call(UPDATE + self.TRY), Call(SIMULATE + self.TRY, stdout=PLAN)]
         assert run(old, monkeypatch, *calls, *tried, release="trixie", _ansible_check_mode=True)["changed"]
 
+    def test_systemd_boot_is_judged_before_the_reboot(self, old, monkeypatch):
+        write(old, "/var/lib/baremetal-proxmox/release", "trixie")
+        write(old, "/usr/share/doc/systemd-boot/copyright", "")
+        check = Call("pve8to9 --full", stdout="FAIL: old kernel\nFAIL: remove systemd-boot\n= SUMMARY =\n")
+        tried = [Call(UPDATE + self.TRY), Call(SIMULATE + self.TRY)]
+        calls = [Call(DPKG), *tried, Call(UPDATE), Call(f"{APT} dist-upgrade"), self.VERSIONS, check]
+        assert "must not be rebooted yet.\npve8to9: remove systemd-boot" in run(old, monkeypatch, *calls)["msg"]
+        assert not run(old, monkeypatch, *calls, accept=["systemd-boot"]).get("failed")
+
     def test_an_interrupted_upgrade_goes_on(self, old: Machine, monkeypatch: Any) -> None:
         write(old, "/var/lib/baremetal-proxmox/release", "trixie")
         tried = [Call(UPDATE + self.TRY), Call(SIMULATE + self.TRY, stdout=PLAN)]
