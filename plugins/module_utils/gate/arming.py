@@ -14,7 +14,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..api.connection import Api
+from ..core.errors import ApiError, CliError, ConnectionLost
 from ..core.wait import Deadline
+from .away import by_ha
+from .identity import Run
 from .record import Disarmed, Record
 
 _SERVICES = ("pve-ha-lrm", "pve-ha-crm")
@@ -37,34 +40,45 @@ class Arming:
         )
 
     def disarm(self, deadline: Deadline) -> None:
-        done = self.record.read().ha
+        done, run = self.record.read().ha, Run.current().id
         if done and done.arming:
             # the request of a killed run may still be in the manager's queue
             self.arm(deadline)
-            done = None
-        if done is None and _state(self._rows()) in ("disarming", "disarmed"):
+            done = self.record.read().ha
+        if done and done.services:
+            # once is enough, and a node that has a new address by now may be out of reach for the API
+            if done.run != run:
+                self._stop_services(done.services, deadline)
+        elif done is None and _state(self._rows()) in ("disarming", "disarmed"):
             self._until_disarmed(deadline)
-        elif done.services if done else self.fences() and not self._has_command():
-            self._stop_services(done.services if done else [], deadline)
-        elif done or self.fences():
+        elif done or (self.fences() and self._has_command()):
             self._note(Disarmed())
             if _state(self._rows()) != "disarmed":
                 self.api.post("/cluster/ha/status/disarm-ha", **{"resource-mode": "freeze"})
             self._until_disarmed(deadline)
+        elif self.fences():
+            self._stop_services([], deadline)
 
     def arm(self, deadline: Deadline) -> None:
+        """Services on nodes that cannot be reached stay in the record. These nodes start them when it is their turn."""
         done = self.record.read().ha
         if done is None:
             return
         self._note(Disarmed(done.services, arming=True))
-        online = self._online()
+        reached = set(self._online())
         for node, service in done.services:
-            if node in online:
-                self._switch(node, service, "start", deadline)
+            try:
+                if node in reached:
+                    self._switch(node, service, "start", deadline)
+            except (ApiError, CliError, ConnectionLost):
+                if node == self.record.machine.hostname:
+                    raise
+                reached.discard(node)
         if not done.services:
             self.api.post("/cluster/ha/status/arm-ha")
-        # a guest stays frozen while its LRM is stopped
-        working = [node for node in online if self._runs(node, _SERVICES[0])]
+        # a guest stays frozen while its LRM is stopped or in maintenance
+        started = {node for node, service in done.services if service == _SERVICES[0]}
+        working = reached - (self._without_lrm() - started) - by_ha(self.api)
 
         def armed() -> tuple[bool, str]:
             rows = self._rows()
@@ -73,28 +87,37 @@ class Arming:
 
         deadline.until("HA to be armed", armed, interval=1)
         members = {row["node"] for row in self.api.get("/nodes")}
-        left = [[node, service] for node, service in done.services if node in members and node not in online]
+        left = [[node, service] for node, service in done.services if node in members - reached]
         self._note(Disarmed(left, arming=True) if left else None)
 
     def _until_disarmed(self, deadline: Deadline) -> None:
-        """The status of an LRM in maintenance says "watchdog active" even after it has closed it (PVE/HA/LRM.pm)."""
+        """An LRM keeps its watchdog until its workers have ended. One in maintenance reports it as active for good."""
 
         def disarmed() -> tuple[bool, str]:
-            state = _state(self._rows())
-            return state == "disarmed", state
+            rows = self._rows()
+            busy = [str(row["status"]) for row in rows if "disarm mode, watchdog active" in str(row["status"])]
+            return _state(rows) == "disarmed" and not busy, "; ".join([_state(rows), *busy])
 
-        deadline.until("HA to be disarmed", disarmed, interval=1)
+        deadline.until("HA to be disarmed (see 'ha-manager status')", disarmed, interval=1)
+
+    def _without_lrm(self) -> set[str]:
+        signs = ("restart mode", "old timestamp", "unable to read")
+        rows = [row for row in self._rows() if row["type"] == "lrm"]
+        return {str(row["node"]) for row in rows if any(sign in str(row["status"]) for sign in signs)}
 
     def _stop_services(self, stopped: list[list[str]], deadline: Deadline) -> None:
         online = self._online()
         running = [[node, service] for service in _SERVICES for node in online if self._runs(node, service)]
-        if running:
-            self._note(Disarmed([*stopped, *(one for one in running if one not in stopped)]))
-        for node, service in running:
-            self._switch(node, service, "stop", deadline)
+        if services := [*stopped, *(one for one in running if one not in stopped)]:
+            self._note(Disarmed(services))
+            for node, service in running:
+                self._switch(node, service, "stop", deadline)
+            self._note(Disarmed(services, run=Run.current().id))
 
     def _has_command(self) -> bool:
-        """An older LRM would ignore it."""
+        """An older or stopped LRM would never follow it, and a guest that awaits its recovery defers it without end."""
+        if self._without_lrm() & set(self._online()) or any(row.get("state") == "recovery" for row in self._rows()):
+            return False
         releases = (str(self.api.get(f"/nodes/{node}/version")["release"]) for node in self._online())
         return all(tuple(map(int, release.split(".")[:2])) >= (9, 2) for release in releases)
 

@@ -112,22 +112,22 @@ class Gate:
             yield state
 
     def lock(self) -> None:
-        with lock.held(self.machine, self.params["reason"]):
+        with lock.leased(self.machine, self.params["reason"]):
             with self._edit() as state:
                 _hold(state, self.params["reason"])
-            steps.finish_own(self.record, self._patience(), force=True)
+            steps.end_own(self.record)
 
     def enter(self) -> None:
         kind, force, run = self.params["step"], self.params["force"], Run.current().id
         if not force:
             await_quorum(self.machine, min(self.params["patience"], _QUORUM_SECONDS))
             judge(self.module, self._quorate())
-        with lock.held(self.machine, f"{kind} of {self.node}", alone=True):
+        with lock.leased(self.machine, f"{kind} of {self.node}", alone=True):
             for node, step in self.record.read().steps.items():
                 if step.run == run and node != self.node:
                     hint = "Take one node at a time (serial: 1), and end each step with state: left."
                     raise InputError(f"{self.node}: this run has not finished the {step.kind} of {node}.", hint=hint)
-            steps.finish_own(self.record, self._patience(), force=force)
+            steps.finish_own(self.record, self._patience(), force=force, links=kind == "reboot")
             if force and not self.record.writable:
                 self.module.warn(f"{self.node} has no quorum, so the cluster is not locked and HA is not disarmed.")
                 return
@@ -185,7 +185,7 @@ class Gate:
         votes()
 
     def leave(self) -> None:
-        with lock.held(self.machine, self.params["reason"]):
+        with lock.leased(self.machine, self.params["reason"]):
             if not self.params["force"]:
                 checks.until_back(self.machine, self.record.read().steps.get(self.node), self._patience())
             if self.ceph:
@@ -202,10 +202,14 @@ class Gate:
             return
         try:
             if found.ha or self.node in found.steps:
-                with lock.held(self.machine, reason):
+                with lock.leased(self.machine, reason):
                     steps.finish_own(self.record, self._patience(), force=self.params["force"])
-            if found.ha:
+            if found.ha and (self.record.writable or not self.params["force"]):
                 self._arm()
+            if self.record.read().ha:
+                self.module.warn(
+                    f"{self.node} could not arm HA on all nodes. If verify.yml fails, run network.yml again."
+                )
         finally:
             with self._edit() as state:
                 _drop(state, reason, _STEP)
@@ -214,10 +218,10 @@ class Gate:
     def _arm(self) -> None:
         """Not while the network of a node may still roll back."""
         try:
-            with lock.held(self.machine, self.params["reason"]):
+            with lock.leased(self.machine, self.params["reason"]):
                 checks.until_back(self.machine, None, self._patience())
                 steps.await_others(self.record)
-            with lock.held(self.machine, self.params["reason"], alone=True):
+            with lock.leased(self.machine, self.params["reason"], alone=True):
                 self.arming.arm(self._patience())
         except Timeout as error:
             error.hint = "HA is still disarmed. The next run of site.yml or network.yml arms it."

@@ -44,6 +44,22 @@ class Held(ProxmoxError):
 
 @contextlib.contextmanager
 def held(machine: Machine, reason: str, *, alone: bool = False) -> Iterator[None]:
+    """C(leased), for work that does not finish steps itself. The node of a killed run's step may be about to go down."""
+
+    def calm() -> tuple[bool, str]:
+        steps = Record(machine).read().steps.items()
+        waiting = [
+            f"{one.kind} of {node}" for node, one in steps if one.run != Run.current().id and one.until > time.time()
+        ]
+        return not waiting, ", ".join(waiting)
+
+    with leased(machine, reason, alone=alone):
+        Deadline(_WAIT).until("an interrupted step to end", calm, interval=1)
+        yield
+
+
+@contextlib.contextmanager
+def leased(machine: Machine, reason: str, *, alone: bool = False) -> Iterator[None]:
     """Holds the cluster during the work of a module. C(alone): after the modules of the same run on other nodes.
 
     Without quorum nothing can be recorded, but the lease of another run is still respected.

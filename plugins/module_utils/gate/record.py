@@ -73,10 +73,14 @@ class Step:
 
 @dataclass
 class Disarmed:
-    """C(services): [node, service] that were stopped, where the HA manager has no command. C(arming): it is being undone."""
+    """C(services): [node, service] that were stopped instead of using the HA manager's command.
+
+    C(run): the run that has seen all of them stop. C(arming): it is being undone.
+    """
 
     services: list[list[str]] = field(default_factory=list)
     arming: bool = False
+    run: str = ""
 
 
 @dataclass
@@ -98,7 +102,12 @@ class Record:
         return local is not None and bool(local.st_mode & 0o200)
 
     def read(self) -> State:
-        return _parse(self.machine.read(PATH))
+        # pmxcfs resolves the path for each block, so a reader can get parts of two versions
+        for _attempt in range(3):
+            text = self.machine.read(PATH)
+            with contextlib.suppress(ProxmoxError):
+                return _parse(text)
+        return _parse(text)
 
     @contextlib.contextmanager
     def edit(self, timeout: float = 150.0) -> Iterator[State]:

@@ -7,30 +7,46 @@
 from __future__ import annotations
 
 import time
+from dataclasses import replace
 
-from ..core.errors import ProxmoxError
+from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
 from ..network.transaction import DIRECTORY, Transaction
 from ..node.commands import Command
 from .checks import until_back
-from .record import Record
+from .record import Record, Step
 
 SYSTEM_STATE = Command(("systemctl", "is-system-running"), ok=tuple(range(256)))
 
 
-def finish_own(record: Record, deadline: Deadline, *, force: bool = False) -> None:
-    """Only the node itself knows whether its step is over."""
+def end_own(record: Record) -> Step | None:
+    """Only the node itself knows that its step is over. The step stays in the record until it is confirmed."""
     machine = record.machine
-    if machine.hostname not in record.read().steps:
-        return
+    step = record.read().steps.get(machine.hostname)
+    if step is None:
+        return None
     if machine.cli.run(SYSTEM_STATE).stdout.strip() == "stopping":
         raise ProxmoxError(f"{machine.hostname} is shutting down.", hint="Try again when it is back.")
     Transaction(machine.cli, machine.path(str(DIRECTORY))).await_end()
-    if not force:
-        until_back(machine, None, deadline)
     if record.writable:
         with record.edit() as state:
-            state.steps.pop(machine.hostname, None)
+            state.steps[machine.hostname] = replace(step, until=0)
+    return step
+
+
+def finish_own(record: Record, deadline: Deadline, *, force: bool = False, links: bool = False) -> None:
+    """C(links): the members and links from before the step have to be back, not only quorum."""
+    if not (step := end_own(record)):
+        return
+    try:
+        if not force:
+            until_back(record.machine, step if links else None, deadline)
+    except Timeout as error:
+        error.hint = f"Repair that, or give the {step.kind} up with cluster_gate and state: unlocked on this node."
+        raise
+    if record.writable:
+        with record.edit() as state:
+            state.steps.pop(record.machine.hostname, None)
 
 
 def await_others(record: Record) -> None:

@@ -42,9 +42,9 @@ _SETTINGS = {"ha": "the maintenance mode of the HA manager", "noout": "the Ceph 
 def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
     record = Record(machine)
     reason = f"{module.params['reason']} of {machine.hostname}"
-    with contextlib.nullcontext() if module.check_mode else lock.held(machine, reason, alone=True):
+    with contextlib.nullcontext() if module.check_mode else lock.leased(machine, reason, alone=True):
         if not module.check_mode:
-            open_steps.finish_own(record, Deadline(module.params["patience"]))
+            open_steps.finish_own(record, Deadline(module.params["patience"]), links=True)
             checks.until_back(machine, None, Deadline(module.params["patience"]))
             open_steps.await_others(record)
             Arming(api, record).arm(Deadline(module.params["patience"]))

@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import status
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, converge, links, steps
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.identity import VARIABLE, Run
@@ -154,6 +155,51 @@ def test_step_is_not_done_while_a_link_or_member_is_missing(cluster):
     cluster.members(2, 3)
     assert "pve3 is offline; corosync link 0 to pve2 is down" in cluster.gate("left", patience=0)["msg"]
     assert list(cluster.record.read().steps) == ["pve1"]
+    cluster.be("second", ended="first")
+    cluster.passes("locked")
+    assert "corosync link 0 to pve2 is down" in drain(cluster.api, state="absent", patience=0)["msg"]
+
+
+def with_rows(cluster, *rows):
+    """More lines in the status of HA."""
+
+    def send(method, path, params, timeout):
+        answer = cluster.send(method, path, params, timeout)
+        return [*answer, *rows] if path == "/cluster/ha/status/current" else answer
+
+    cluster.patch.setattr(cluster.api, "send", send)
+
+
+def test_guest_that_stays_frozen_in_maintenance_is_not_waited_for(cluster):
+    maintenance.ask("enable", "pve3")
+    with_rows(cluster, {"type": "service", "sid": "vm:130", "node": "pve3", "state": "freeze", "status": ""})
+    assert cluster.passes("entered", step="network", force=True) + cluster.passes("left") == [DISARM, ARM]
+
+
+def test_watchdog_of_a_busy_lrm_is_waited_for(cluster):
+    with_rows(cluster, {"type": "lrm", "node": "pve2", "status": "pve2 (disarm mode, watchdog active, now)"})
+    assert "pve2 (disarm mode, watchdog active" in cluster.gate("entered", step="network", patience=1)["msg"]
+
+
+def test_pending_recovery_stops_the_services_instead(cluster):
+    with_rows(cluster, {"type": "service", "sid": "vm:130", "node": "pve3", "state": "recovery", "status": ""})
+    assert {verb for verb, _node, _service in cluster.passes("entered", step="network")} == {"stop"}
+
+
+def test_unreachable_peer_does_not_keep_the_others_disarmed(cluster):
+    def send(method, path, params, timeout):
+        if path.startswith("/nodes/pve2/"):
+            raise ApiError(500, method, path, "no route")
+        return cluster.send(method, path, params, timeout)
+
+    cluster.old = {"pve2"}
+    cluster.passes("entered", step="network")
+    cluster.patch.setattr(cluster.api, "send", send)
+    assert "could not arm HA on all nodes" in cluster.gate("unlocked")["warnings"][0]
+    assert {node for node, _service in cluster.stopped} == {
+        node for node, _service in cluster.record.read().ha.services
+    }
+    assert {node for node, _service in cluster.stopped} == {"pve2"}
 
 
 def test_step_that_was_never_entered_is_not_waited_for(cluster):

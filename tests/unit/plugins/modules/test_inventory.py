@@ -24,6 +24,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all im
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha import placement
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaGroup, HaResource, HaRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn import reloads
 from ansible_collections.baremetal.proxmox.plugins.modules import inventory_info
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils import inventory_files as files
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.inventory import plain
@@ -62,6 +63,8 @@ class Cluster:
         self.api = StandIn(root, monkeypatch, release)
         for file, text in {**FILES, **MANAGER}.items():
             self.api.write(file, text)
+        # the other nodes have no API that could reload their network
+        monkeypatch.setattr(reloads, "failures", lambda _api, _upid: ([], []))
 
     def converge(self, variables: dict[str, Any], state: str = "merged") -> list[str]:
         """What the roles do, in their order; the tables that changed."""

@@ -104,6 +104,13 @@ def test_modules_of_one_run_share_the_lease(record, clock, monkeypatch, alone, s
     assert (clock.now, record.read().holder.holds) == (seconds, ["upgrade"])
 
 
+def test_work_waits_for_the_reboot_of_a_dead_run(record, clock, monkeypatch):
+    with record.edit() as state:
+        state.steps["pve2"] = Step("reboot", "first", 100)
+    take(record, monkeypatch, Run("second", "ops@desk", "desk", ended="first"))
+    assert clock.now == 100
+
+
 def test_lease_counts_without_quorum(record, clock, monkeypatch):
     record.machine.path("/etc/pve/local").chmod(0o555)
     with pytest.raises(lock.Held):
