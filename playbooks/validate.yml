@@ -15,11 +15,12 @@
         rolespec_validate: false
 
 - name: Protect connection settings from facts
-  # Avoids a warning if the inventory has no backup server
+  # Only needed if facts become variables. Avoids a warning if the inventory has no backup server.
   hosts: >-
     {{ (query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve' if 'pve' in groups else 'all:!all'))
         + query('ansible.builtin.inventory_hostnames', pbs_hosts | default('pbs' if 'pbs' in groups else 'all:!all')))
-       | unique | join(',') or 'all:!all' }}
+       | unique | join(',') or 'all:!all'
+       if lookup('ansible.builtin.config', 'INJECT_FACTS_AS_VARS') else 'all:!all' }}
   become: false
   gather_facts: false
   any_errors_fatal: true

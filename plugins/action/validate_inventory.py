@@ -7,7 +7,6 @@ from __future__ import annotations
 from typing import Any
 
 from ansible import constants as C
-from ansible import template
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
@@ -21,9 +20,9 @@ SPEC = {
     "pattern": {"type": "str", "required": True},
     "hosts": {"type": "list", "elements": "str", "required": True},
     "prefixes": {"type": "list", "elements": "str", "default": list(PREFIXES)},
+    "fail": {"type": "bool", "default": False},
+    "partial": {"type": "bool", "default": False},
 }
-# since ansible-core 2.19, only trusted text is templated
-TRUSTED = {"trusted_as_template": True} if hasattr(template, "trust_as_template") else {}
 
 display = Display()
 
@@ -37,20 +36,23 @@ class ActionModule(ActionBase):
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         _result, arguments = self.validate_argument_spec(SPEC)
-        if not ip.HAS_NETADDR:
+        partial = arguments["partial"]
+        if not (ip.HAS_NETADDR or partial):
             raise AnsibleActionFail("The Python library netaddr is missing on the controller. See requirements.txt.")
         variables = task_vars or {}
         hostvars = variables["hostvars"]
+        extra = load_extra_vars(self._loader)
+        of_play = {name: variables[name] for name in self._task.get_play().vars} if partial else {}
         verdict = validate(
             Source(
                 pattern=arguments["pattern"],
                 hosts=arguments["hosts"],
-                variables={name: hostvars.raw_get(name) for name in variables["groups"]["all"]},
+                variables={name: {**hostvars.raw_get(name), **of_play} for name in variables["groups"]["all"]},
                 groups=variables["groups"],
                 hostvars=hostvars,
                 loader=self._loader,
-                load=self._load,
-                extra=load_extra_vars(self._loader),
+                extra={*extra, *of_play},
+                partial=partial,
                 skipped=variables.get("ansible_skip_tags") or (),
                 prefixes=arguments["prefixes"],
                 omit=variables.get("omit"),
@@ -59,7 +61,7 @@ class ActionModule(ActionBase):
         for sentence in verdict.errors:
             # one line each, whatever the callback plugin does with results
             display.error(sentence, wrap_text=False)
-        if C.INJECT_FACTS_AS_VARS:
+        if C.INJECT_FACTS_AS_VARS and not partial:
             verdict.warnings.append(
                 "inject_facts_as_vars is enabled, so a compromised host can override variables. Set it to false in ansible.cfg"
                 " (or ANSIBLE_INJECT_FACT_VARS=False)."
@@ -76,7 +78,10 @@ class ActionModule(ActionBase):
             warnings=verdict.warnings,
             checked=verdict.checked,
         )
+        if arguments["fail"] and verdict.errors:
+            problem = f"Errors in the inventory: {len(verdict.errors)} (listed above). No host was contacted."
+            result.update(failed=True, msg=problem)
+        elif arguments["fail"] and not partial:
+            note = "The inventory is valid: {variables} variables on {hosts} hosts".format(**verdict.checked)
+            result.update(notes=[note], _ansible_verbose_always=True)
         return result
-
-    def _load(self, path: str) -> Any:
-        return self._loader.load_from_file(path, **TRUSTED)

@@ -12,7 +12,6 @@ version_added: 0.1.0
 description:
   - Checks the variables of all hosts together and returns all problems at once.
   - Runs on the controller, without connecting to any host.
-  - Does not fail if there are errors. The role C(pve_validate) does.
 options:
   pattern:
     description: Host pattern that the playbooks target, for messages.
@@ -28,6 +27,16 @@ options:
     type: list
     elements: str
     default: [pve_, pbs_]
+  fail:
+    description: Fail if there are errors, as the role C(pve_validate) does.
+    type: bool
+    default: false
+  partial:
+    description:
+      - Only check the variables that are set, including those of the play, as the playbook of a single phase does.
+      - Unknown variables and templates that cannot be evaluated yet are warnings.
+    type: bool
+    default: false
 notes:
   - Requires the Python library netaddr on the controller.
 attributes:

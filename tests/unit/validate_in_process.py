@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -11,17 +10,12 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.baremetal.proxmox.plugins.action.validate_inventory import TRUSTED
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.validate import Source, Verdict, validate
 
 
-@functools.cache
-def _load(path: str) -> Any:
-    """Specifications and defaults of the roles, which are the same for all inventories."""
-    return DataLoader().load_from_file(path, **TRUSTED)
-
-
-def judge(path: Path, extra: Mapping[str, Any] | None = None, arguments: Sequence[str] = ()) -> Verdict:
+def judge(
+    path: Path, extra: Mapping[str, Any] | None = None, arguments: Sequence[str] = (), *, partial: bool = False
+) -> Verdict:
     loader = DataLoader()
     inventory = InventoryManager(loader=loader, sources=[str(path)])
     manager = VariableManager(loader=loader, inventory=inventory)
@@ -36,7 +30,7 @@ def judge(path: Path, extra: Mapping[str, Any] | None = None, arguments: Sequenc
             groups=inventory.get_groups_dict(),
             hostvars=hostvars,
             loader=loader,
-            load=_load,
+            partial=partial,
             extra=extra or {},
             omit=manager.get_vars().get("omit"),
             skipped=[argument.partition("=")[2] for argument in arguments if argument.startswith("--skip-tags=")],

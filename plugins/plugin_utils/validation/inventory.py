@@ -137,7 +137,7 @@ class Reader:
                 written = variables[variable] if variable in variables else self.specs.defaults[variable]
                 value = without(plain(templar.template(written)), self.common.get("omit"))
             except Exception as error:  # any error of a template or a vault is a finding
-                finding = place.finding(f"templating failed: {_reason(error)}")
+                finding = replace(place.finding(f"templating failed: {_reason(error)}"), pending=True)
                 (checker if variable in given else defaults).findings.append(finding)
                 broken.add(variable)
                 continue
@@ -241,6 +241,6 @@ def unknown_variables(name: str, variables: Iterable[str], specs: Specs, prefixe
     known = {*specs.options, *deprecated.VARIABLES, *deprecated.RESULTS, *deprecated.RESULTS.values()}
     for variable in variables:
         if variable in others:
-            yield Finding(variable, f"unknown variable (did you mean `{others[variable]}`?)", host=name)
+            yield Finding(variable, f"unknown variable (did you mean `{others[variable]}`?)", host=name, pending=True)
         elif variable.startswith(tuple(prefixes)) and variable not in known:
-            yield Finding(variable, f"unknown variable{did_you_mean(variable, specs.options)}", host=name)
+            yield Finding(variable, f"unknown variable{did_you_mean(variable, specs.options)}", host=name, pending=True)

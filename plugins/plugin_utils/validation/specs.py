@@ -17,6 +17,7 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.validation import check_type_dict, check_type_list
+from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils.core.findings import Finding, did_you_mean, nearest
 from ..findings import Place, listed
@@ -65,7 +66,7 @@ def load_specs(roles: Path, load: Load) -> Specs:
     specs = Specs()
     for role in sorted(path for path in roles.iterdir() if path.is_dir()):
         file = role / "meta" / "argument_specs.yml"
-        for entry in (load(str(file)) or {}).get("argument_specs", {}).values() if file.is_file() else ():
+        for entry in yaml_load(file.read_bytes())["argument_specs"].values() if file.is_file() else ():
             specs.options.update(entry.get("options") or {})
             specs.roles.update(dict.fromkeys(entry.get("options") or {}, role.name))
         file = role / "defaults" / "main.yml"

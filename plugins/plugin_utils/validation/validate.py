@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from pathlib import Path
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ...module_utils.core.findings import Finding, did_you_mean
+from .. import ip
 from ..findings import sentences
 from ..preflight.limits import Rules
 from . import renamed, resources
@@ -34,9 +34,8 @@ from .rules import (
     sdn,
     values,
 )
-from .specs import load_specs
+from .values import SPECS
 
-ROLES = Path(__file__).parents[3] / "roles"
 PREFIXES = ("pve_", "pbs_")
 SERVER = "pbs_server"
 _INDEX = re.compile(r"\[[^]]*\]")
@@ -53,8 +52,8 @@ ONLY_EXTRA = {
 class Source:
     """Input from Ansible. C(hosts): those of the pattern; C(variables): of each host of the inventory, not templated yet.
 
-    C(extra): names that the command line sets. C(skipped): tags that this run leaves out. C(load): reads a YAML file of
-    the collection so that its templates are followed. C(omit): what stands for a value that is not given.
+    C(extra): names that the command line sets. C(skipped): tags that this run leaves out. C(omit): what stands for a
+    value that is not given. C(partial): for a single phase, which does not need a complete inventory.
     """
 
     pattern: str
@@ -63,11 +62,11 @@ class Source:
     groups: Mapping[str, Sequence[str]]
     hostvars: Any
     loader: Any
-    load: Callable[[str], Any]
     extra: Collection[str] = ()
     skipped: Collection[str] = ()
     prefixes: Sequence[str] = PREFIXES
     omit: Any = None
+    partial: bool = False
 
 
 @dataclass(frozen=True)
@@ -81,7 +80,7 @@ class Verdict:
 
 
 def validate(source: Source) -> Verdict:
-    specs = load_specs(ROLES, source.load)
+    specs = SPECS
     reader = Reader(specs, source.loader, _common(source), [f"pve_{tag}" for tag in source.skipped])
     findings = [
         *_group(source),
@@ -97,10 +96,14 @@ def validate(source: Source) -> Verdict:
     hosts = {name: reader.host(name, renamed.with_new_names(source.variables[name])) for name in source.hosts}
     servers = Reader(specs.of(SERVER), source.loader, _common(source))
     backup = {name: hosts.get(name) or servers.host(name, source.variables[name]) for name in _servers(source)}
-    findings += examine(Inventory(source.pattern, hosts, specs, servers=backup, everyone=frozenset(source.variables)))
+    if ip.HAS_NETADDR:
+        findings += examine(
+            Inventory(source.pattern, hosts, specs, servers=backup, everyone=frozenset(source.variables))
+        )
     reader.secrets |= servers.secrets
     findings = reader.without_secrets([*reader.findings, *servers.findings, *findings])
     findings = [renamed.as_written(one, source.variables.get(one.host, {})) for one in findings]
+    findings = list(_of_given(source, findings)) if source.partial else findings
     # a misread number causes other findings as well
     said = {_INDEX.sub("", one.path) for one in misread}
     findings = [*misread, *(one for one in findings if _INDEX.sub("", one.path) not in said)]
@@ -111,6 +114,15 @@ def validate(source: Source) -> Verdict:
     looked_at = {*hosts, *backup}
     names = {name for host in looked_at for name in source.variables[host] if name.startswith(tuple(source.prefixes))}
     return Verdict(findings, errors, warnings, {"hosts": len(looked_at), "variables": len(names)})
+
+
+def _of_given(source: Source, findings: Sequence[Finding]) -> Iterator[Finding]:
+    """What counts for a single phase. The phase itself refuses a variable that it needs and cannot read."""
+    for one in findings:
+        variable = re.split(r"[.\[]", one.path)[0]
+        if variable in SPECS.options and variable not in source.variables.get(one.host, SPECS.options):
+            continue
+        yield replace(one, warning=True) if one.pending else one
 
 
 def _servers(source: Source) -> list[str]:
@@ -127,7 +139,7 @@ def _common(source: Source) -> dict[str, Any]:
 
 
 def _group(source: Source) -> Iterator[Finding]:
-    if source.hosts:
+    if source.hosts or source.partial:
         return
     near = did_you_mean(source.pattern, [name for name, hosts in source.groups.items() if hosts])
     hint = "Select the group with -e pve_hosts=GROUP"

@@ -1,4 +1,13 @@
 ---
-# For the playbook of a single phase
+# For the playbook of a single phase. Only the first play of a run validates.
 - name: Validate the inventory
-  ansible.builtin.import_tasks: main.yml
+  baremetal.proxmox.validate_inventory:
+    pattern: "{{ pve_hosts | default('pve') }}"
+    hosts: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve' if 'pve' in groups else 'all:!all')) }}"
+    fail: true
+    partial: true
+  delegate_to: localhost
+  run_once: true
+  register: __pve_validate
+  when: __pve_validate is undefined
+  tags: [validate]

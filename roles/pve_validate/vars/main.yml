@@ -1,2 +1,0 @@
----
-__pve_validate_pattern: "{{ pve_hosts | default('pve') }}"
