@@ -18,3 +18,4 @@
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_ceph
         tasks_from: upgrade
+        rolespec_validate: false

@@ -10,14 +10,10 @@
   strategy: ansible.builtin.linear
   tags: [install]
   tasks:
-    - name: Read the variables of the host
-      ansible.builtin.import_role:
-        name: baremetal.proxmox.pve_host
-        tasks_from: variables
-
     - name: Install Proxmox VE
       ansible.builtin.import_role:
         name: baremetal.proxmox.pve_install
+        rolespec_validate: false
 
     # site.yml needs all members of the cluster
     - name: Stop if a machine has failed

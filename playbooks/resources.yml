@@ -11,6 +11,8 @@
     # The whole group, regardless of --limit
     pve_access_members: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
     __pve_phases: []
+    # For the output, in place of a tag
+    __pve_title: resources
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play

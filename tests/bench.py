@@ -69,6 +69,10 @@ THEIRS = {
         "netif": {"net0": "name=eth0,bridge=vmbr0,ip=dhcp"},
     }
 }
+DRIFT = {
+    "sysctl": "sed -i 's/= 600/= 601/' /etc/sysctl.d/zz-baremetal-proxmox.conf",
+    "user": "pvesh set /access/users/alice@pve --comment other",
+}
 
 
 def timed(action: Callable[[], object]) -> float:
@@ -152,6 +156,23 @@ def guests(bench: Site) -> None:
             module(GONE)
 
 
+def many_guests(bench: Site) -> None:
+    """Runs without changes. The VMs are made from files, which is much faster."""
+    seconds = {}
+    for count in (50, 500):
+        vmids = range(6000, 6000 + count)
+        config = r"name: vm$id\nmemory: 512\n"
+        make = f'for id in $(seq {vmids[0]} {vmids[-1]}); do printf "{config}" > /etc/pve/qemu-server/$id.conf; done'
+        bench.run("pve1", ["sh", "-ec", make])
+        listed = {"pve_guest_vms": [{"vmid": str(vmid), "name": f"vm{vmid}", "memory": 512} for vmid in vmids]}
+        begin = time.monotonic()
+        changed = bench.converge("-e", json.dumps(listed)).changed
+        seconds[count] = time.monotonic() - begin
+        assert not any(changed.values()), changed
+    bench.run("pve1", ["sh", "-ec", "rm /etc/pve/qemu-server/6???.conf"])
+    row("ratio run without changes, 500 guests / 50", f"{seconds[500] / seconds[50]:.2f}")
+
+
 @contextlib.contextmanager
 def demo(name: str) -> Iterator[Site]:
     """The machines of `make demo`, still bare."""
@@ -184,6 +205,9 @@ def main() -> None:
         for phase in ("plan", "validate", "preflight", "network"):
             seconds = min(timed(lambda: bench.play(playbook=f"{phase}.yml")) for _time in range(3))  # noqa: B023
             row(f"{phase}.yml alone, no change (best of three)", f"{seconds:.1f} s")
+        for what, drift in DRIFT.items():
+            bench.run("pve1", ["sh", "-ec", drift])
+            row(f"ratio run with one changed {what} / ping", f"{timed(bench.converge) / ping:.1f}")
         row("storages, users, permissions, backup jobs", " + ".join(str(len(one["config"])) for one in TABLES.values()))
         arguments = ["pve1", "-m", "baremetal.proxmox.resources", "-a", json.dumps({"config": TABLES})]
         for what in ("    created in one remote execution", "    again, unchanged"):
@@ -191,6 +215,7 @@ def main() -> None:
             row(what, f"{timed(lambda: ansible(bench, *arguments)):.1f} s")
             row("    API calls", str(requests(bench) - before))
         guests(bench)
+        many_guests(bench)
     with node("bench-osd") as ceph:
         for how, (seconds, calls) in twelve(ceph).items():
             row(f"12 OSDs on one node {how}", f"{seconds:.1f} s")

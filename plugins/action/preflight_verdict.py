@@ -21,6 +21,7 @@ SPEC = {
     "facts": {"type": "str", "required": True},
     "probe": {"type": "str", "required": True},
     "ceph_fsids": {"type": "list", "elements": "str", "default": []},
+    "brief": {"type": "bool", "default": False},
     "artifact": {"type": "str", "default": ""},
 }
 # for a host that could not be read
@@ -56,7 +57,7 @@ class ActionModule(ActionBase):
             _write(arguments["artifact"], {**answer, "facts": facts})
         result |= {
             "changed": False,
-            "lines": report.lines(machines, outcome),
+            "lines": report.lines(machines, outcome, brief=arguments["brief"]),
             "refusals": [str(finding) for finding in (*outcome.errors, *outcome.failures)],
             "preflight": answer,
             # like set_stats; AWX stores it as job artifacts

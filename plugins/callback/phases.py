@@ -10,8 +10,8 @@ type: stdout
 short_description: Show one line per play, and below it only what changes or fails
 version_added: 0.1.0
 description:
-  - A play without changes is a single line with its duration. Below the others are the changed resources or tasks, messages and
-    errors.
+  - Plays without changes that follow each other share one line, with their tags or else their names. Below the others are the
+    changed resources or tasks, messages and errors.
   - In a terminal, the last line shows the running task. Otherwise, a task that takes long is announced once. Both say how long it
     took the last time, which C(~/.ansible/baremetal_proxmox_seconds.json) remembers.
   - With C(-v), the output is that of P(ansible.builtin.default#callback).
@@ -154,6 +154,8 @@ class CallbackModule(Default):
         self.begin = self.phase_begin = time.monotonic()
         self.phase = ""
         self.heading = False
+        # plays without changes that are not shown yet: name, short name, seconds
+        self.quiet: list[tuple[str, str, float]] = []
         self.state = "ok"
         # hosts by what happened on them, and whether it is a change
         self.lines: dict[tuple[str, bool], list[str]] = {}
@@ -205,8 +207,16 @@ class CallbackModule(Default):
                 state = "would change" if self.check and self.state == "changed" else self.state
                 self._show(f"  {state} after {took}", COLORS[self.state])
             else:
-                self._show(f"{self.phase}: ok ({took})", C.COLOR_OK)
+                tags = sorted(set(self._play.tags) - {"always"})
+                short = self._play.vars.get("__pve_title") or (tags[0] if len(tags) == 1 else self.phase)
+                self.quiet.append((self.phase, str(short), time.monotonic() - self.phase_begin))
         self.phase, self.heading, self.state = "", False, "ok"
+
+    def _show_quiet(self) -> None:
+        plays, self.quiet = self.quiet, []
+        if plays:
+            label = ", ".join(dict.fromkeys(short for _name, short, _seconds in plays)) if plays[1:] else plays[0][0]
+            self._show(f"{label}: ok ({duration(sum(seconds for *_names, seconds in plays))})", C.COLOR_OK)
 
     # -- tasks
 
@@ -328,6 +338,7 @@ class CallbackModule(Default):
 
     def _heading(self) -> None:
         if not self.heading:
+            self._show_quiet()
             self._show(self.phase)
             self.heading = True
 
@@ -339,6 +350,7 @@ class CallbackModule(Default):
             super().v2_playbook_on_stats(stats)
             return
         self._end_phase()
+        self._show_quiet()
         self.running.end()
         hosts = {host: stats.summarize(host) for host in sorted(stats.processed)}
         bad = [host for host, one in hosts.items() if one["failures"] or one["unreachable"]]

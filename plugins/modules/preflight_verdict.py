@@ -40,6 +40,10 @@ options:
     type: list
     elements: str
     default: []
+  brief:
+    description: List disks and NICs only for hosts that do not have Proxmox VE yet.
+    type: bool
+    default: false
   artifact:
     description: Path of a JSON file on the controller for the complete result. It is also written in check mode.
     type: str

@@ -24,12 +24,12 @@ def test_conversion_requires_the_installation(cluster, tmp_path):
         guests.append({"name": f"c{vmid}", "kind": "vm", "vmid": vmid - 800, "clone": vmid, "running": False})
     node = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "pve_guests": guests}
     node["pve_guest_defaults"] = {"storage": "local"}
-    systems = {f"t{vmid}-{vmid}": {"__pve_guest_vmid": vmid, **result} for vmid, result in RESULTS.items()}
+    systems = {f"t{vmid}-{vmid}": result for vmid, result in RESULTS.items()}
     (tmp_path / "hosts.json").write_text(
         json.dumps({"pve": {"hosts": {"pve1": node}}, "guest_system": {"hosts": systems}})
     )
     (play,) = yaml.safe_load((playing.ROOT / "playbooks/guest_template.yml").read_text())
-    play |= {"become": False, "vars_files": [str(playing.ROOT / "playbooks" / one) for one in play["vars_files"]]}
+    play |= {"become": False}
     playing.write(tmp_path / "play.yml", playing.by_token(cluster), **play)
 
     done = playing.run(tmp_path, "-i", "hosts.json", "play.yml")

@@ -1,40 +1,66 @@
-"""Twenty differences made by hand: plan.yml names them all and writes nothing, and site.yml does what the plan says."""
+"""Drift in every phase: plan.yml names all of it and writes nothing, and site.yml does exactly what was approved."""
 
 from __future__ import annotations
 
 import json
+import os
+import random
 import re
 from pathlib import Path
 
+import pytest
 from ansible_collections.baremetal.proxmox.tests.infra.run import ansible, raw
+from rack.rack import Rack
 
-# By host, on Proxmox VE 8 and 9
-DIFFERENCES = {
-    "pve1": [
-        "pvesh set /cluster/options --keyboard en-us",
-        "pvesh delete /access/users/alice@pve",
-        "pvesh set /access/groups/operators --comment other",
-        "pvesh set /access/roles/Operator --privs VM.Audit",
-        "pvesh delete /access/acl 2>/dev/null; pvesh set /access/acl --path /vms --groups operators --roles Operator --delete 1",
-        "pvesh set /storage/guests --content images",
-        "pvesh delete /storage/backup",
-        "pvesh delete /cluster/mapping/usb/licence",
-        "pvesh delete /cluster/notifications/matchers/trouble",
-        "pvesh delete /cluster/ha/resources/vm:111",
-        "pvesh set /nodes/pve1/lxc/120/config --memory 300",
-    ],
-    "pve2": ["pvesh set /nodes/pve2/config --description other", "rm /etc/modules-load.d/baremetal-proxmox.conf"],
-    "pve3": [
-        "rm /etc/apt/sources.list.d/proxmox.sources",
-        "rm /etc/apt/keyrings/pve-host.gpg",
-        "rm /etc/apt/apt.conf.d/60baremetal-proxmox",
-        "ln -sf /usr/share/zoneinfo/UTC /etc/localtime",
-        "echo 60 > /proc/sys/vm/swappiness; rm /etc/sysctl.d/zz-baremetal-proxmox.conf",
-        "sed -i '/ pve3$/d' /etc/hosts",
-        "apt-get remove --yes chrony",
-        "systemctl stop pvestatd",
-    ],
+SEED = int(os.environ.get("DRIFT_SEED", "1"))
+NODES = ("pve1", "pve2", "pve3")
+OWN_CERTIFICATE = "cd /etc/pve/local; cp pve-ssl.key pveproxy-ssl.key; cp pve-ssl.pem pveproxy-ssl.pem"
+# What the plan has to say, the hosts to choose from, and the command. No later step depends on these, so most steps are skipped.
+SETTINGS = [
+    ("keyboard", NODES, "pvesh set /cluster/options --keyboard en-us"),
+    ("create user alice@pve", NODES, "pvesh delete /access/users/alice@pve"),
+    ("group operators", NODES, "pvesh set /access/groups/operators --comment other"),
+    ("role Operator", NODES, "pvesh set /access/roles/Operator --privs VM.Audit"),
+    ("create acl", NODES, "pvesh set /access/acl --path /vms --groups operators --roles Operator --delete 1"),
+    ("storage guests", NODES, "pvesh set /storage/guests --content images"),
+    ("storage backup", NODES, "pvesh delete /storage/backup"),
+    ("licence", NODES, "pvesh delete /cluster/mapping/usb/licence"),
+    ("trouble", NODES, "pvesh delete /cluster/notifications/matchers/trouble"),
+    ("vm:111", NODES, "pvesh delete /cluster/ha/resources/vm:111"),
+    ("backup_job weekly", NODES, "pvesh delete /cluster/backup/weekly"),
+    ("container 120: memory", ["pve1"], "pvesh set /nodes/pve1/lxc/120/config --memory 300"),
+    ("description", NODES, "pvesh set /nodes/$(hostname)/config --description other"),
+    ("modules-load.d", NODES, "rm /etc/modules-load.d/baremetal-proxmox.conf"),
+    ("proxmox.sources", NODES, "rm /etc/apt/sources.list.d/proxmox.sources"),
+    ("pve-host.gpg", NODES, "rm /etc/apt/keyrings/pve-host.gpg"),
+    ("60baremetal-proxmox", NODES, "rm /etc/apt/apt.conf.d/60baremetal-proxmox"),
+    ("localtime", NODES, "ln -sf /usr/share/zoneinfo/UTC /etc/localtime"),
+    ("sysctl.d", NODES, "rm /etc/sysctl.d/zz-baremetal-proxmox.conf"),
+    ("enable corosync", NODES, "systemctl disable corosync"),
+    ("enable pveproxy", NODES, "systemctl disable pveproxy"),
+    ("enable pve-ha-lrm", NODES, "systemctl disable pve-ha-lrm"),
+    ("remove the certificate", NODES, OWN_CERTIFICATE),
+    ("osd_memory_target", NODES, "ceph config rm osd osd_memory_target"),
+    ("install unbound", ["pve1"], "pct exec 120 -- /bin/sh -lc 'dpkg --remove unbound'"),
+    ("keepalived.conf", ["pve1"], "pct exec 120 -- /bin/sh -c 'echo >> /etc/keepalived/keepalived.conf'"),
+]
+# After these, all later steps run
+FOUNDATIONS = [
+    ("the network", NODES, r"sed -i 's/^iface \(\S*\) inet manual/auto \1\n&/' /etc/network/interfaces"),
+    ("host name", NODES, 'sed -i "/ $(hostname)$/d" /etc/hosts'),
+    ("install chrony", NODES, "apt-get remove --yes chrony"),
+    ("start pvestatd", NODES, "systemctl stop pvestatd"),
+    ("start pvescheduler", NODES, "systemctl stop pvescheduler"),
+    ("ceph_pool vms", NODES, "ceph osd pool set vms min_size 1"),
+    ("pbs_verify_job weekly", ["pbs1"], "rm /etc/proxmox-backup/verification.cfg"),
+]
+# The inventory of the rack says nothing about these phases
+MORE = {
+    "pve_certificate_absent": True,
+    "pve_firewall_aliases": [{"name": "office", "cidr": "192.0.2.0/24"}],
+    "pve_sdn_zones": [{"zone": "inner", "type": "simple"}],
 }
+ROUNDS = [SETTINGS, FOUNDATIONS] if os.environ["RACK_RELEASE"] == "trixie" else [SETTINGS + FOUNDATIONS]
 
 
 def state() -> list[str]:
@@ -48,22 +74,34 @@ def state() -> list[str]:
     return sorted(re.split(r"(?m)^(?=\S+ \| CHANGED)", raw("all", f"{files} 2>/dev/null | sort; {writes}; true")))
 
 
-def test_the_plan_is_what_the_run_does(tmp_path: Path) -> None:
-    for host, commands in DIFFERENCES.items():
-        raw(host, " && ".join(commands))
-    before, file = state(), tmp_path / "plan.json"
-    ansible("ansible-playbook", "playbooks/plan.yml", "-e", f"pve_plan_file={file}")
-    assert state() == before
-    planned = {(one["host"], one["change"]) for one in json.loads(file.read_text())}
-    assert len(planned) >= 20, planned
+def play(name: str, **variables) -> str:
+    given = json.dumps(MORE | variables, default=str)
+    return ansible("ansible-playbook", f"playbooks/{name}.yml", "-e", given, callback="baremetal.proxmox.phases")
 
-    output = ansible("ansible-playbook", "playbooks/site.yml", callback="baremetal.proxmox.phases")
-    done = {
-        (host, what)
-        for hosts, what in re.findall(r"(?m)^  ((?:p[vb][es]\d(?:, )?)+): (.+)$", output)
-        for host in hosts.split(", ")
-    }
-    # Tasks without a module of this collection have their own words, such as `Install the packages`
-    rest, others = planned - done, done - planned
-    assert {host for host, _what in rest} == {host for host, _what in others} == {"pve3"}, (rest, others)
-    assert len(planned & done) >= 15, (planned, done)
+
+def plan(file: Path) -> list[tuple[str, str]]:
+    print(play("plan", pve_plan_file=file))
+    return sorted((one["host"], one["change"]) for one in json.loads(file.read_text()) if one["action"] != "note")
+
+
+@pytest.mark.parametrize("drift", ROUNDS)
+def test_the_plan_is_what_the_run_does(tmp_path: Path, drift: list) -> None:
+    choice, rack = random.Random(SEED).choice, Rack.find()
+    for _text, hosts, command in drift:
+        done = rack.exec(choice(hosts), ["sh", "-ec", command], capture_output=True, text=True)
+        assert done.returncode == 0, (command, done.stdout, done.stderr)
+    before, file, short = state(), tmp_path / "plan.json", tmp_path / "short.json"
+    planned = plan(file)
+    assert [text for text, _hosts, _command in drift if not any(text in what for _host, what in planned)] == []
+    if drift is SETTINGS:
+        short.write_text(json.dumps([one for one in json.loads(file.read_text()) if "alice" not in one["change"]]))
+        with pytest.raises(AssertionError, match=r"(?s)the approved plan does not have.*create user alice@pve"):
+            play("site", pve_plan_approved=short)
+    assert state() == before
+
+    output = play("site", pve_plan_approved=file)
+    print(output)
+    lines = re.findall(r"(?m)^  ((?:(?:pve\d|pbs\d|\w+-\d+)(?: -> \S+?)?(?:, )?)+): (.+)$", output)
+    made = [(re.sub(r".* -> |\(.*", "", host), what) for hosts, what in lines for host in hosts.split(", ")]
+    assert sorted(made) == planned
+    assert plan(file) == []

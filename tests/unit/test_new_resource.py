@@ -125,3 +125,15 @@ def test_contract(copy: Path) -> None:
     tests = "tests/unit/plugins/modules/test_contract.py"
     shown = run(copy, "-m", "pytest", "-q", "-p", "no:cacheprovider", tests, "-k", "notice")
     assert re.search(r"\b(?:[89]|\d\d) passed", shown), shown
+
+
+def test_site_runs_it(copy: Path) -> None:
+    script = """
+import json, sys
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+run = Run({"pve_datacenter_notices": [{"id": "welcome"}]}, DataLoader(), only=["datacenter"])
+print(json.dumps(task(run, "resources.cluster").calls[0].arguments["config"]["notice"]))
+"""
+    assert json.loads(run(copy, "-c", script)) == {"config": [{"id": "welcome"}], "state": "merged"}

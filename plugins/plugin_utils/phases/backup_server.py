@@ -17,10 +17,6 @@ from .model import Call, Phase, Unknown, Work
 
 _PACKAGE = "proxmox-backup-server"
 _SERVICES = ("proxmox-backup", "proxmox-backup-proxy")
-_LISTS = (
-    *("s3_endpoint", "datastore", "namespace", "prune_job", "verify_job", "remote", "sync_job", "traffic_control"),
-    *("user", "token", "acl"),
-)
 
 
 def _wanted(host: Host, default: Sequence[str] = ()) -> list[str]:
@@ -162,6 +158,6 @@ def mounts(host: Host) -> Work:
 
 @PHASE.step("resources", after=["backup_server.mounts"])
 def configuration(host: Host) -> Work:
-    config = {f"pbs_{one}": host.values.pick(config=f"pbs_server_{one}s", state="pbs_server_state") for one in _LISTS}
+    config = resources.lists(host, "pbs_server")
     config["pbs_datastore"]["allow_remove"] = host.values["pbs_server_datastores_remove"]
     yield Call({"config": config})

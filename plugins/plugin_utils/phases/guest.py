@@ -60,9 +60,7 @@ def _netbox(host: Host) -> Data:
     return dict(host.values.pick(netbox="pve_guest_netbox", cluster="pve_cluster_name"))
 
 
-@RESERVATION.step("guest_address", reads=True)
 def survey(host: Host) -> Work:
-    """In check mode."""
     if "pve_guest_netbox" in host.values:
         names = {"defaults": "pve_guest_defaults", "state": "pve_guest_state", "allow_remove": "pve_guest_remove"}
         yield Call({**_netbox(host), **host.values.pick(guests="pve_guests", networks="pve_networks", **names)})

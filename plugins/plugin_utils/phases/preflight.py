@@ -61,4 +61,5 @@ def verdict(host: Host) -> Work:
     answers = host.result("__pve_preflight_ceph").get("results", ())
     fsids = sorted({fsid for one in answers if (fsid := one.get("node", {}).get("ceph", {}).get("fsid"))})
     options = host.values.pick(**{name: f"pve_preflight_{name}" for name in ("members", "rack", "artifact")})
+    options["brief"] = "__pve_site" in host.run.variables
     yield Call({**options, "facts": _FACTS, "probe": "__pve_preflight_probe", "ceph_fsids": fsids})

@@ -11,6 +11,7 @@ from . import (
     backup_server,
     ceph,
     ceph_gateways,
+    ceph_upgrade,
     certificate,
     cluster,
     firewall,
@@ -18,6 +19,7 @@ from . import (
     guest_system,
     ha,
     host,
+    install,
     network,
     preflight,
     qdevice,
@@ -55,7 +57,15 @@ SITE: tuple[Phase, ...] = (
     guest.TEMPLATES,
 )
 # They are not planned: they only read, or belong to other playbooks
-OTHER: tuple[Phase, ...] = (preflight.PHASE, verify.PHASE, verify.REPORT, upgrade.PHASE, upgrade.SERVER)
+OTHER: tuple[Phase, ...] = (
+    preflight.PHASE,
+    verify.PHASE,
+    verify.REPORT,
+    upgrade.PHASE,
+    upgrade.SERVER,
+    ceph_upgrade.PHASE,
+    install.PHASE,
+)
 
 STEPS = {name: step for phase in SITE for name, step in phase.steps.items()}
 POSITION = {name: number for number, name in enumerate(STEPS)}

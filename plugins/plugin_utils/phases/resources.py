@@ -12,21 +12,16 @@ from typing import Any
 from ansible.module_utils.compat.version import LooseVersion
 from ansible.release import __version__
 
+from ...module_utils.resources.all import RESOURCES
 from . import backup, certificate, firewall, guest, ha, storage
 from .context import Data, Host
 from .model import Call, Phase, Unknown, Work
 
 
-def _lists(host: Host, role: str, /, **variables: str) -> dict[str, dict[str, Any]]:
-    """A list that is not set is not managed."""
-    return {
-        module: host.values.pick(config=f"pve_{role}_{name}", state=f"pve_{role}_state")
-        for module, name in variables.items()
-    }
-
-
-def _plurals(*modules: str) -> dict[str, str]:
-    return {module: f"{module}s" for module in modules}
+def lists(host: Host, role: str, *, of_node: bool = False) -> dict[str, dict[str, Any]]:
+    """The options of the modules whose variables belong to a role. A list that is not set is not managed."""
+    own = [one for one in RESOURCES if one.state_variable == f"{role}_state" and (one.part == "node") == of_node]
+    return {one.module: host.values.pick(config=one.variable, state=f"{role}_state") for one in own if one.variable}
 
 
 def _including(options: dict[str, Any], others: Data) -> None:
@@ -35,25 +30,14 @@ def _including(options: dict[str, Any], others: Data) -> None:
         options["config"] = {**options["config"], **others}
 
 
-def _mapping(host: Host) -> Data:
-    return _lists(host, "mapping", hardware_mapping="resources")
-
-
-def _access(host: Host) -> Data:
-    return _lists(
-        host, "access", **_plurals("realm", "realm_sync_job", "role", "group", "user", "token", "pool", "acl")
-    )
-
-
 def _datacenter(host: Host) -> Data:
-    lists = _plurals("metric_server", "notification_target", "notification_matcher", "replication_job")
-    found = _lists(host, "datacenter", datacenter_options="options", **lists)
+    found = lists(host, "pve_datacenter")
     _including(found["datacenter_options"], ha.datacenter_options(host))
     return found
 
 
 def _node_options(host: Host) -> Data:
-    found = _lists(host, "datacenter", node_options="node_options")
+    found = lists(host, "pve_datacenter", of_node=True)
     _including(found["node_options"], certificate.node_options(host))
     return found
 
@@ -66,10 +50,10 @@ def _sdn(host: Host) -> Data:
 Parts = Mapping[str, Callable[[Host], Data]]
 # By their tags
 OF_CLUSTER: Parts = {
-    "mapping": _mapping,
+    "mapping": lambda host: lists(host, "pve_mapping"),
     "storage": storage.modules,
     "guest": guest.modules,
-    "access": _access,
+    "access": lambda host: lists(host, "pve_access"),
     "datacenter": _datacenter,
     "sdn": _sdn,
     "firewall": firewall.modules,

@@ -92,7 +92,8 @@ def _covers(approved: Line, now: Line) -> bool:
     if not approved["action"]:
         return approved["change"] == now["change"]
     if approved["action"] in _CREATING and now["action"] == "update":
-        return _within(now["new"], approved["new"])
+        kept = now["old"].keys() <= now["new"].keys()
+        return kept and approved["name"] == now["name"] and _within(now["new"], approved["new"])
     same = (approved["action"], approved["name"]) == (now["action"], now["name"])
     dropped = all(key in now["new"] or (key in approved["old"] and key not in approved["new"]) for key in now["old"])
     if now["action"] in _CREATING:

@@ -39,7 +39,6 @@ def whole(run: Run) -> bool:
     return not run.limited and bool({"all", "compare"} & set(run.variables["ansible_run_tags"]))
 
 
-@PHASE.decision
 def thorough(host: Host) -> bool:
     """Whether somebody reads the plan. Otherwise, it only serves to skip steps."""
     return bool(host.run.variables.get("__pve_planning")) or approval.required(host)

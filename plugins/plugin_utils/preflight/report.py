@@ -18,8 +18,8 @@ UNKNOWN = "?"
 HOLDING = ("held", "busy")
 
 
-def lines(machines: Sequence[Machine], verdict: Verdict) -> list[str]:
-    found = [line for machine in machines for line in _machine(machine)]
+def lines(machines: Sequence[Machine], verdict: Verdict, *, brief: bool = False) -> list[str]:
+    found = [line for machine in machines for line in _machine(machine, brief)]
     found += map(str, verdict.errors)
     found += [_line("FAIL", finding) for finding in verdict.failures]
     found += [_line("warn", finding) for finding in verdict.warnings]
@@ -49,11 +49,13 @@ def summary(machine: Machine) -> dict[str, Any]:
     }
 
 
-def _machine(machine: Machine) -> list[str]:
+def _machine(machine: Machine, brief: bool) -> list[str]:
     found = summary(machine)
     if "problem" in found:
         return [f"{machine.name}  {found['problem']}"]
     head = "; ".join(found[key] for key in ("system", "cpu", "memory", "boot", "software", "clock") if found[key])
+    if brief and machine.facts["proxmox"]["installed"]:
+        return [f"{machine.name}  {head}"]
     return [
         f"{machine.name}  {head}",
         *(f"{machine.name}  disk {disk}" for disk in found["disks"]),

@@ -1,0 +1,112 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The page of a plan, its approval, and the steps that it lets run."""
+
+import json
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, tasks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import complete, line, remark
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.schedule import Schedule
+
+
+def vm(action="update", old=None, new=None, effects=(), name="erp", host="pve1"):
+    return line(STEPS["resources.cluster"], host, Change(action, "vm 200", effects, old or {}, new or {}, name=name))
+
+
+def run(**variables):
+    return Run({"inventory_hostname": "pve1", **variables}, DataLoader())
+
+
+def test_page_shows_values_in_80_columns():
+    lines = [
+        vm(old={"memory": 8192, "onboot": False}, new={"memory": 4096, "onboot": True}, effects=("interrupts",)),
+        *(
+            remark(STEPS["storage.disks"], host, "scratch is not mounted\x1b[2J", "problem")
+            for host in ("pve2", "pve3")
+        ),
+    ]
+    assert page(lines) == [
+        "resources on pve1:",
+        "! vm 200 (erp)              memory 8 GiB → 4 GiB  (interrupts)",
+        "                            onboot no → yes",
+        "resources on pve2, pve3:",
+        "x scratch is not mounted [2J",
+        "! interrupts or destroys   x fails",
+    ]
+    assert max(map(len, page([vm(new={"description": "x" * 500})]))) == 78
+
+
+BOTH = vm(old={"memory": 1, "cores": 1}, new={"memory": 2, "cores": 2})
+NEW = vm("create", new={"memory": 2, "running": True})
+
+
+@pytest.mark.parametrize(
+    ("approved", "now", "passes"),
+    [
+        (BOTH, BOTH, True),
+        (BOTH, vm(old={"memory": 1}, new={"memory": 2}, host="pve2"), True),
+        (BOTH, vm(old={"memory": 1}, new={"memory": 3}), False),
+        (BOTH, vm(old={"memory": 9}, new={"memory": 2}), False),
+        (BOTH, vm(old={"memory": 1}), False),
+        (BOTH, {**BOTH, "effects": ["interrupts"]}, False),
+        (BOTH, {**BOTH, "name": "other"}, False),
+        (BOTH, vm("delete"), False),
+        (NEW, vm(old={"running": False}, new={"running": True}), True),
+        (NEW, vm(new={"running": True}, name="other"), False),
+        (NEW, vm(old={"protection": True}), False),
+        (NEW, vm("create", new={"memory": 2}), False),
+        (BOTH, remark(STEPS["ceph.check"], "pve1", "a note", "unknown", "note"), True),
+        (BOTH, remark(STEPS["backup.check"], "pve1", "connect the storage", "unknown"), False),
+        (complete({key: BOTH[key] for key in ("step", "host", "change", "kind", "effects")}), BOTH, True),
+    ],
+)
+def test_approval_covers_the_same_change_or_a_part_of_it(approved, now, passes):
+    assert approval.unapproved([now], [approved]) == ([] if passes else [now])
+
+
+@pytest.mark.parametrize("text", [None, "", "{}", "[1]", '[{"host": "pve1"}]'])
+def test_file_that_is_no_plan_is_refused(tmp_path, text):
+    if text is not None:
+        (tmp_path / "plan").write_text(text)
+    with pytest.raises(InputError, match=r"pve_plan_approved: '.*plan' (is not a plan|cannot be read)"):
+        approval.refusal(run(pve_plan_approved=str(tmp_path / "plan")).own, [])
+
+
+def test_artifact_of_a_workflow_is_the_approved_plan():
+    assert approval.refusal(run(proxmox_plan=json.loads(json.dumps([BOTH]))).own, [BOTH]) == []
+    assert "  create vm 200 (erp)" in approval.refusal(run(proxmox_plan=[]).own, [NEW])
+
+
+def test_step_does_not_run_past_an_approval():
+    with pytest.raises(InputError, match="has not been compared"):
+        tasks.task(run(pve_plan_approved="plan.json", pve_certificate_absent=True), "certificate.removal")
+
+
+def running(work, prepares=(), site=True):
+    schedule = Schedule(
+        run(**{"__pve_site": site, "__pve_plan": {"complete": True, "work": work, "prepares": prepares}})
+    )
+    return [name for name, step in STEPS.items() if step.phase.hosts != "guests" and schedule.runs(step, "pve1")]
+
+
+@pytest.mark.parametrize(
+    "name", [name for name, step in STEPS.items() if step.planned and step.phase.hosts != "guests"]
+)
+def test_step_with_work_is_never_skipped(name):
+    assert name in running({name: ["pve1"]})
+
+
+def test_only_work_and_what_depends_on_it_runs():
+    everything = running({}, site=False)
+    assert running({}) == running({"host.settings": ["pve2"]}) == []
+    assert running({"host.settings": ["pve1"]}) == ["host.settings"]
+    assert running({"ceph.osds": ["pve1"]}, ["ceph.osds"]) == everything[everything.index("ceph.osds") :]

@@ -1,0 +1,104 @@
+"""Roles and steps agree: site.yml changes nothing that no step describes, and every step has its task."""
+
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import registry
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks as known
+
+ROOT = Path(__file__).parents[2]
+STEP = "baremetal.proxmox.step"
+SOURCES = "\n".join(
+    path.read_text() for pattern in ("roles/*/*/*.yml", "playbooks/*.yml") for path in ROOT.glob(pattern)
+)
+# They change no host
+HARMLESS = {
+    *(
+        "add_host",
+        "assert",
+        "debug",
+        "fail",
+        "meta",
+        "set_fact",
+        "set_stats",
+        "slurp",
+        "wait_for",
+        "validate_inventory",
+    ),
+    *("node_info", "node_facts", "node_probe", "usage_info", "pbs_info", "storage_pbs_info", "cluster_join_info"),
+    *("planned_changes", "preflight_verdict", "firewall_confirm", ""),
+}
+# Modules that can write, with options that only read. The report is a file on the controller.
+QUESTIONS = {"backup_server.mounted", "gateways.monitors", "release.remaining", "templates.converted", "report.files"}
+
+
+def walk(path, entries=None):
+    """All tasks that a file can reach, in their order."""
+    for entry in yaml.load(path.read_text(), yaml.CSafeLoader) if entries is None else entries:
+        assert "roles" not in entry
+        action = next((key for key in entry if "." in key), "")
+        if action.endswith(("_playbook", "_tasks")):
+            yield from walk(path.parent / entry[action])
+        elif action.endswith("_role"):
+            role, file = entry[action]["name"].rpartition(".")[2], entry[action].get("tasks_from", "main")
+            # an early start of what its phase does
+            if "__pve_background" not in entry.get("vars", ()):
+                yield from walk(ROOT / f"roles/{role}/tasks/{file}.yml")
+        elif action:
+            yield action, entry
+        else:
+            parts = [
+                key
+                for key in ("pre_tasks", "tasks", "post_tasks", "handlers", "block", "rescue", "always")
+                if key in entry
+            ]
+            assert parts, entry
+            yield from walk(path, [task for key in parts for task in entry[key]])
+
+
+SITE = list(walk(ROOT / "playbooks/site.yml"))
+
+
+def described(action, task):
+    if action != STEP:
+        return action.rpartition(".")[2] in HARMLESS
+    step = known.STEPS[task[STEP]["name"]]
+    if step.reads:
+        return step.module.rpartition(".")[2] in HARMLESS or task.get("check_mode") is True or step.id in QUESTIONS
+    return (step.part_of or step.id) in {name for name, one in registry.STEPS.items() if one.planned}
+
+
+def test_site_changes_only_what_a_step_describes():
+    # a host without Python cannot be compared, which is a line of the plan
+    assert {task["name"] for action, task in SITE if not described(action, task)} == {"Ensure Python is installed"}
+
+
+@pytest.mark.parametrize(
+    ("action", "options"),
+    [("ansible.builtin.apt", {}), (STEP, {"name": "upgrade.packages"}), (STEP, {"name": "network.survey"})],
+)
+def test_undescribed_change_is_detected(action, options):
+    assert not described(action, {action: options})
+
+
+def test_plan_has_the_order_of_the_run():
+    run = dict.fromkeys(task[STEP]["name"] for action, task in SITE if action == STEP)
+    planned = [name for name, step in registry.STEPS.items() if step.planned]
+    assert [name for name in run if name in planned] == planned
+
+
+def test_all_names_exist_and_are_used():
+    steps = set(re.findall(r"proxmox\.step: {name: ([\w.]+)", SOURCES))
+    lookups = re.findall(r"proxmox\.(?:due|decided)', ([^)]+)\)", SOURCES)
+    asked = {name for names in lookups for name in re.findall(r"[\w.]+", names)}
+    assert steps == set(known.STEPS)
+    assert asked - steps - set(known.PHASES) == set(known.DECISIONS)
+    assert {name for step in known.STEPS.values() for name in step.after} <= steps
+
+
+def test_few_private_variables():
+    names = set(re.findall(r"\b__[a-z]\w+", SOURCES))
+    assert len(names) <= 80
+    assert [name for name in names if name.endswith("_steps")] == []
