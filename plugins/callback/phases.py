@@ -32,6 +32,7 @@ import sys
 import textwrap
 import threading
 import time
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -157,8 +158,8 @@ class CallbackModule(Default):
         # plays without changes that are not shown yet: name, short name, seconds
         self.quiet: list[tuple[str, str, float]] = []
         self.state = "ok"
-        # hosts by what happened on them, and whether it is a change
-        self.lines: dict[tuple[str, bool], list[str]] = {}
+        # hosts by what happened on them, whether it is a change, and how often the result has had this line before
+        self.lines: dict[tuple[str, bool, int], list[str]] = {}
         # ansible-runner, and so AWX, keeps all that is written to its terminal
         terminal = sys.stdout.isatty() and "AWX_ISOLATED_DATA_DIR" not in os.environ
         memory = Path(C.config.get_config_value("ANSIBLE_HOME")) / "baremetal_proxmox_seconds.json"
@@ -250,16 +251,18 @@ class CallbackModule(Default):
             lines = [str(line) for line in (message if isinstance(message, list) else str(message).splitlines())]
         elif task.action == STEP and "done" in told:
             lines = list(told["done"])
-            for note in told.get("notes", ()):
-                self.lines.setdefault((str(note), False), [])
         else:
             lines = list(changes(told, task.action.rpartition(".")[2])) or [title(task)]
         if told.get("changed"):
             self.state = "changed" if self.state == "ok" else self.state
         if told.get("changed") or task.action in DEBUG:
+            seen: Counter[str] = Counter()
             for line in lines:
-                hosts = self.lines.setdefault((line, bool(told.get("changed"))), [])
+                hosts = self.lines.setdefault((line, bool(told.get("changed")), seen[line]), [])
                 hosts.append(self.host_label(result))
+                seen[line] += 1
+        for note in told.get("notes", ()) if task.action in (STEP, "baremetal.proxmox.validate_inventory") else ():
+            self.lines.setdefault((str(note), False, 0), [])
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         if self.verbose:
@@ -332,7 +335,7 @@ class CallbackModule(Default):
         """Prints what the hosts had in common once."""
         self.running.clear()
         lines, self.lines = self.lines, {}
-        for (line, changed), hosts in lines.items():
+        for (line, changed, _count), hosts in lines.items():
             self._heading()
             self._show(f"  {names(hosts)}: {line}" if changed else f"  {line}", C.COLOR_CHANGED if changed else None)
 
