@@ -18,13 +18,17 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
-from ansible.module_utils.common.validation import check_type_dict, check_type_list
+from ansible.module_utils.common.validation import check_type_dict
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.core.parsers import tidied
 from ..module_utils.node.files import write
 from ..plugin_utils import install_server
 from ..plugin_utils.install_answer import answer, problems
+from ..plugin_utils.validation.forms import converted
 from ..plugin_utils.validation.inventory import plain
+from ..plugin_utils.validation.specs import meaning
+from ..plugin_utils.validation.values import SPECS
 
 SPEC = {
     "host": {"type": "str", "required": True},
@@ -102,17 +106,14 @@ def _offer(directory: Path, given: Mapping[str, Any]) -> str:
 def _checked(host: str, given: Mapping[str, Any]) -> dict[str, Any]:
     """The role may run without the validation, and Ansible accepts text for its lists and dictionaries."""
     variables = dict(given)
-    for name, read in (
-        ("pve_install_disks", check_type_list),
-        ("pve_install_ssh_keys", str.splitlines),
-        ("pve_install_answer", check_type_dict),
-        ("pve_networks", check_type_dict),
-    ):
+    for name in ("pve_install_disks", "pve_install_ssh_keys", "pve_install_mac", "pve_install_answer", "pve_networks"):
         if variables.get(name) and isinstance(variables[name], str):
+            option = SPECS.options[name]
             try:
-                variables[name] = read(variables[name])
-            except TypeError as error:
-                raise AnsibleActionFail(f"{host}: {name}: expected a dictionary.") from error
+                value = tidied(option, converted(name, option, variables[name]))
+                variables[name] = check_type_dict(value) if option["type"] == "dict" else value
+            except (TypeError, ValueError):
+                raise AnsibleActionFail(f"{host}: {name}: expected {meaning(option)}.") from None
     if errors := [f"{host}: {one}" for one in problems(variables) if not one.warning]:
         raise AnsibleActionFail("\n".join(errors))
     return variables

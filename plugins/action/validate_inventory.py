@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible import constants as C
+from ansible import context
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
@@ -53,6 +54,7 @@ class ActionModule(ActionBase):
                 loader=self._loader,
                 extra={*extra, *of_play},
                 partial=partial,
+                arguments=context.CLIARGS.get("extra_vars") or (),
                 skipped=variables.get("ansible_skip_tags") or (),
                 prefixes=arguments["prefixes"],
                 omit=variables.get("omit"),

@@ -107,12 +107,12 @@ options:
         type: int
       memory:
         description:
-          - Memory in MiB.
+          - Memory in MiB, or a size such as V(2G).
           - Proxmox defaults to V(512).
         type: int
       swap:
         description:
-          - Swap in MiB.
+          - Swap in MiB, or a size such as V(2G).
           - Proxmox defaults to V(512).
         type: int
       password:

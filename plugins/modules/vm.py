@@ -143,7 +143,7 @@ options:
         type: bool
       memory:
         description:
-          - Memory in MiB.
+          - Memory in MiB, or a size such as V(2G).
           - Proxmox defaults to V(512).
         type: int
       hugepages:

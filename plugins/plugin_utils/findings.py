@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from typing import Any
 
 from ..module_utils.core.findings import Finding, did_you_mean
@@ -30,10 +31,10 @@ class Place:
 
     def inside(self, key: Any, option: Mapping[str, Any] | None = None) -> Place:
         secret = bool(option.get("no_log")) if option and "no_log" in option else looks_secret(str(key))
-        return replace(self, path=f"{self.path}.{key}" if self.path else str(key), secret=self.secret or secret)
+        return Place(self.host, f"{self.path}.{key}" if self.path else str(key), secret=self.secret or secret)
 
     def item(self, index: int) -> Place:
-        return replace(self, path=f"{self.path}[{index}]")
+        return Place(self.host, f"{self.path}[{index}]", self.secret)
 
     def finding(self, problem: str, hint: str = "", *, warning: bool = False) -> Finding:
         return Finding(self.path, problem, hint, self.host, warning)
@@ -72,6 +73,7 @@ def _named(names: Sequence[str], everyone: Sequence[str], pattern: str) -> str:
     return ", ".join(names)
 
 
+@lru_cache(maxsize=4096)
 def looks_secret(name: str) -> bool:
     """Whether the name of a variable or key suggests a secret."""
     return bool(_SECRET.search(name))

@@ -14,10 +14,11 @@ from typing import Any
 
 from ..module_utils.core.findings import Finding, Invalid, did_you_mean, expected, listed, missing
 from ..module_utils.core.kinds import BOOL, LIST, TAGS, option_name
+from ..module_utils.core.parsers import read_mebibytes, tidied
 from ..module_utils.resources.guests.common import ManagedGuest
 from ..module_utils.resources.guests.container import Container
+from ..module_utils.resources.guests.fields import ADDRESSING
 from ..module_utils.resources.guests.images import content_type
-from ..module_utils.resources.guests.slots import number_of_bytes
 from ..module_utils.resources.guests.vm import VirtualMachine
 from . import ip
 from .guest_devices import NETWORK, Devices
@@ -29,7 +30,6 @@ VARIABLE = "pve_guests"
 # The key in C(pve_guest_storages) for guests with any tag or none
 EVERY = "*"
 KINDS: dict[str, type[ManagedGuest]] = {"container": Container, "vm": VirtualMachine}
-_MIB = 2**20
 Item = dict[str, Any]
 
 # For new guests, below what C(pve_guest_defaults) and the guest itself say
@@ -166,7 +166,7 @@ def describe(guests: Sequence[Any], site: Site) -> Described:
             result.findings.append(error.inside(f"{VARIABLE}[{name}]").finding)
             continue
         result.items[kind].append(system.item)
-        result.systems += [] if absent(guest) else [system]
+        result.systems += [] if absent(system.item) else [system]
         result.names[vmid] = name
         if address is not None:
             addresses[address] = name
@@ -185,7 +185,7 @@ def absent(guest: Mapping[str, Any]) -> bool:
 
 def _with_booleans(values: Mapping[str, Any]) -> Item:
     """INI inventories, -e and quotes make texts of them. Raises C(Invalid)."""
-    result = dict(values)
+    result: Item = tidied({"options": FORM}, dict(values))
     for name in (one for one in values if one in _BOOLEANS and values[one] is not None):
         result[name] = read_switch(values[name])
         if result[name] is None:
@@ -237,7 +237,7 @@ def _unknown(guest: Mapping[str, Any]) -> Iterator[Finding]:
     kind = str(guest.get("kind"))
     own = _OWN | _VOLUMES.get(kind, set()) | _SYSTEM.get(kind, set()) | {"name"}
     for key in guest if kind in KINDS else ():
-        options = KINDS[kind]().spec().keys()
+        options = _OPTIONS[kind]
         if key not in own and option_name(str(key)) not in options:
             near = did_you_mean(key, sorted(own)) or did_you_mean(key, sorted(options))
             hint = "" if near else f"Valid keys: {listed(sorted(own))}, and the options of the module {kind}"
@@ -259,7 +259,7 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
         raise Invalid(f"no preset `{preset}` for kind {kind}", f"There are {listed(PRESETS[kind])}", "preset")
     own = _OWN | _VOLUMES[kind] | _SYSTEM[kind]
     # what only the other kind has does not concern this one
-    options = own | KINDS[kind]().spec().keys()
+    options = own | _OPTIONS[kind]
     if kind == "vm" and (as_it_is or preset != "linux"):
         # it may be Windows
         options -= {"packages"}
@@ -334,6 +334,17 @@ def _user(kind: str, values: Mapping[str, Any]) -> str | None:
 
 # What this module translates. Everything else is an option of the module.
 _OWN = {"kind", "preset", "ssh_keys", "image", "disk", "storage"} | NETWORK
+_OPTIONS = {name: set(kind().spec()) for name, kind in KINDS.items()}
+# Of an entry, for C(parsers.tidied)
+FORM = {
+    "kind": {"choices": list(KINDS)},
+    "state": {"choices": ["present", "absent"]},
+    "preset": {"choices": sorted({name for presets in PRESETS.values() for name in presets})},
+    "vmid": {"type": "int"},
+    "vlan": {"type": "int"},
+    "packages": {"type": "list", "elements": "str"},
+    "address": {"read": ADDRESSING["ip"]},
+}
 _BOOLEANS = {one.option for kind in KINDS.values() for one in kind.fields if one.kind is BOOL}
 _VOLUMES = {"container": {"mounts"}, "vm": {"iso", "disks", "efidisk", "tpmstate", "source"}}
 _TABLES = {
@@ -348,10 +359,8 @@ _SYSTEM = {"container": {"packages"}, "vm": {"packages", "timezone"}}
 
 def _memory(value: Any) -> int:
     """In MiB, which a number without a unit is."""
-    if isinstance(value, int) or str(value).isdigit():
-        return int(value)
     try:
-        return number_of_bytes(value) // _MIB
+        return read_mebibytes(value)
     except Invalid as error:
         raise error.inside("memory") from None
 

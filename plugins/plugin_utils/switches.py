@@ -6,12 +6,12 @@
 
 from __future__ import annotations
 
-from ansible.module_utils.parsing.convert_bool import boolean
+from ..module_utils.core.parsers import read_bool
 
 
 def read_switch(value: object) -> bool | None:
     """Return the value as a module would read it, or None if it is unset or no boolean."""
     try:
-        return bool(boolean(value))
-    except TypeError:
+        return read_bool(value)
+    except ValueError:
         return None

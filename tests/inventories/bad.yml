@@ -2803,14 +2803,14 @@
       pve1, pve2: pve_cluster_qdevice_address: expected an IP address, found ''. Or set ansible_host of witness
 - name: lists as strings
   set:
-    pve.pve_cluster_links: '[{number: 0, address: 192.0.2.11}]'
+    pve.pve_cluster_links: '[{number: 0, address: 192.0.2.11}'
     pve.pve_ceph_pools: vms
   errors:
     - >-
       pve1, pve2, pve3: pve_ceph_pools: expected a list, found a string
     - >-
-      pve1, pve2, pve3: pve_cluster_links: expected a list, found a string. Remove the quotes around the list. In an INI
-      inventory, put them around each text inside
+      pve1, pve2, pve3: pve_cluster_links: the text is neither valid JSON nor valid YAML. With -e NAME=VALUE, quote a value
+      with spaces
 - name: roles and privileges that Proxmox lacks
   set:
     pve.pve_access_roles:

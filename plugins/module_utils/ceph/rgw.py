@@ -16,11 +16,10 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
-from ansible.module_utils.common.text.formatters import human_to_bytes
-
 from ..api.certificates import fingerprint, presented_fingerprint, served_file
 from ..core.effects import INTERRUPTS, Declared, effects_of
 from ..core.errors import InputError, ProxmoxError
+from ..core.parsers import read_bytes
 from ..core.wait import Deadline
 from ..gate.lock import held
 from ..node import keepalived
@@ -185,7 +184,7 @@ class Gateway:
     @property
     def _memory(self) -> int:
         try:
-            return int(human_to_bytes(self.params["memory"]))
+            return read_bytes(self.params["memory"])
         except ValueError as error:
             raise InputError(f"memory: expected a size such as 2G, found '{self.params['memory']}'.") from error
 

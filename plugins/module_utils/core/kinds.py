@@ -20,6 +20,7 @@ from typing import Any
 
 from . import calendar
 from .findings import Invalid, did_you_mean, expected, listed
+from .parsers import read_bool, read_bytes, read_choice, read_int, read_mebibytes, size_text
 
 # What PVE::ParseUtils splits lists at.
 _SEPARATORS = re.compile(r"[,;\s\0]+")
@@ -27,9 +28,6 @@ _SEPARATORS = re.compile(r"[,;\s\0]+")
 # PVE::JSONSchema::parse_boolean; in forms, only 0 and 1 are taken everywhere.
 _TRUE = frozenset({"1", "on", "yes", "true"})
 _FALSE = frozenset({"0", "off", "no", "false"})
-
-_SIZE = re.compile(r"^(\d+)([kmgt]?)$", re.IGNORECASE)
-_UNITS = ("", "k", "m", "g", "t")
 
 
 class Repeated(tuple[str, ...]):
@@ -40,7 +38,8 @@ class Repeated(tuple[str, ...]):
 class Kind:
     """How one sort of value is read and written.
 
-    C(option) is its part of an Ansible argument spec, C(keys) are those that a dict may have.
+    C(option) is its part of an Ansible argument spec, C(keys) are those that a dict may have. C(typed) converts what
+    people type and the type in C(option) would refuse. C(unit) is that of a bare number.
     """
 
     name: str
@@ -48,6 +47,8 @@ class Kind:
     write: Callable[[Any], str | Repeated]
     option: Mapping[str, Any] = field(default_factory=lambda: {"type": "str"})
     keys: Sequence[str] = ()
+    typed: Callable[[object], object] | None = None
+    unit: str = ""
 
 
 def option_name(name: str) -> str:
@@ -70,27 +71,6 @@ def _read_text(value: Any) -> str:
     if not text.strip():
         raise Invalid("empty", "Use null to unset it")
     return text
-
-
-def read_bool(value: Any) -> bool:
-    """0/1 of the API, and every word that Proxmox itself takes for a boolean."""
-    if isinstance(value, bool):
-        return value
-    text = str(value).strip().lower()
-    if text in _TRUE:
-        return True
-    if text in _FALSE:
-        return False
-    raise expected("a boolean", value)
-
-
-def _read_int(value: Any) -> int:
-    if isinstance(value, bool):
-        raise expected("an integer", value)
-    try:
-        return int(str(value).strip())
-    except ValueError:
-        raise expected("an integer", value) from None
 
 
 def split_list(value: Any) -> list[str]:
@@ -141,7 +121,7 @@ def _read_number(value: Any) -> int | float:
 
 
 def _read_count(value: Any) -> int:
-    number = _read_int(value)
+    number = read_int(value)
     if number < 0:
         raise expected("0 or more", value)
     return number
@@ -157,9 +137,7 @@ def one_of(*words: str) -> Callable[[Any], str]:
     """Reads a key of a property string that has to be one of these words."""
 
     def read(value: Any) -> str:
-        if str(value) not in words:
-            raise expected(f"one of {listed(words)}", value)
-        return str(value)
+        return str(read_choice(value, words))
 
     return read
 
@@ -168,7 +146,7 @@ def within(least: int, most: int, *, whole: bool = True) -> Callable[[Any], Any]
     """Reads a key of a property string that has to be a number between these."""
 
     def read(value: Any) -> Any:
-        number = _read_int(value) if whole else _read_decimal(value)
+        number = read_int(value) if whole else _read_decimal(value)
         if not least <= number <= most:
             raise expected(f"{least} to {most}", value)
         return number
@@ -266,13 +244,7 @@ def _settle_prune(values: dict[str, Any]) -> dict[str, Any]:
 
 
 def _read_size(value: Any) -> str:
-    match = _SIZE.match(str(value).strip())
-    if match is None:
-        raise expected("a size such as 8k or 1m", value)
-    size, unit = int(match.group(1)), _UNITS.index(match.group(2).lower())
-    while size and size % 1024 == 0 and unit < len(_UNITS) - 1:
-        size, unit = size // 1024, unit + 1
-    return f"{size}{_UNITS[unit]}"
+    return size_text(read_bytes(value, example="8k or 1m")).lower()
 
 
 def _read_notes(value: Any) -> str | None:
@@ -317,7 +289,8 @@ TEXT = Kind("text of several lines", _read_text, str)
 JSON = Kind("JSON or text", _read_text, str, {"type": "jsonarg"})
 BOOL = Kind("boolean", read_bool, _plain, {"type": "bool"})
 NUMBER = Kind("number", _read_number, str, {"type": "float"})
-INT = Kind("whole number", _read_int, str, {"type": "int"})
+INT = Kind("whole number", read_int, str, {"type": "int"})
+MEBIBYTES = Kind("size in MiB", read_mebibytes, str, {"type": "int"}, typed=read_mebibytes, unit="MiB")
 SIZE = Kind("size", _read_size, str)
 PATH = Kind("path", _read_path, str)
 SWITCH = Kind("boolean or path", _read_switch, str)

@@ -24,6 +24,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from .parsers import tidied
+
 HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
 # A shorter text of a wrong shape may be anywhere, and is not masked wherever it is
 _LEAST = 8
@@ -45,6 +47,7 @@ class Module(AnsibleModule):
 
     def _load_params(self) -> None:
         super()._load_params()
+        self.params.update(tidied({"options": self.argument_spec}, self.params))
         self.params["_ansible_no_log"] = True
         self.no_log_values.update(secrets(self.masked_spec, self.params))
 
@@ -121,7 +124,7 @@ def is_word(secret: str) -> bool:
 
 
 def masked(text: str, secrets: Iterable[str], mask: str) -> str:
-    for secret in sorted(secrets, key=len, reverse=True):
+    for secret in sorted((one for one in secrets if one in text), key=len, reverse=True):
         if text == secret:
             return mask
         if is_word(secret):

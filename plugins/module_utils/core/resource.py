@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any, ClassVar
 from urllib.parse import quote
 
@@ -112,7 +113,7 @@ class Field:
         if self.since and self.until and self.since >= self.until:
             raise ValueError(f"{self.name}: no version knows it")
 
-    @property
+    @cached_property
     def option(self) -> str:
         return option_name(self.name)
 
@@ -151,7 +152,7 @@ class Field:
             if self.choices and one not in self.choices:
                 raise expected(f"one of {listed(self.choices)}", one)
             if self.limits and not self.limits[0] <= int(one) <= self.limits[1]:
-                raise expected(f"{self.limits[0]} to {self.limits[1]}", one)
+                raise expected(f"{self.limits[0]} to {self.limits[1]} {self.kind.unit}".rstrip(), one)
         return result
 
     def known_in(self, version: Version) -> bool:
@@ -391,6 +392,14 @@ class Resource:
             # Ansible warns of what it takes for a secret, unless told that it is none
             result[name].setdefault("no_log", False)
         return result
+
+    @cached_property
+    def form(self) -> dict[str, Any]:
+        """The spec of one item for C(parsers.tidied)."""
+        if self.listed:
+            return {**self.fields[0].spec(), "type": "dict"}
+        own = {one.option: {"read": one.kind.typed} for one in self.fields if one.kind.typed}
+        return {"type": "dict", "options": self.spec() | own}
 
     def meant(self, variant: Variant, options: Iterable[str]) -> tuple[str, str] | None:
         """The C(lookalike) of a type, if an item with these settings is more likely one of those."""

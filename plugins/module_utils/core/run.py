@@ -20,6 +20,7 @@ from .changes import Change, Present, Wanted, judge, null, outcome, read_present
 from .effects import Declared
 from .errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
 from .masking import Module
+from .parsers import tidied
 from .plan import Planner
 from .reader import require_reader
 from .resource import AtOnce, Item, Resource, Version, undocumented
@@ -57,7 +58,10 @@ class _Module(Module):
 def written(resource: Resource, config: Any) -> tuple[Any, list[set[str]]]:
     """The items in a form that Ansible takes, and the keys of each as the user wrote them."""
     rows = config if isinstance(config, list) else [config]
-    items = [resource.canonical(item) if isinstance(item, Mapping) else item for item in map(as_dict, rows)]
+    items = [
+        tidied(resource.form, resource.canonical(item)) if isinstance(item, Mapping) else item
+        for item in map(as_dict, rows)
+    ]
     given = [set(item) if isinstance(item, dict) else set() for item in items]
     # Ansible refuses null where there are choices; left out, it comes back as None
     items = [{k: v for k, v in item.items() if v is not None} if isinstance(item, dict) else item for item in items]

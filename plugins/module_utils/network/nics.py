@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ..core.findings import Finding
+from ..core.parsers import read_mac
 from ..node.machine import Machine
 from .interfaces import terms
 
@@ -79,7 +80,9 @@ def resolve_matches(
         match = item.get("match")
         if not match:
             continue
-        key, value = next((key, str(value).lower()) for key, value in match.items() if value)
+        key, value = next(
+            (key, (read_mac(value) if key == "mac" else str(value)).lower()) for key, value in match.items() if value
+        )
         fitting = [device for device in known.values() if device.physical and getattr(device, key) == value]
         if len(fitting) != 1:
             nics = ", ".join(f"{one.name} {getattr(one, key)}" for one in known.values() if one.physical) or "none"

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..core.errors import InputError, ProxmoxError
+from ..core.parsers import read_bytes
 from .boot import GRUB_CONFIG, KernelParameters, boot_loader, changed_since_boot, running_parameters
 from .commands import Command
 from .configuration import HEADER, Context, Refresh, RuntimeChange, Setting, Symlink
@@ -34,8 +35,6 @@ INITRAMFS = Refresh("initramfs", Command(("update-initramfs", "-u", "-k", "all")
 # also used by the validation of the inventory
 MODULE = re.compile(r"[A-Za-z0-9_-]+")
 ONE_LINE = re.compile(r"\S[^\n]*")
-
-_UNITS = {"": 0, "K": 1, "M": 2, "G": 3, "T": 4}
 
 
 def kernel_parameters(wanted: KernelParameters, on: Context) -> Iterable[Setting]:
@@ -192,10 +191,10 @@ def zfs_arc(limits: Mapping[str, str], on: Context) -> Iterable[Setting]:
 
 
 def number_of_bytes(name: str, value: str) -> int:
-    match = re.fullmatch(r"(\d+)([KMGT]?)(?:i?B)?", str(value).strip(), re.IGNORECASE)
-    if match is None:
-        raise InputError(f"{name}: expected a number of bytes or a size such as 8G, found '{value}'.")
-    return int(match[1]) * 1024 ** _UNITS[match[2].upper()]
+    try:
+        return read_bytes(value)
+    except ValueError:
+        raise InputError(f"{name}: expected a number of bytes or a size such as 8G, found '{value}'.") from None
 
 
 def _zfs_text(text: str, wanted: Mapping[str, int]) -> str:

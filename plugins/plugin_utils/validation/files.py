@@ -8,38 +8,81 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.findings import Finding, did_you_mean
+from ..findings import looks_secret
 
 # the loader in C is ten times as fast, but not available everywhere
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _NUMBERS = {"tag:yaml.org,2002:int", "tag:yaml.org,2002:float"}
-_CANDIDATE = re.compile(r"\d:[0-5]?\d")
+_OCTAL = re.compile(r"[-+]?0[0-9_]+")
+# Numbers that are spelled the same when they become text again
+_EXACT = re.compile(r"-?\d+(\.(0|\d*[1-9]))?")
+_TEXT_KEY = re.compile(r"(name|serial|comments?|description|tags|version)$")
+_PERMISSIONS = re.compile(r"mode|mask|perm")
 _SUFFIXES = {"", ".yml", ".yaml", ".json"}
 
 
-def unquoted(variables: Mapping[str, Mapping[str, Any]], prefixes: tuple[str, ...]) -> Iterator[Finding]:
-    """Times, ports, MAC and PCI addresses without quotes, which YAML reads as numbers of base 60.
-
-    22:00 becomes 1320 (YAML 1.1, tag:yaml.org,2002:int). It is a warning in variables without C(prefixes).
-    """
+def ambiguous(
+    variables: Mapping[str, Mapping[str, Any]], arguments: Iterable[str], known: Collection[str], loader: DataLoader
+) -> Iterator[Finding]:
+    """What YAML misreads in the inventory and in the C(arguments) of C(-e). C(known): the variables of the collection."""
     inventories = {Path(str(own.get("inventory_file"))) for own in variables.values()}
-    for directory in _directories(variables):
-        for file in sorted(_files(directory, inventories)):
-            text = file.read_text(errors="replace")
-            for path, node in _walk(_compose(text), "", prefixes) if _CANDIDATE.search(text) else ():
-                # without the value, which may be a password
-                yield Finding(
-                    path,
-                    "YAML reads digits with colons as a number",
-                    "Put the value in quotes",
-                    host=f"{file.relative_to(directory)}, line {node.start_mark.line + 1}",
-                    warning=not path.startswith(prefixes),
-                )
+    files = {
+        file: str(file.relative_to(one)) for one in _directories(variables) for file in sorted(_files(one, inventories))
+    }
+    files |= {Path(one[1:]).expanduser().absolute(): one[1:] for one in arguments if one.startswith("@")}
+    texts = [(name, _text(file, loader)) for file, name in files.items() if file.is_file()]
+    for name, text in (*texts, *(("-e", one) for one in arguments if one.startswith("{"))):
+        for line, finding in ambiguities(_compose(text), known):
+            yield replace(finding, host=f"{name}, line {line}")
+
+
+def _text(file: Path, loader: DataLoader) -> str:
+    try:
+        return str(loader._get_file_contents(str(file))[0].decode(errors="replace"))
+    except AnsibleError:
+        # the vault of other hosts
+        return ""
+
+
+def ambiguities(root: yaml.Node | None, known: Collection[str] | None = None) -> Iterator[tuple[int, Finding]]:
+    """Misread numbers and repeated keys with their lines, but without values, which may be passwords.
+
+    With C(known), those outside of these variables are warnings.
+    """
+    for path, node, ours in _walk(root, known):
+        if isinstance(node, yaml.MappingNode):
+            earlier: dict[str, tuple[int, yaml.Node]] = {}
+            for key, value in (pair for pair in node.value if isinstance(pair[0].value, str) and pair[0].value != "<<"):
+                if key.value in earlier:
+                    line, lost = earlier[key.value]
+                    # Ansible itself warns of the others
+                    if ours or key.value in (known or ()) or any(inside for *_rest, inside in _walk(lost, known)):
+                        found = Finding(key.value, f"also set in line {line}, which YAML would drop", "Merge the two")
+                        yield key.start_mark.line + 1, found.inside(path if ours else "")
+                earlier[key.value] = key.start_mark.line + 1, value
+        elif node.tag in _NUMBERS and (problem := _misread(path, node.value, ours)):
+            yield node.start_mark.line + 1, Finding(path, *problem, warning=not ours)
+
+
+def _misread(path: str, text: str, ours: bool) -> tuple[str, str] | None:
+    """In YAML 1.1, 22:00 is 1320 and 010 is 8."""
+    key = path.rpartition(".")[2].partition("[")[0]
+    if ":" in text:
+        return "YAML reads digits with colons as a number", "Put the value in quotes"
+    if _OCTAL.fullmatch(text) and (ours or not _PERMISSIONS.search(key)):
+        return "YAML reads digits with a leading zero as an octal number", "Remove the zero, or put the value in quotes"
+    if not _EXACT.fullmatch(text) and (looks_secret(key) or (ours and _TEXT_KEY.search(key))):
+        return "YAML reads this text as a number and changes its spelling", "Put the value in quotes"
+    return None
 
 
 def unreadable(sources: Iterable[str]) -> Iterator[Finding]:
@@ -116,13 +159,20 @@ def _compose(text: str) -> yaml.Node | None:
         return None
 
 
-def _walk(node: yaml.Node | None, path: str, prefixes: tuple[str, ...]) -> Iterator[tuple[str, yaml.Node]]:
-    if isinstance(node, yaml.MappingNode):
-        for key, value in node.value:
-            name = str(key.value)
-            yield from _walk(value, name if name.startswith(prefixes) or not path else f"{path}.{name}", prefixes)
-    elif isinstance(node, yaml.SequenceNode):
-        for index, value in enumerate(node.value):
-            yield from _walk(value, f"{path}[{index}]", prefixes)
-    elif node and node.tag in _NUMBERS and ":" in node.value:
-        yield path, node
+def _walk(root: yaml.Node | None, known: Collection[str] | None) -> Iterator[tuple[str, yaml.Node, bool]]:
+    """(path, node, whether it is in a known variable). Repeated aliases are followed once."""
+    left = [("", root, known is None)] if root else []
+    seen = set()
+    while left:
+        path, node, ours = left.pop()
+        if (node, ours) in seen:
+            continue
+        seen.add((node, ours))
+        yield path, node, ours
+        if isinstance(node, yaml.MappingNode):
+            for key, value in reversed(node.value):
+                name = str(key.value)
+                begins = not ours and name in (known or ())
+                left.append((name if begins or not path else f"{path}.{name}", value, ours or begins))
+        elif isinstance(node, yaml.SequenceNode):
+            left += reversed([(f"{path}[{index}]", value, ours) for index, value in enumerate(node.value)])

@@ -6,21 +6,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any
-
-from ansible.template import Templar
+from typing import Any, TypeVar
 
 from ...module_utils.core import deprecated
 from ...module_utils.core.findings import Finding, did_you_mean
-from ...module_utils.core.masking import masked
 from ...module_utils.resources.all import RESOURCES
-from ..findings import HIDDEN, Place, looks_secret
-from .specs import NOTHING, Checker, Specs, nullable, summary
+from ..findings import Place, looks_secret
+from .raw import plain as plain
+from .specs import Specs
+from .values import Shared, Values, without_secrets
 
-# Ansible's types of a single encrypted value, up to 2.18 and from 2.19 on
-_VAULTED = frozenset({"AnsibleVaultEncryptedUnicode", "EncryptedString"})
+Result = TypeVar("Result")
+
+
+class Memory:
+    """For what rules would otherwise work out again for each item or host."""
+
+    def __init__(self) -> None:
+        self._results: dict[object, tuple[object, Any]] = {}
+
+    def __call__(self, subject: object, values: Sequence[object], work: Callable[[], Result]) -> Result:
+        """C(values): what the result depends on. They are compared by identity, and kept alive for that."""
+        key = (subject, *map(id, values))
+        if key not in self._results:
+            self._results[key] = values, work()
+        result: Result = self._results[key][1]
+        return result
 
 
 @dataclass
@@ -36,6 +49,7 @@ class Host:
     broken: frozenset[str] = frozenset()
     connection: Mapping[str, Any] = field(default_factory=dict)
     networks: dict[str, Any] = field(default_factory=dict)
+    once: Memory = field(default_factory=Memory)
 
     def get(self, variable: str, default: Any = None) -> Any:
         value = self.values.get(variable)
@@ -64,6 +78,7 @@ class Inventory:
     skipped: frozenset[str] = frozenset()
     servers: dict[str, Host] = field(default_factory=dict)
     everyone: frozenset[str] = frozenset()
+    once: Memory = field(default_factory=Memory)
 
     def __iter__(self) -> Iterator[Host]:
         return iter(self.hosts.values())
@@ -75,132 +90,46 @@ class Inventory:
         return list({**self.hosts, **self.servers}.values())
 
 
-def plain(value: Any) -> Any:
-    """Without the types in which Ansible wraps values. Decrypts single encrypted values."""
-    if isinstance(value, Mapping):
-        return {plain(key): plain(item) for key, item in value.items()}
-    if isinstance(value, (list, tuple, set)):
-        return [plain(item) for item in value]
-    if value is None or isinstance(value, (bool, int, float)):
-        return value
-    return str.__str__(value) if isinstance(value, str) else str(value)
-
-
-def without(value: Any, omit: Any) -> Any:
-    """Without C(omit) in lists and dictionaries, as Ansible passes options to a module."""
-    if not isinstance(omit, str):
-        # since ansible-core 2.19, templating leaves it out
-        return value
-    if isinstance(value, dict):
-        return {key: without(item, omit) for key, item in value.items() if item != omit}
-    return [without(item, omit) for item in value if item != omit] if isinstance(value, list) else value
-
-
-def _vaulted(value: Any) -> Iterator[Any]:
-    if type(value).__name__ in _VAULTED:
-        yield value
-    elif isinstance(value, Mapping):
-        for item in value.values():
-            yield from _vaulted(item)
-    elif isinstance(value, (list, tuple)):
-        for item in value:
-            yield from _vaulted(item)
-
-
 class Reader:
-    """Reads hosts one by one, and collects findings and secrets."""
+    """Reads all variables of each host, and collects the findings."""
 
-    def __init__(self, specs: Specs, loader: Any, common: Mapping[str, Any], skipped: Iterable[str] = ()) -> None:
+    def __init__(self, loader: Any, common: Mapping[str, Any], skipped: Iterable[str] = ()) -> None:
         """C(common): variables that Ansible sets in a play. C(skipped): roles that this run skips."""
-        self.specs = specs
         self.loader = loader
         self.common = common
         self.skipped = frozenset(skipped)
         self.findings: list[Finding] = []
-        self.secrets: set[str] = set()
+        self._shared, self._once = Shared(), Memory()
+        self._hosts: list[Values] = []
 
-    def host(self, name: str, variables: Mapping[str, Any]) -> Host:
+    def host(self, name: str, variables: Mapping[str, Any], specs: Specs) -> Host:
         """C(variables): from the inventory and the command line, not templated yet."""
-        templar = Templar(loader=self.loader, variables={**self.specs.defaults, **self.common, **variables})
-        self._note_vaulted(variables)
-        checker, defaults = Checker(), Checker()
-        given = frozenset(variable for variable in self.specs.options if variable in variables)
-        values: dict[str, Any] = {}
-        broken = set()
-        for variable, option in self.specs.options.items():
-            place = Place(name, "").inside(variable, option)
-            if variable not in variables and variable not in self.specs.defaults:
-                if option.get("required") and self.specs.roles[variable] not in self.skipped:
-                    checker.findings.append(place.finding("required", summary(option)))
-                continue
-            try:
-                written = variables[variable] if variable in variables else self.specs.defaults[variable]
-                value = without(plain(templar.template(written)), self.common.get("omit"))
-            except Exception as error:  # any error of a template or a vault is a finding
-                finding = replace(place.finding(f"templating failed: {_reason(error)}"), pending=True)
-                (checker if variable in given else defaults).findings.append(finding)
-                broken.add(variable)
-                continue
-            self._note_secret(place, option, value)
-            if value is None and nullable(option):
-                continue
-            judge = checker if variable in given else defaults
-            before = len(judge.findings)
-            result = judge.value(place, option, value)
-            if result is not NOTHING:
-                values[variable] = result
-            if len(judge.findings) > before:
-                broken.add(variable)
+        values = Values(name, {**self.common, **variables}, self.loader, self._shared)
+        self._hosts.append(values)
+        given = frozenset(specs.options.keys() & variables.keys())
+        readings = {variable: values.read(variable) for variable in specs.options}
+        own: list[Finding] = []
+        of_defaults: list[Finding] = []
+        for variable, reading in readings.items():
+            if variable not in given and variable in specs.defaults:
+                of_defaults += reading.findings
+            elif variable in given or specs.roles[variable] not in self.skipped:
+                own += reading.findings
         # a default that depends on a broken variable adds nothing
-        self.findings += checker.findings or defaults.findings
-        return Host(name, values, given, frozenset(broken), self._connection(templar, variables))
-
-    @staticmethod
-    def _connection(templar: Templar, variables: Mapping[str, Any]) -> dict[str, Any]:
-        result = {}
-        for variable in ("ansible_host", "ansible_port"):
-            try:
-                result[variable] = plain(templar.template(variables.get(variable)))
-            except Exception:  # reported where it is used
-                result[variable] = None
-        return result
-
-    def _note_vaulted(self, variables: Mapping[str, Any]) -> None:
-        for value in (item for name, item in variables.items() if name not in self.common for item in _vaulted(item)):
-            try:
-                self._keep_secret(str(value))
-            except Exception:  # without its key it cannot be shown either, and is reported where it is used
-                continue
-
-    def _note_secret(self, place: Place, option: Mapping[str, Any], value: Any) -> None:
-        if place.secret and not isinstance(value, (dict, list)):
-            self._keep_secret(str(value))
-        elif isinstance(value, dict):
-            for key, item in value.items():
-                inner = (option.get("options") or {}).get(key, {})
-                self._note_secret(place.inside(key, inner), inner, item)
-        elif isinstance(value, list):
-            for item in value:
-                self._note_secret(place, option, item)
-
-    def _keep_secret(self, text: str) -> None:
-        if text:
-            self.secrets.add(text)
+        self.findings += [replace(one, host=name) for one in own or of_defaults]
+        return Host(
+            name,
+            {variable: one.value for variable, one in readings.items() if one.value is not None},
+            given,
+            frozenset(variable for variable, one in readings.items() if one.findings) & {*given, *specs.defaults},
+            {variable: values.read(variable).value for variable in ("ansible_host", "ansible_port")},
+            once=self._once,
+        )
 
     def without_secrets(self, findings: Sequence[Finding]) -> list[Finding]:
         """The last step before anything is shown: masks every value that was read as a secret."""
-        return [
-            replace(
-                finding, **{name: masked(getattr(finding, name), self.secrets, HIDDEN) for name in ("problem", "hint")}
-            )
-            for finding in findings
-        ]
-
-
-def _reason(error: BaseException) -> str:
-    """Ansible's error message on one line."""
-    text = " ".join(str(getattr(error, "message", None) or error).split())
-    return text.rstrip(".") or type(error).__name__
+        hidden = {secret for values in self._hosts for secret in values.secrets()} if findings else set()
+        return [without_secrets(finding, hidden) for finding in findings]
 
 
 # What the role lae.proxmox calls the same thing, apart from the lists of resources (docs/lae-proxmox.md)

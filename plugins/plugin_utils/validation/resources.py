@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -15,6 +16,7 @@ from ...module_utils.core.changes import Wanted, null, place, read_present, read
 from ...module_utils.core.errors import Refused
 from ...module_utils.core.findings import Finding, Invalid, nearest
 from ...module_utils.core.kinds import SWITCH
+from ...module_utils.core.parsers import tidied
 from ...module_utils.core.plan import Planner
 from ...module_utils.core.resource import Item, Resource
 from ...module_utils.resources.all import RESOURCES
@@ -28,6 +30,8 @@ from ..findings import Place, missing_reference
 from .inventory import Host, Inventory
 from .specs import NOTHING, Checker
 
+# So many unknown names get a suggestion, each of which searches the whole list
+_SUGGESTIONS = 20
 HELD = tuple(one for one in RESOURCES if one.variable)
 # Variables of the cluster, not of a node
 COMMON = tuple(
@@ -41,7 +45,7 @@ COMMON = tuple(
 
 
 def lists(inventory: Inventory) -> Iterator[Finding]:
-    seen: dict[str, list[Finding]] = {}
+    seen: dict[object, list[Finding]] = {}
     for host in inventory.all():
         for resource in (one() for one in HELD):
             state = host.get(resource.state_variable, "merged")
@@ -49,7 +53,7 @@ def lists(inventory: Inventory) -> Iterator[Finding]:
             if config:
                 # the same list on every host is read once
                 others = [host.get(one.variable) for one in sorted(resource.built_on(), key=lambda one: one.name)]
-                key = repr((resource.variable, config, state, others))
+                key = (resource.variable, state, *map(id, (config, *others)))
                 if key not in seen:
                     seen[key] = list(judge(inventory, host, resource, state))
                 yield from (replace(finding, host=host.name) for finding in seen[key])
@@ -61,11 +65,14 @@ def lists(inventory: Inventory) -> Iterator[Finding]:
 
 def readable(host: Host, resource: Resource) -> dict[str, Item]:
     """The items of a variable that are in order, by identity."""
+    return host.once(("readable", resource.variable), [host.get(resource.variable)], lambda: _readable(host, resource))
+
+
+def _readable(host: Host, resource: Resource) -> dict[str, Item]:
     wanted, findings = _read(host, resource, "merged")
+    faulty = {one.path[: end.start()] for one in findings for end in re.finditer(r"[.\[]|$", one.path)}
     return {
-        item.key: {**resource.head(item.key, item.label), **_given(item)}
-        for item in wanted
-        if not _among(findings, item)
+        item.key: {**resource.head(item.key, item.label), **_given(item)} for item in wanted if item.where not in faulty
     }
 
 
@@ -86,15 +93,16 @@ def judge(inventory: Inventory, host: Host, resource: Resource, state: str) -> I
         yield from (one for one in found if one.path not in seen)
 
 
-def _among(findings: Sequence[Finding], item: Wanted) -> bool:
-    return any(one.path == item.where or one.path.startswith((f"{item.where}.", f"{item.where}[")) for one in findings)
-
-
 def _given(item: Wanted) -> Item:
     return {name: value for name, value in item.values.items() if value is not None}
 
 
 def _read(host: Host, resource: Resource, state: str) -> tuple[list[Wanted], list[Finding]]:
+    config = host.get(resource.variable)
+    return host.once(("read", resource.variable, state), [config], lambda: _wanted(host, resource, state))
+
+
+def _wanted(host: Host, resource: Resource, state: str) -> tuple[list[Wanted], list[Finding]]:
     checker, config = Checker(), host.get(resource.variable)
     items: list[Item] = []
     given: list[set[str]] = []
@@ -117,7 +125,7 @@ def _options(
     checker: Checker, host: Host, resource: Resource, number: int, row: Mapping[str, Any]
 ) -> tuple[Item, set[str]] | None:
     """An item as the module would get it from Ansible, and the names of the options that it has."""
-    pairs, spec = resource.canonical(row), resource.spec()
+    pairs, spec = tidied(resource.form, resource.canonical(row)), host.once("spec", [type(resource)], resource.spec)
     empty = {key for key, value in pairs.items() if value is None and key in spec and key != resource.key.option}
     values = {key: _word(resource, key, value) for key, value in pairs.items() if key not in empty}
     where = Place(host.name, place(resource, pairs, number, resource.variable))
@@ -156,13 +164,14 @@ def _planned(resource: Resource, item: Wanted, state: str) -> list[Finding]:
 
 
 def _references(inventory: Inventory, host: Host, resource: Resource, item: Wanted) -> Iterator[Finding]:
-    nodes = {str(one.get("pve_host_name")) for one in inventory}
+    nodes = inventory.once("nodes", (), lambda: {str(one.get("pve_host_name")) for one in inventory})
+    local = inventory.once("local storages", (), lambda: _on_nodes(inventory))
     for one in resource.references({**resource.head(item.key, item.label), **_given(item)}):
         where = Place(host.name, item.finding(one.option, "").path)
         if one.resource is Node:
             if one.name not in nodes:
                 yield missing_reference(where, "node", one.name, sorted(nodes))
-        elif one.resource is not Storage or one.name not in _on_nodes(inventory):
+        elif one.resource is not Storage or one.name not in local:
             yield from missing(host, where, one.resource(), one.name)
 
 
@@ -205,14 +214,21 @@ def missing(host: Host, where: Place, target: Resource, name: str) -> Iterator[F
     others = _other_storages(host) if isinstance(target, Storage) else set()
     if not rows and not others and target.variable not in host.given:
         return
-    known = {_name(target, row) for row in rows if isinstance(row, Mapping)} | others
-    # where an erasure-coded pool has its data
-    known |= {f"{one}-data" for one in known} if isinstance(target, CephPool) else set()
+    known = host.once(("names", target.variable, frozenset(others)), [rows], lambda: _names(target, rows) | others)
     if name not in known:
         # the storages and pools of others stay whatever the state is
         complete = host.get(target.state_variable) == "overridden" and not isinstance(target, (Storage, CephPool))
         unlisted = "" if complete else target.variable
-        yield missing_reference(where, target.name, name, sorted(known), unlisted=unlisted)
+        asked: set[str] = host.once("suggestions", [known], set)
+        if len(asked) < _SUGGESTIONS:
+            asked.add(name)
+        yield missing_reference(where, target.name, name, sorted(known) if name in asked else (), unlisted=unlisted)
+
+
+def _names(target: Resource, rows: Sequence[object]) -> set[str]:
+    known = {_name(target, row) for row in rows if isinstance(row, Mapping)}
+    # where an erasure-coded pool has its data
+    return known | {f"{one}-data" for one in known} if isinstance(target, CephPool) else known
 
 
 def _name(target: Resource, row: Mapping[str, Any]) -> str:

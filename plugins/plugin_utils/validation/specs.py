@@ -4,8 +4,8 @@
 
 """Argument specs and defaults of the roles, and a checker that reports every invalid value.
 
-Ansible's ArgumentSpecValidator checks each single value. Its messages lack the place in a list and the expected value, and it
-stops at the first error of a kind.
+The messages of Ansible's ArgumentSpecValidator lack the place in a list and the expected value, and it stops at the first error
+of a kind.
 """
 
 from __future__ import annotations
@@ -16,11 +16,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible.module_utils.common.validation import check_type_dict, check_type_list
+from ansible.module_utils.common.parameters import DEFAULT_TYPE_VALIDATORS
+from ansible.module_utils.common.validation import check_type_dict
 from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils.core.findings import Finding, did_you_mean, nearest
-from ..findings import Place, listed
+from ...module_utils.core.parsers import read_bool, read_choice, read_int, read_list
+from ..findings import Place, listed, looks_secret
 
 Options = Mapping[str, Mapping[str, Any]]
 Load = Callable[[str], Any]
@@ -40,6 +42,8 @@ _WORDS = {
     "path": "a path",
     "str": "a string",
 }
+# A path may be on a node, where ~ and $HOME mean something else
+_PARSERS = {**DEFAULT_TYPE_VALIDATORS, "bool": read_bool, "int": read_int, "str": str, "path": str}
 _RELATIONS = ("mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by")
 
 
@@ -128,14 +132,10 @@ class Checker:
 
     def _list(self, place: Place, option: Mapping[str, Any], value: Any) -> Any:
         if isinstance(value, str) and option.get("elements") == "dict":
-            # Ansible would split it at its commas
-            hint = "Remove the quotes around the list. In an INI inventory, put them around each text inside"
             # without the text, which may contain secrets
-            return self._refuse(
-                place.finding("expected a list, found a string", hint if value.strip()[:1] == "[" else "")
-            )
+            return self._refuse(place.finding("expected a list, found a string"))
         try:
-            items = check_type_list(value)
+            items = read_list(value)
         except (TypeError, ValueError):
             return self._refuse(place.wrong("a list", value))
         if not option.get("elements"):
@@ -149,8 +149,8 @@ class Checker:
         try:
             pairs = check_type_dict(value)
         except (TypeError, ValueError):
-            # a string in place of a dictionary without a spec may be a secret
-            hidden = replace(place, secret=place.secret or (isinstance(value, str) and not option.get("options")))
+            # a string in place of a dictionary may be one of its secrets
+            hidden = replace(place, secret=place.secret or (isinstance(value, str) and _may_hold_secrets(option)))
             needed = [name for name, one in (option.get("options") or {}).items() if one.get("required")]
             return self._refuse(
                 hidden.wrong("a dictionary", value, f"Required keys: {listed(needed)}" if needed else "")
@@ -163,19 +163,20 @@ class Checker:
         return clean if complete else NOTHING
 
     def _single(self, place: Place, kind: str, option: Mapping[str, Any], value: Any) -> Any:
-        spec = {"type": kind, **({"choices": option["choices"]} if option.get("choices") else {})}
         # Ansible would convert these to strings, which is never intended
-        if kind == "str" and isinstance(value, (list, tuple, dict)):
-            return self._refuse(place.wrong(meaning(spec), value))
+        if value is None or (kind in ("str", "path") and isinstance(value, (list, tuple, dict))):
+            return self._refuse(place.wrong(meaning(option), value))
         if kind == "str" and isinstance(value, bool) and not option.get("choices"):
             return self._refuse(place.wrong("a string", value, "Put it in quotes if you mean text"))
         try:
-            result = ArgumentSpecValidator({"value": spec}).validate({"value": value})
-        except OverflowError:  # .inf as an integer
-            return self._refuse(place.wrong(meaning(spec), value))
-        if value is None or result.error_messages:
-            return self._refuse(place.wrong(meaning(spec), value))
-        return result.validated_parameters["value"]
+            return read_choice(value, option["choices"]) if option.get("choices") else _PARSERS[kind](value)
+        except (TypeError, ValueError, OverflowError):
+            return self._refuse(place.wrong(meaning(option), value))
+
+
+def _may_hold_secrets(option: Mapping[str, Any]) -> bool:
+    options = option.get("options")
+    return not options or any(one.get("no_log", looks_secret(name)) for name, one in options.items())
 
 
 def nullable(option: Mapping[str, Any]) -> bool:

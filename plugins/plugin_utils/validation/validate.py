@@ -11,12 +11,13 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ...module_utils.core.deprecated import VARIABLES
 from ...module_utils.core.findings import Finding, did_you_mean
 from .. import ip
 from ..findings import sentences
 from ..preflight.limits import Rules
 from . import renamed, resources
-from .files import orphans, unquoted
+from .files import ambiguous, orphans
 from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
     access,
@@ -38,6 +39,7 @@ from .values import SPECS
 
 PREFIXES = ("pve_", "pbs_")
 SERVER = "pbs_server"
+MOST_HOSTS = 500
 _INDEX = re.compile(r"\[[^]]*\]")
 _EARLY = "Playbooks select their hosts before they read inventory variables"
 ONLY_EXTRA = {
@@ -54,6 +56,7 @@ class Source:
 
     C(extra): names that the command line sets. C(skipped): tags that this run leaves out. C(omit): what stands for a
     value that is not given. C(partial): for a single phase, which does not need a complete inventory.
+    C(arguments): those of C(-e).
     """
 
     pattern: str
@@ -67,6 +70,7 @@ class Source:
     prefixes: Sequence[str] = PREFIXES
     omit: Any = None
     partial: bool = False
+    arguments: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -80,8 +84,12 @@ class Verdict:
 
 
 def validate(source: Source) -> Verdict:
+    if len(source.hosts) > MOST_HOSTS:
+        problem = f"{len(source.hosts)} hosts in `{source.pattern}` exceed the limit of {MOST_HOSTS}"
+        refusal = Finding("pve_hosts", problem, "Select the nodes of one cluster", host="inventory")
+        return Verdict([refusal], [str(refusal)], [], {"hosts": 0, "variables": 0})
     specs = SPECS
-    reader = Reader(specs, source.loader, _common(source), [f"pve_{tag}" for tag in source.skipped])
+    reader = Reader(source.loader, _common(source), [f"pve_{tag}" for tag in source.skipped])
     findings = [
         *_group(source),
         *_misplaced(source),
@@ -89,19 +97,20 @@ def validate(source: Source) -> Verdict:
         *_cached(source),
         *orphans(source.variables, source.groups),
     ]
-    misread = list(unquoted(source.variables, tuple(source.prefixes)))
+    misread = list(ambiguous(source.variables, source.arguments, {*specs.options, *VARIABLES}, source.loader))
     for name, variables in source.variables.items():
         findings += unknown_variables(name, variables, specs, source.prefixes)
         findings += renamed.deprecations(name, variables)
-    hosts = {name: reader.host(name, renamed.with_new_names(source.variables[name])) for name in source.hosts}
-    servers = Reader(specs.of(SERVER), source.loader, _common(source))
-    backup = {name: hosts.get(name) or servers.host(name, source.variables[name]) for name in _servers(source)}
+    hosts = {name: reader.host(name, renamed.with_new_names(source.variables[name]), specs) for name in source.hosts}
+    backup = {
+        name: hosts.get(name) or reader.host(name, source.variables[name], specs.of(SERVER))
+        for name in _servers(source)
+    }
     if ip.HAS_NETADDR:
         findings += examine(
             Inventory(source.pattern, hosts, specs, servers=backup, everyone=frozenset(source.variables))
         )
-    reader.secrets |= servers.secrets
-    findings = reader.without_secrets([*reader.findings, *servers.findings, *findings])
+    findings = reader.without_secrets([*reader.findings, *findings])
     findings = [renamed.as_written(one, source.variables.get(one.host, {})) for one in findings]
     findings = list(_of_given(source, findings)) if source.partial else findings
     # a misread number causes other findings as well

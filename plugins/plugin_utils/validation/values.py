@@ -6,7 +6,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -15,14 +18,46 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.errors import Refused
-from ..findings import Place
-from .inventory import plain, without
-from .specs import Checker, load_specs, nullable
+from ...module_utils.core.findings import Finding, Invalid
+from ...module_utils.core.masking import masked
+from ..findings import HIDDEN, Place, looks_secret
+from .forms import converted
+from .raw import Survey, plain, secrets, survey, without
+from .specs import NOTHING, Checker, load_specs, nullable, summary
 
 # since ansible-core 2.19, only trusted text is templated
 _TRUSTED = {"trusted_as_template": True} if hasattr(template, "trust_as_template") else {}
 # At import, so that Ansible's workers inherit them
 SPECS = load_specs(Path(__file__).parents[3] / "roles", lambda path: DataLoader().load_from_file(path, **_TRUSTED))
+# From this number of values on, comparing a variable's templates is cheaper than evaluating it for each host
+_LARGE = 200
+
+
+class Missing(Refused, KeyError):
+    """A required variable is not set."""
+
+    __str__ = Exception.__str__
+
+
+@dataclass(frozen=True)
+class Reading:
+    """One variable. C(value) lacks its invalid parts. C(findings) name no host, and may contain secrets of C(source)."""
+
+    value: object = None
+    findings: tuple[Finding, ...] = ()
+    source: object = None
+
+
+@dataclass
+class Shared:
+    """What the validation has read for earlier hosts. Hosts with equal values get the same object.
+
+    C(surveys) keep their values alive, so that an C(id) is not reused.
+    """
+
+    surveys: dict[int, tuple[object, Survey]] = field(default_factory=dict)
+    readings: dict[tuple[object, ...], Reading] = field(default_factory=dict)
+    searched: dict[object, object] = field(default_factory=dict)
 
 
 class Values(Mapping[str, Any]):
@@ -31,18 +66,23 @@ class Values(Mapping[str, Any]):
     Raises Refused for an invalid one.
     """
 
-    def __init__(self, host: str, variables: Mapping[str, Any], loader: DataLoader) -> None:
-        self.host = host
+    def __init__(
+        self, host: str, variables: Mapping[str, Any], loader: DataLoader, shared: Shared | None = None
+    ) -> None:
+        """With C(shared), null keys are left out, as rules expect. Modules tell them from missing ones."""
+        self.host, self._loader, self._shared = host, loader, shared
         self._written = {**SPECS.defaults, **variables}
-        self._templar = template.Templar(loader=loader, variables=self._written)
-        self._read: dict[str, Any] = {}
+        self._read: dict[str, Reading] = {}
 
     def __getitem__(self, name: str) -> Any:
-        if name not in self._read:
-            self._read[name] = self._convert(name) if name in self._written else None
-        if self._read[name] is None:
+        reading = self.read(name)
+        if reading.findings:
+            hidden = self.secrets()
+            error = Refused if name in self._written else Missing
+            raise error([replace(without_secrets(one, hidden), host=self.host) for one in reading.findings])
+        if reading.value is None:
             raise KeyError(name)
-        return self._read[name]
+        return reading.value
 
     def __iter__(self) -> Iterator[str]:
         return (name for name in SPECS.options if name in self)
@@ -58,18 +98,90 @@ class Values(Mapping[str, Any]):
         """For what only a lookup of Ansible can tell. The expression is code of this collection, never input."""
         return plain(self._templar.template(getattr(template, "trust_as_template", str)(f"{{{{ {expression} }}}}")))
 
-    def _convert(self, name: str) -> Any:
-        """Ansible's own variables have no spec."""
-        option = SPECS.options.get(name)
-        place = Place(self.host, "").inside(name, option or {})
+    def read(self, name: str) -> Reading:
+        if name not in self._read:
+            option = SPECS.options.get(name, {})
+            missing = (Finding(name, "required", summary(option)),) if option.get("required") else ()
+            try:
+                found = self._once(name, self._written[name]) if name in self._written else Reading(findings=missing)
+            except Invalid as error:
+                found = Reading(findings=(error.finding.inside(name),))
+            except AnsibleError as error:
+                reason = " ".join(str(error.message).split()).rstrip(".")
+                # the rest depends on where Python's stack was full
+                reason = re.sub(r"(?<=recursion depth exceeded).*", "", reason)
+                found = Reading(findings=(Finding(name, f"templating failed: {reason}", pending=True),))
+            self._read[name] = found
+        return self._read[name]
+
+    def secrets(self) -> set[str]:
+        """What no message may show. A template can copy a secret into any variable."""
+        for name, option in SPECS.options.items():
+            if option.get("no_log", looks_secret(name)):
+                self.read(name)
+        written = {
+            name: one
+            for name, one in self._written.items()
+            if name not in ("vars", "groups") and not name.startswith("__pve")
+        }
+        read: dict[str, object] = {name: one.source for name, one in self._read.items()}
+        seen = self._shared.searched if self._shared else {}
+        return {*secrets(written, SPECS.options, seen), *secrets(read, SPECS.options, seen)}
+
+    @cached_property
+    def _templar(self) -> template.Templar:
+        return template.Templar(loader=self._loader, variables=self._written)
+
+    def _templated(self, values: list[object]) -> list[object]:
+        """Without those that are C(omit)."""
         try:
-            value = without(plain(self._templar.template(self._written[name])), self._written.get("omit"))
-        except AnsibleError as error:
-            raise Refused([place.finding(f"templating failed: {' '.join(error.message.split())}")]) from None
-        if option is None or (value is None and nullable(option)):
-            return value
-        checker = Checker(keep_null=True)
-        converted = checker.value(place, option, value)
-        if errors := [one for one in checker.findings if not one.warning]:
-            raise Refused(errors)
-        return converted
+            return list(without(plain(self._templar.template(values)), self._written.get("omit")))
+        except AnsibleError:
+            raise
+        except Exception as error:  # before ansible-core 2.19, whatever a filter raises
+            raise AnsibleError(str(error) or type(error).__name__) from None
+
+    def _once(self, name: str, written: object) -> Reading:
+        if self._shared is None:
+            return self._typed(name, self._evaluated(name, written, survey(written)))
+        surveys, readings = self._shared.surveys, self._shared.readings
+        if id(written) not in surveys:
+            surveys[id(written)] = written, survey(written)
+        found = surveys[id(written)][1]
+        own = (found.templates or found.vaulted) and found.size < _LARGE
+        results = "" if own else repr([self._templated([one]) for one in found.templates])
+        if own or (name, id(written), results) not in readings:
+            value = self._evaluated(name, written, found)
+            if (equal := (name, repr(value))) not in readings:
+                readings[equal] = self._typed(name, value)
+            readings[name, id(written), results] = readings[equal]
+        return readings[name, id(written), results]
+
+    def _evaluated(self, name: str, written: object, found: Survey) -> object:
+        """C(omit) as the whole value means the default, or C(NOTHING)."""
+        if not (found.templates or found.vaulted):
+            return plain(written)
+        values = self._templated([written]) or (
+            self._templated([SPECS.defaults[name]]) if name in SPECS.defaults else []
+        )
+        value = values[0] if values else NOTHING
+        survey(value)
+        return value
+
+    def _typed(self, name: str, value: object) -> Reading:
+        """Ansible's own variables have no spec."""
+        option = SPECS.options.get(name, {})
+        if value is NOTHING and option.get("required"):
+            raise Invalid("required", summary(option))
+        if value is NOTHING or (value is None and nullable(option)):
+            return Reading()
+        if not option:
+            return Reading(value, source=value)
+        value = converted(name, option, value)
+        checker = Checker(keep_null=self._shared is None)
+        result = checker.value(Place("", "").inside(name, option), option, value)
+        return Reading(None if result is NOTHING else result, tuple(checker.findings), value)
+
+
+def without_secrets(finding: Finding, hidden: Collection[str]) -> Finding:
+    return replace(finding, problem=masked(finding.problem, hidden, HIDDEN), hint=masked(finding.hint, hidden, HIDDEN))

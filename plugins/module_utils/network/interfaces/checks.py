@@ -14,11 +14,11 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ...core.findings import Finding, did_you_mean
+from ...core.findings import Finding, Invalid, did_you_mean
+from ...core.parsers import read_mac
 from . import address_checks, terms
 
 MTU = range(1280, 65521)
-MAC = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}", re.IGNORECASE)
 PCI = re.compile(r"[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]", re.IGNORECASE)
 ALLOWED_BELOW = {
     "slaves": ("eth", "bond"),
@@ -214,11 +214,11 @@ def _nic(item: Mapping[str, Any]) -> Iterator[Finding]:
     if match and (not isinstance(match, Mapping) or len([key for key in match if match[key]]) != 1):
         yield Finding("match", f"expected either mac or pci, found {_shown(match)}")
     elif match:
-        if match.get("mac") and not MAC.fullmatch(str(match["mac"])):
-            # in YAML, 12:34:56:10:20:30 is a number of base 60
-            hint = "Put it in quotes" if isinstance(match["mac"], int) else ""
-            found = _shown(match["mac"])
-            yield Finding("match.mac", f"expected a MAC address such as 52:54:00:12:34:56, found {found}", hint)
+        if match.get("mac"):
+            try:
+                read_mac(match["mac"])
+            except Invalid as error:
+                yield error.finding.inside("match.mac")
         if match.get("pci") and not PCI.fullmatch(str(match["pci"])):
             yield Finding("match.pci", f"expected a PCI address such as 0000:01:00.0, found {_shown(match['pci'])}")
         if set(match) - {"mac", "pci"}:

@@ -15,6 +15,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from ...core.parsers import read_bool, tidied
+
 TYPES = ("eth", "bond", "bridge", "vlan", "alias", "OVSBridge", "OVSBond", "OVSIntPort", "OVSPort")
 
 COMMON = {
@@ -124,7 +126,7 @@ def isolated(interface: Mapping[str, Any], by_name: Mapping[str, Mapping[str, An
 
 
 def boolean(value: Any) -> bool:
-    return value if isinstance(value, bool) else str(value).strip().lower() in ("1", "yes", "on", "true")
+    return tidied({"read": read_bool}, value) is True
 
 
 def renamed(interface: Mapping[str, Any], names: Mapping[str, str]) -> dict[str, Any]:

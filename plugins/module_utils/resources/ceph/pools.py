@@ -28,6 +28,7 @@ from ...core.changes import Change, Wanted, refuse
 from ...core.effects import MOVES_DATA
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import BOOL, INT, NUMBER, STR, Kind, properties
+from ...core.parsers import read_bytes, size_text
 from ...core.resource import Field, Item
 from ...node import ceph_keys
 from .common import CephResource, name_taken
@@ -40,19 +41,11 @@ _OF_METADATA = frozenset({"size", "min_size", "crush_rule"})
 _PLACEMENT = frozenset({"size", "crush_rule", "pg_num", "pg_autoscale_mode", *AUTOSCALER_HINTS})
 _STORAGE_ID = re.compile(r"[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]")
 
-_SIZE = re.compile(r"(\d+(?:\.\d+)?)([KMGT])?")
-_UNITS = ("", "K", "M", "G", "T")
-
 
 def _read_bytes(value: Any) -> str | None:
     """As PVE::JSONSchema::parse_size: units of 1024. The canonical form has the greatest unit without a fraction."""
-    match = _SIZE.fullmatch(str(value).strip())
-    if match is None:
-        raise expected("a size such as 500G", value)
-    size, unit = int(float(match[1]) * 1024 ** _UNITS.index(match[2] or "")), 0
-    while size and size % 1024 == 0 and unit < len(_UNITS) - 1:
-        size, unit = size // 1024, unit + 1
-    return f"{size}{_UNITS[unit]}" if size else None
+    size = read_bytes(value, example="500G")
+    return size_text(size) if size else None
 
 
 def _read_ratio(value: Any) -> float | None:

@@ -21,6 +21,7 @@ from urllib.parse import quote
 from ...core.errors import ApiError, ConnectionLost, ProxmoxError
 from ...core.findings import Finding, Invalid, expected, listed
 from ...core.kinds import STR, Kind, each, read_bool
+from ...core.parsers import read_address
 from ...core.resource import Field, Item, Reference, Resource
 from .. import cluster
 from ..sdn.objects import Vnet
@@ -138,8 +139,8 @@ class _Collection(_Named):
 
 def _read_address(value: Any) -> str:
     """As parse_ip_or_cidr in PVE/Firewall.pm: a single address has no prefix length."""
-    text = STR.read(value).strip().lower()
     try:
+        text = read_address(value).lower()
         network = ipaddress.ip_network(text, strict=False)
     except ValueError:
         raise expected("an address or a network such as 10.0.0.0/24", value) from None

@@ -18,6 +18,7 @@ from typing import Any
 
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import Kind, each, option_name, read_bool
+from ...core.parsers import read_address, tidied
 
 Rule = dict[str, Any]
 
@@ -140,9 +141,11 @@ def read_rule(given: Mapping[str, Any]) -> Rule:
             rule[name] = read_bool(values[name])
         elif name == "macro":
             rule[name] = _MACRO_NAMES.get(text.lower(), text)
-        elif name in ("type", "log"):
+        elif name in ("type", "log", "proto"):
             rule[name] = text.lower()
-        elif name in ("source", "dest", "dport", "sport"):
+        elif name in ("source", "dest"):
+            rule[name] = ",".join(tidied({"read": read_address}, one.strip()) for one in text.split(","))
+        elif name in ("dport", "sport"):
             rule[name] = re.sub(r"\s*,\s*", ",", text)
         elif text:
             rule[name] = text

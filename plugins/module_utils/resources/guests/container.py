@@ -20,6 +20,7 @@ from ...core.kinds import (
     BOOL,
     INT,
     LIST,
+    MEBIBYTES,
     NUMBER,
     STR,
     parse_property_string,
@@ -29,9 +30,10 @@ from ...core.kinds import (
     texts,
     within,
 )
+from ...core.parsers import read_keys, read_mac
 from ...core.resource import Field, Item
 from .common import ManagedGuest
-from .fields import CREATION, FIELDS, Part
+from .fields import ADDRESSING, CREATION, FIELDS, Part
 from .slots import GIB, Entry, device, given, keyed, number_of_bytes, read_size, slots
 
 _OPTIONS = ("discard", "lazytime", "noatime", "nodev", "noexec", "nosuid")
@@ -77,8 +79,9 @@ _PLACE = ("storage", "size", "source")
 NETWORK = properties(
     "network interface",
     {
-        **dict.fromkeys(("name", "bridge", "ip", "gw", "ip6", "gw6"), STR.read),
-        "hwaddr": lambda value: STR.read(value).upper(),
+        **dict.fromkeys(("name", "bridge"), STR.read),
+        **ADDRESSING,
+        "hwaddr": read_mac,
         "tag": _VLAN,
         "trunks": lambda value: sorted({_VLAN(one) for one in split_list(value)}) or None,
         "mtu": within(64, 65535),
@@ -103,7 +106,7 @@ FEATURES = properties(
 )
 # Resolvers are asked in their order
 SERVERS = replace(LIST, name="list of servers", write=" ".join)
-KEYS = replace(texts("public keys"), write="\n".join)
+KEYS = replace(texts("public keys"), read=lambda value: sorted(set(read_keys(value))) or None, write="\n".join)
 
 PARTS = (
     Part("rootfs", "rootfs", MOUNT, volume=True, single=True),
@@ -244,8 +247,10 @@ class Container(ManagedGuest):
             generated=True,
         ),
         Field("cores", "Number of cores. All cores of the node if unset.", INT, limits=(1, 8192)),
-        Field("memory", "Memory in MiB.", INT, default=512, resets=True, limits=(16, 2**31)),
-        Field("swap", "Swap in MiB.", INT, default=512, resets=True, limits=(0, 2**31)),
+        Field(
+            "memory", "Memory in MiB, or a size such as V(2G).", MEBIBYTES, default=512, resets=True, limits=(16, 2**31)
+        ),
+        Field("swap", "Swap in MiB, or a size such as V(2G).", MEBIBYTES, default=512, resets=True, limits=(0, 2**31)),
         Field("password", "Password of root. Only used at creation.", secret=True, transient=True),
         Field("ssh-public-keys", "SSH keys of root. Only used at creation.", KEYS, transient=True),
         Field(

@@ -11,12 +11,21 @@ from typing import Any
 
 from ...core.identifiers import NODE
 from ...core.kinds import BOOL, INT, NOTES, NUMBER, SET, TAGS, VMIDS, Kind, properties
+from ...core.parsers import read_address
 from ...core.resource import Field
 from .slots import Entry, keyed
 
 # What is above is stored as the most that there is (clamp_cpu_shares in PVE/CGroup.pm)
 WEIGHT = replace(INT, read=lambda value: min(INT.read(value), 10000))
 STARTUP = keyed(properties("startup", {"order": INT.read, "up": INT.read, "down": INT.read}, short="order"), "order")
+
+
+def _read_ip(value: object) -> str:
+    word = str(value).strip().lower()
+    return word if word in ("dhcp", "auto", "manual") else read_address(value)
+
+
+ADDRESSING = {"ip": _read_ip, "gw": read_address, "ip6": _read_ip, "gw6": read_address}
 
 CREATION = (
     Field(

@@ -13,27 +13,21 @@ from typing import Any
 
 from ...core.findings import Invalid, expected
 from ...core.kinds import Kind, option_name, parse_property_string
+from ...core.parsers import KIB, read_bytes, size_text
 
-_SIZE = re.compile(r"(\d+(?:\.\d+)?)([KMGT])(?:i?B)?", re.IGNORECASE)
-_UNITS = "KMGT"
 GIB = 2**30
 
 Entry = dict[str, Any]
 
 
 def number_of_bytes(size: str) -> int:
-    match = _SIZE.fullmatch(str(size).strip())
-    if match is None:
-        raise expected("a size such as 8G", size)
-    return int(float(match[1]) * 1024 ** (_UNITS.index(match[2].upper()) + 1))
+    return read_bytes(size, unit=None)
 
 
 def read_size(value: Any) -> str:
     """A size with the largest unit that makes it a whole number, as Proxmox writes it."""
-    size, unit = number_of_bytes(value) // 1024, 0
-    while size and size % 1024 == 0 and unit < len(_UNITS) - 1:
-        size, unit = size // 1024, unit + 1
-    return f"{size}{_UNITS[unit]}" if size else "0G"
+    size = number_of_bytes(value) // KIB * KIB
+    return size_text(size) if size else "0G"
 
 
 def device(name: str, entry: Kind, short: str | None = None) -> Kind:

@@ -21,6 +21,7 @@ from ...core.identifiers import GUEST, GUEST_MEANING
 from ...core.kinds import (
     BOOL,
     INT,
+    MEBIBYTES,
     NUMBER,
     STR,
     Kind,
@@ -30,11 +31,12 @@ from ...core.kinds import (
     split_list,
     within,
 )
+from ...core.parsers import read_keys, read_mac
 from ...core.resource import Field, Item
 from . import foreign
 from .common import ManagedGuest
 from .container import SERVERS
-from .fields import CREATION, FIELDS, Part
+from .fields import ADDRESSING, CREATION, FIELDS, Part
 from .hardware import media
 from .slots import GIB, Entry, device, given, keyed, number_of_bytes, read_size, slots
 
@@ -82,7 +84,7 @@ NETWORK = properties(
     "network interface",
     {
         **dict.fromkeys(("model", "bridge"), STR.read),
-        "macaddr": lambda value: STR.read(value).upper(),
+        "macaddr": read_mac,
         "tag": within(1, 4094),
         "trunks": split_list,
         "mtu": within(1, 65520),
@@ -92,7 +94,7 @@ NETWORK = properties(
     },
     short="model",
 )
-ADDRESS = properties("addresses", dict.fromkeys(("ip", "gw", "ip6", "gw6"), STR.read))
+ADDRESS = properties("addresses", ADDRESSING)
 PCI = properties(
     "PCI device",
     {
@@ -120,8 +122,7 @@ def _read_boot(value: Any) -> list[str] | None:
 
 def _read_keys(value: Any) -> list[str] | None:
     """The API encodes them."""
-    lines = unquote(value).splitlines() if isinstance(value, str) else [str(one) for one in value]
-    return [line.strip() for line in lines if line.strip()] or None
+    return read_keys(unquote(value) if isinstance(value, str) else value) or None
 
 
 _LIST = {"type": "list", "elements": "str"}
@@ -316,9 +317,11 @@ class VirtualMachine(ManagedGuest):
         Field("cores", "Number of cores per socket.", INT, default=1, limits=(1, 4096)),
         Field("cpu", "CPU type, such as V(host) or V(x86-64-v3).", generated=True),
         Field("numa", "Enable NUMA.", BOOL, default=False),
-        Field("memory", "Memory in MiB.", INT, default=512, limits=(16, 2**31)),
+        Field("memory", "Memory in MiB, or a size such as V(2G).", MEBIBYTES, default=512, limits=(16, 2**31)),
         Field("hugepages", "Size of hugepages in MiB.", choices=["any", "2", "1024"]),
-        Field("balloon", "Minimum memory in MiB with ballooning. V(0) disables ballooning.", INT, limits=(0, 2**31)),
+        Field(
+            "balloon", "Minimum memory in MiB with ballooning. V(0) disables ballooning.", MEBIBYTES, limits=(0, 2**31)
+        ),
         Field("ostype", "Operating system, such as V(l26) for Linux or V(win11).", generated=True),
         Field("bios", "Firmware.", default="seabios", choices=["seabios", "ovmf"], generated=True),
         Field(

@@ -18,7 +18,8 @@ from typing import Any, ClassVar
 
 from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, Invalid, expected
-from ...core.kinds import BOOL, INT, LIST, SET, STR, Kind, array, properties, texts
+from ...core.kinds import BOOL, INT, LIST, SET, Kind, array, properties, texts
+from ...core.parsers import read_mac
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from .. import cluster
 from ..cluster import Node
@@ -62,7 +63,7 @@ def _read_ips(value: Any) -> list[str] | None:
 
 _IP = Kind("IP address", _read_ip, str)
 _IPS = Kind("IP addresses", _read_ips, ",".join, {"type": "list", "elements": "str"})
-_MAC = Kind("MAC address", lambda value: STR.read(value).upper(), str)
+_MAC = Kind("MAC address", read_mac, str)
 _ENTRIES = array(
     "DHCP ranges",
     properties("DHCP range", {"start-address": _read_ip, "end-address": _read_ip}),

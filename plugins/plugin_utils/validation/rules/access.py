@@ -82,6 +82,7 @@ def token_permissions(inventory: Inventory) -> Iterator[Finding]:
             for _place, item in _items(host, "pve_access_tokens", "tokenid")
         }
         entries = list(_items(host, "pve_access_acls", "path"))
+        granted = {str(one.get("ugid")) for _place, one in entries}
         for place, item in entries:
             token = str(item.get("ugid"))
             user = token.partition("!")[0]
@@ -90,7 +91,7 @@ def token_permissions(inventory: Inventory) -> Iterator[Finding]:
                 continue
             groups = users[user] or ()
             holders = {user, *(groups.split(",") if isinstance(groups, str) else map(str, groups))}
-            if not any(str(one.get("ugid")) in holders for _place, one in entries):
+            if holders.isdisjoint(granted):
                 yield place.inside("ugid").finding(
                     f"{user} has no permissions, so {token} has none either",
                     f"Grant them to {user}, too, or set privsep: false for the token",

@@ -45,12 +45,18 @@ def interface_place(host: Host, interface: Mapping[str, Any], key: str) -> Place
 
 def missing_bridge(inventory: Inventory, place: Place, name: str) -> Iterator[Finding]:
     """A warning, because the inventory need not list all interfaces. The installer of Proxmox VE creates vmbr0."""
+    known = inventory.once("bridges", (), lambda: _bridges(inventory))
+    if known and name != "vmbr0" and name not in known:
+        yield missing_reference(place, "bridge", name, sorted(known), unlisted=INTERFACES)
+
+
+def _bridges(inventory: Inventory) -> set[str]:
+    """Empty if the inventory lists no interfaces."""
     known = {str(one["name"]) for host in inventory for one in interfaces(host)}
     vnets = {
         str(one.get("vnet", one.get("name"))) for host in inventory for one in host.get("pve_sdn_vnets", ()) if one
     }
-    if known and name not in {"vmbr0", *known, *vnets}:
-        yield missing_reference(place, "bridge", name, sorted(known | vnets), unlisted=INTERFACES)
+    return known and known | vnets
 
 
 def main_place(host: Host) -> Place:

@@ -93,6 +93,8 @@ def common(inventory: Inventory) -> Iterator[Finding]:
         # defaults may differ, as they may contain the hosts of the play
         if not any(variable in host.given for host in known):
             continue
+        if len({id(host.get(variable)) for host in known}) == 1:
+            continue
         like = inventory.hosts[_usual({host.name: _key(host.get(variable)) for host in known})]
         for host in known:
             value = host.get(variable)

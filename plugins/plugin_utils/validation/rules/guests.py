@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
@@ -47,15 +48,19 @@ _KEYS = {
         ("gw6", "gateway"),
     )
 }
+# The same for options that an entry may also set under their own names
+_SHORT = {"disk": r"^\.(rootfs|disks\.scsi0)\.size", "ssh_keys": r"^\.(sshkeys|ssh_public_keys)"}
+# Up to this many MiB, GiB were probably meant
+_LITTLE_MEMORY = 64
 
 
 def guests(inventory: Inventory) -> Iterator[Finding]:
-    seen: dict[str, list[Finding]] = {}
+    seen: dict[object, list[Finding]] = {}
     for host in inventory:
         if _USED & host.broken or not any(map(host.get, _LISTS)):
             continue
         # the same list on every host is judged once
-        key = repr([host.get(name) for name in sorted(_USED)])
+        key = tuple(id(host.get(name)) for name in sorted(_USED))
         if key not in seen:
             seen[key] = list(_judged(inventory, host))
         yield from (replace(finding, host=host.name) for finding in seen[key])
@@ -77,22 +82,39 @@ def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
     for name, address in described.pairs.items():
         if address in nodes:
             yield Finding(f"{PAIRS}[{name}].address", f"{address} belongs to {nodes[address]}")
+    entries = {str(one.get("name")): one for one in host.get(VARIABLE, [])}
+    golden = described.templates().golden
     for kind, resource in KINDS.items():
         one = resource()
         yield from _misplaced(host, one, site)
         yield from _connections(inventory, host, one, nodes)
-        yield from _advice(host, one, described.templates().golden)
+        yield from _advice(host, one, golden)
         short = replace(host, values={**host.values, one.variable: described.items[kind]})
+        for vmid in _circles({**readable(host, one), **readable(short, one)}):
+            where = f"{VARIABLE}[{described.names[vmid]}]" if vmid in described.names else f"{one.variable}[{vmid}]"
+            yield Finding(f"{where}.clone", "the guest would be a clone of itself or of its own clone")
         for finding in (
             *judge(inventory, short, one, "merged"),
             *_advice(short, one, ()),
             *_misplaced(short, one, site),
             *_connections(inventory, short, one, nodes),
         ):
-            yield replace(finding, path=_as_written(finding.path, described))
+            yield replace(finding, path=_as_written(finding.path, described, entries))
         for item in host.get(one.variable, []):
             if (vmid := str(item.get("vmid"))) in described.names:
                 yield Finding(f"{VARIABLE}[{described.names[vmid]}].vmid", f"{vmid} is also in {one.variable}")
+
+
+def _circles(items: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
+    """One VMID of each circle of clones."""
+    reached_from: dict[str, str] = {}
+    for start in items:
+        vmid = start
+        while vmid in items and vmid not in reached_from:
+            reached_from[vmid] = start
+            vmid = str(items[vmid].get("clone"))
+        if reached_from.get(vmid) == start:
+            yield vmid
 
 
 def _advice(host: Host, resource: ManagedGuest, golden: Collection[int]) -> Iterator[Finding]:
@@ -100,6 +122,8 @@ def _advice(host: Host, resource: ManagedGuest, golden: Collection[int]) -> Iter
     for vmid, item in readable(host, resource).items():
         where = f"{resource.variable}[{vmid}]"
         yield from (one.inside(where) for one in resource.advice(item))
+        if 0 < (memory := item.get("memory", 0)) <= _LITTLE_MEMORY:
+            yield Finding(f"{where}.memory", f"only {memory} MiB", f"Write {memory}G if you mean GiB", warning=True)
         if item.get("clone") in golden:
             problem = "may be cloned before the template has its packages"
             yield Finding(f"{where}.clone", problem, f"List the clone in {VARIABLE}", warning=True)
@@ -119,7 +143,7 @@ def _misplaced(host: Host, resource: ManagedGuest, site: Site) -> Iterator[Findi
 def _connections(
     inventory: Inventory, host: Host, resource: ManagedGuest, nodes: Mapping[Any, str]
 ) -> Iterator[Finding]:
-    """Bridges that no node has, addresses of nodes, and gateways that a guest cannot reach."""
+    """Bridges that no node has, impossible VLANs, addresses of nodes, and gateways that a guest cannot reach."""
     for vmid, item in readable(host, resource).items():
         where = Place(host.name, f"{resource.variable}[{vmid}]")
         for option in ("networks", "ipconfig"):
@@ -127,6 +151,10 @@ def _connections(
                 place = where.inside(option).inside(slot)
                 if entry and entry.get("bridge"):
                     yield from missing_bridge(inventory, place.inside("bridge"), entry["bridge"])
+                # the API takes any numbers for a VM, so its module has to read them
+                for trunk in (entry or {}).get("trunks") or ():
+                    if not _are_vlans(str(trunk)):
+                        yield place.inside("trunks").wrong("VLANs from 1 to 4094, such as 10 or 20-29", trunk)
                 for address, gateway in (("ip", "gw"), ("ip6", "gw6")) if entry else ():
                     net, via = network(entry.get(address)), ip_address(entry.get(gateway))
                     if net is not None and net.ip in nodes:
@@ -136,10 +164,18 @@ def _connections(
                         yield place.inside(gateway).finding(f"{via} is not in {net.cidr}", warning=True)
 
 
-def _as_written(path: str, described: Described) -> str:
+def _are_vlans(text: str) -> bool:
+    match = re.fullmatch(r"(\d{1,4})(?:-(\d{1,4}))?", text)
+    return bool(match and 1 <= int(match[1]) <= int(match[2] or match[1]) <= 4094)
+
+
+def _as_written(path: str, described: Described, entries: Mapping[str, Collection[str]]) -> str:
     """C(pve_guests[dns].memory) for C(pve_guest_containers[120].memory)."""
     vmid, _bracket, option = path.partition("[")[2].partition("]")
     option = _KEYS.get(option, option)
+    for key, pattern in _SHORT.items():
+        if key in entries.get(described.names.get(vmid, ""), ()):
+            option = re.sub(pattern, f".{key}", option)
     return f"{VARIABLE}[{described.names.get(vmid, vmid)}]{option}"
 
 

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import zoneinfo
 from collections.abc import Iterator
@@ -101,6 +102,10 @@ def ranges(inventory: Inventory) -> Iterator[Finding]:
 
 def zones(inventory: Inventory) -> Iterator[Finding]:
     """A warning only, because the host may know other time zones than the controller."""
+    named = {zone for host in inventory if (zone := host.get("pve_host_timezone"))}
+    # listing all of them opens each of their files
+    if all(any(os.path.isfile(f"{folder}/{zone}") for folder in zoneinfo.TZPATH) for zone in named):
+        return
     known = zoneinfo.available_timezones()
     for host in inventory if known else ():
         zone = host.get("pve_host_timezone")

@@ -304,7 +304,8 @@ def test_packages_are_for_linux_guests_only() -> None:
     assert not {"packages", "timezone"} & found["vm"][0].keys()
     (host,) = items({**web, "ciuser": "admin", "packages": ["git"]})["hosts"]
     assert (host["user"], host["packages"], host["timezone"]) == ("admin", ["git"], "host")
-    assert "pve_guests[dns].packages: expected a list of packages, found 'vim'" in refused({**DNS, "packages": "vim"})
+    assert "pve_guests[dns].packages: expected a list of packages, found 5" in refused({**DNS, "packages": 5})
+    assert items({**DNS, "packages": "vim, git"})["hosts"][0]["packages"] == ["vim", "git"]
 
 
 def test_a_pair() -> None:

@@ -1,0 +1,89 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Converts what people type where the argument specs cannot: structures as text, and the insides of free-form variables."""
+
+from __future__ import annotations
+
+import ast
+import contextlib
+import json
+import re
+from collections.abc import Mapping
+from typing import Any
+
+import yaml
+
+from ...module_utils.core.findings import Invalid
+from ...module_utils.core.parsers import GIB, read_address, read_bytes, read_keys, read_list, read_mac, tidied
+from ...module_utils.network.interfaces.options import INTERFACE
+from ...module_utils.resources.all import RESOURCES
+from .. import guest_items
+from .files import ambiguities
+from .raw import plain, survey
+
+Option = Mapping[str, Any]
+# An IPv6 address may be in brackets, too
+_STRUCTURE = {"list": re.compile(r"\[(?![0-9a-fA-F]*:|v[12]:)|-\s|---"), "dict": re.compile(r"\{|[^\s=]+:\s|---")}
+_MAC = {"read": lambda value: read_mac(value).lower()}
+_GIB = {"read": lambda value: read_bytes(value, GIB) / GIB if isinstance(value, str) else value}
+_ADDRESS, _INT = {"read": read_address}, {"type": "int"}
+_FORMS: dict[str, Option] = {
+    **{
+        one.variable: one().form | ({} if one.single and not one.listed else {"type": "list", "elements": "dict"})
+        for one in RESOURCES
+        if one.variable
+    },
+    **{
+        name: {"type": "list", "elements": "dict", "options": options}
+        for name, options in (
+            ("pve_guests", guest_items.FORM),
+            ("pve_guest_pairs", {"address": _ADDRESS}),
+            ("pve_cluster_links", {"address": _ADDRESS}),
+            ("pve_ceph_osds", {"db_size": _GIB, "wal_size": _GIB}),
+            ("pve_network_interfaces", INTERFACE | {"match": {"options": {"mac": _MAC}}}),
+        )
+    },
+    **dict.fromkeys(("pve_host_address", "pbs_server_address", "pve_cluster_qdevice_address"), _ADDRESS),
+    **dict.fromkeys(("pve_ceph_network", "pve_ceph_cluster_network", "pve_ceph_rgw_address"), _ADDRESS),
+    "pve_guest_defaults": {"options": guest_items.FORM},
+    "pve_networks": {"each": {"options": {"cidr": _ADDRESS, "gateway": _ADDRESS, "vlan": _INT, "mtu": _INT}}},
+    "pve_install_mac": _MAC,
+    "pve_install_ssh_keys": {"read": read_keys},
+}
+
+
+def converted(name: str, option: Option, value: object) -> object:
+    """Raises C(Invalid) for an ambiguous text. Other invalid values stay for the checker to report."""
+    kind = option.get("type")
+    if isinstance(value, str) and kind in _STRUCTURE:
+        if _STRUCTURE[kind].match(value.strip()):
+            value = _structure(value)
+            survey(value)
+            value = plain(value)
+        elif name in ("pve_host_cmdline", "pve_host_cmdline_absent"):
+            value = _kernel_parameters(value)
+        elif not value.strip() and option.get("elements") in ("str", "path"):
+            value = []
+    return tidied(_FORMS.get(name, {}), value)
+
+
+def _structure(text: str) -> object:
+    """JSON, the Python of an INI inventory, or YAML. Errors do not quote the text, which may contain secrets."""
+    with contextlib.suppress(yaml.YAMLError, RecursionError):
+        if found := next(ambiguities(yaml.compose(text, yaml.SafeLoader)), None):
+            raise Invalid(found[1].problem, found[1].hint, found[1].path)
+    for load in (json.loads, ast.literal_eval, yaml.safe_load):
+        with contextlib.suppress(ValueError, TypeError, SyntaxError, RecursionError, yaml.YAMLError):
+            return load(text)
+    raise Invalid("the text is neither valid JSON nor valid YAML", "With -e NAME=VALUE, quote a value with spaces")
+
+
+def _kernel_parameters(text: str) -> list[object]:
+    """C(console=ttyS0,115200) is one, and C(iommu=pt,quiet) is two."""
+    if re.search(r"=\S*,[^\s=,]+(?:[\s,]|$)", text):
+        raise Invalid(
+            "a comma may separate parameters or be part of one", 'Write a list, such as ["console=ttyS0,115200"]'
+        )
+    return [one for word in text.split() if word != "," for one in read_list(word)]
