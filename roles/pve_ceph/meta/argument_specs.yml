@@ -305,7 +305,7 @@ argument_specs:
   upgrade:
     short_description: Upgrade Ceph to another release
     description:
-      - Run it on all nodes at once. It also uses the variables of the main entry point for the repository and the object gateways.
+      - Run it on all nodes at once. It also uses the variables of the main entry point for repositories and object gateways.
     options:
       pve_ceph_release: *release
       pve_ceph_health_accept: *accept

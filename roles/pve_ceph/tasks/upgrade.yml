@@ -14,7 +14,8 @@
     fail_msg: "{{ absent | join(', ') }}: unreachable, or outside --limit. A Ceph upgrade needs all nodes and object gateways."
     quiet: true
   vars:
-    absent: "{{ pve_ceph_members | difference(ansible_play_hosts) | union(pve_ceph_rgw | difference(__pve_ceph_names.values())) }}"
+    absent: >-
+      {{ pve_ceph_members | difference(ansible_play_hosts) | union(pve_ceph_rgw | difference(__pve_ceph_names.values())) }}
   run_once: true
 
 - name: Upgrade Ceph
