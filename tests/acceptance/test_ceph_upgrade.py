@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import functools
 import itertools
 import json
 import re
+import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -53,14 +55,19 @@ with rados.Rados(conffile="/etc/ceph/ceph.conf") as cluster, cluster.open_ioctx(
 """
 
 
-def build(made: Ceph, folder: Path) -> None:
+@functools.cache
+def certificate() -> dict[str, str]:
+    with tempfile.TemporaryDirectory() as folder:
+        pem, key = Path(folder, "s3.pem"), Path(folder, "s3.key")
+        selfsigned.make(pem, key, subject="/CN=s3")
+        return {"pve_ceph_rgw_certificate": pem.read_text(), "pve_ceph_rgw_key": key.read_text()}
+
+
+def build(made: Ceph) -> None:
     """With two active metadata servers, and one in standby-replay."""
-    certificate, key = folder / "s3.pem", folder / "s3.key"
-    selfsigned.make(certificate, key, subject="/CN=s3")
-    pair = {"pve_ceph_rgw_certificate": certificate.read_text(), "pve_ceph_rgw_key": key.read_text()}
     made.run("s3", "apt-get update && apt-get install --yes python3")
     for playbook in ("host.yml", "cluster.yml", "ceph.yml"):
-        made.site.converge(*to("quincy"), "-e", json.dumps(pair), playbook=playbook)
+        made.site.converge(*to("quincy"), playbook=playbook)
     for setting in ("standby_count_wanted 0", "max_mds 2", "allow_standby_replay true"):
         made.run("pve1", f"ceph fs set cephfs {setting}")
 
@@ -75,18 +82,18 @@ def offer_reef(made: Ceph, node: str) -> None:
 
 
 @pytest.fixture(scope="module", name="made")
-def fixture_made(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ceph]:
+def fixture_made() -> Iterator[Ceph]:
     with Rack.running(load_spec(ROOT / "tests/rack/specs/s3.yml", "ceph-upgrade", "bookworm")) as rack:
         made = Ceph(Site(rack))
         made.site.nodes.remove("s3")
-        build(made, tmp_path_factory.mktemp("gateway"))
+        build(made)
         yield made
 
 
 def to(release: str) -> tuple[str, str]:
     """The rack's Ceph repositories are empty: the packages come from Debian."""
     url = "{{ rack_repository_url }}/debian/ceph-" + release
-    return "-e", json.dumps({**VARIABLES, "pve_ceph_release": release, "pve_ceph_repository_url": url})
+    return "-e", json.dumps({**VARIABLES, **certificate(), "pve_ceph_release": release, "pve_ceph_repository_url": url})
 
 
 def log(made: Ceph) -> list[dict]:
