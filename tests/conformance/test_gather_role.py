@@ -28,9 +28,8 @@ CONVERGE: dict[str, Any] = {
     "tasks": [
         {"include_role": {"name": "baremetal.proxmox.pve_certificate"}},
         *RESOURCES["tasks"],
-        {"include_role": {"name": "baremetal.proxmox.pve_ha", "tasks_from": "converge"}},
+        {"baremetal.proxmox.step": {"name": "ha.resources"}},
     ],
-    "vars_files": [str(ROOT / "playbooks" / file) for file in RESOURCES["vars_files"]],
 }
 STATES = ("certificate", "mapping", "storage", "access", "datacenter", "firewall", "ha")
 GATHER = {"tasks": [{"include_role": {"name": "baremetal.proxmox.pve_gather"}}]}

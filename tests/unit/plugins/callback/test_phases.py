@@ -82,6 +82,13 @@ def test_an_error_of_a_filter(command: list[str]) -> None:
     assert "  failed  pve1: Read\n    pve_guests[dns].kind: expected" in done.stdout
 
 
+def test_idle_plays_share_a_line_and_messages_keep_repeated_lines(command: list[str]) -> None:
+    show = {**PLAYS[0], "name": "Show", "tasks": [{"ansible.builtin.debug": {"msg": ["a", "b", "a"]}}]}
+    Path(command[-1]).write_text(yaml.safe_dump([*({**PLAYS[0], "tags": [tag]} for tag in ("host", "ceph")), show]))
+    done = subprocess.run(command, env=environment(), capture_output=True, text=True, check=False)
+    assert plain(done.stdout).startswith("host, ceph: ok (N)\nShow\n  a\n  b\n  a\n")
+
+
 def test_two_playbooks_in_one_run(command: list[str]) -> None:
     Path(command[-1]).write_text(yaml.safe_dump(PLAYS[:1]))
     done = subprocess.run([*command, command[-1]], env=environment(), capture_output=True, text=True, check=False)
