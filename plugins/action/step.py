@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import gc
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
@@ -26,6 +27,9 @@ class ActionModule(ActionBase):
     TRANSFERS_FILES = False
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        # This worker ends with the task. Each collection would walk, and so copy, all that it has inherited.
+        gc.freeze()
+        gc.set_threshold(50_000)
         given, variables = plain(self.validate_argument_spec(SPEC)[1]), task_vars or {}
         run = Run(variables, self._loader, check_mode=self._task.check_mode, only=given["only"])
         try:

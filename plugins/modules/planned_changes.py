@@ -137,6 +137,9 @@ planned:
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-import
+
+# isort: split
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
 from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
