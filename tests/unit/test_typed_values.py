@@ -210,6 +210,11 @@ def test_an_encrypted_file_of_extra_variables_is_searched(tmp_path):
     assert (found.host, found.path, found.warning) == (f"{file}, line 2", "pve_cluster_root_password", False)
 
 
+def test_inline_extra_variables_are_searched():
+    (found,) = ambiguous({}, [trusted("{pve_host_swappiness: 010}")], SPECS.options, DataLoader())
+    assert (found.host, found.path) == ("-e, line 1", "pve_host_swappiness")
+
+
 def test_limits(tmp_path):
     for value, limit in (([{}] * 50_001, "limit of 50000"), ([[[0] * 200] * 200] * 200, "limit of 2000000")):
         with pytest.raises(Refused, match=limit):

@@ -153,7 +153,8 @@ def _files(directory: Path, inventories: Collection[Path]) -> set[Path]:
 
 def _compose(text: str) -> yaml.Node | None:
     try:
-        return yaml.compose(text, _LOADER)
+        # the loader in C refuses Ansible's subclasses of str
+        return yaml.compose(text.encode(errors="replace"), _LOADER)
     except yaml.YAMLError:
         # an inventory in another format
         return None
