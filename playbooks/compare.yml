@@ -38,18 +38,33 @@
       when: not lookup('baremetal.proxmox.due', 'compare.useful')
 
     - name: Read the nodes outside --limit
-      baremetal.proxmox.step: {name: compare.others, item: "{{ item }}"}
-      loop: "{{ query('baremetal.proxmox.decided', 'compare.others') }}"
-      delegate_to: "{{ item }}"
-      run_once: true
-      register: __pve_others
-      ignore_unreachable: true
+      block:
+        - name: Read the node
+          baremetal.proxmox.step: {name: compare.others, item: "{{ item }}"}
+          loop: "{{ query('baremetal.proxmox.decided', 'compare.others') }}"
+          delegate_to: "{{ item }}"
+          run_once: true
+          register: __pve_others
+          timeout: 180
+          ignore_unreachable: true
+      rescue:
+        - name: Go on without an answer
+          ansible.builtin.debug:
+            msg: Some nodes outside --limit cannot be read.
+          run_once: true
 
-    - name: Look for free addresses in NetBox
-      baremetal.proxmox.step: {name: compare.addresses}
-      check_mode: true
-      run_once: true
-      register: __pve_guest_reserved
+    - name: Ask NetBox
+      block:
+        - name: Look for free addresses in NetBox
+          baremetal.proxmox.step: {name: compare.addresses}
+          check_mode: true
+          run_once: true
+          register: __pve_guest_reserved
+      rescue:
+        - name: Go on without an answer
+          ansible.builtin.debug:
+            msg: The addresses of guests cannot be compared.
+          run_once: true
 
     - name: Compare
       block:

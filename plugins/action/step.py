@@ -16,7 +16,7 @@ from ..module_utils.core.errors import ProxmoxError
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
 from ..plugin_utils.plan import tasks
-from ..plugin_utils.validation.inventory import plain
+from ..plugin_utils.validation.inventory import plain, without
 
 SPEC = {"name": {"type": "str", "required": True}, "item": {"type": "raw"}, "only": {"type": "list", "elements": "str"}}
 
@@ -64,7 +64,7 @@ class ActionModule(ActionBase):
         own = "." not in step.module
         task = self._task.copy()
         task.action = f"baremetal.proxmox.{step.module}" if own else step.module
-        task.args = self._with_defaults(task.action, dict(call.arguments))
+        task.args = without(self._with_defaults(task.action, dict(call.arguments)), variables.get("omit"))
         actions = self._shared_loader_obj.action_loader
         usual = "baremetal.proxmox.node_module" if own else "ansible.legacy.normal"
         action = actions.get(

@@ -7,11 +7,15 @@
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
 from .effects import INTERRUPTS, Change, Declared, Values, effects_of
+
+# In the URL of a mirror
+_LOGIN = re.compile(r"://[^/\s]+@")
 
 
 def changes(result: Mapping[str, Any], module: str = "") -> Iterator[str]:
@@ -67,6 +71,7 @@ def _of_diff(result: Mapping[str, Any], header: str | None = None) -> tuple[Valu
             continue
         if isinstance(before, str) and isinstance(after, str):
             lines = list(difflib.unified_diff(before.splitlines(), after.splitlines(), n=0))[2:]
+            lines = [_LOGIN.sub("://********@", line) for line in lines]
             before, after = ({name: [line[1:].strip() for line in lines if line[0] == sign]} for sign in "-+")
         if isinstance(before, Mapping) and isinstance(after, Mapping):
             for side, values in zip((old, new), _differing(before, after), strict=True):

@@ -85,7 +85,6 @@ def check(host: Host) -> Work:
         wanted = {one["storage"] for one in host.values["pve_backup_storages"]}
         inactive = [one["storage"] for one in host.node.get("storage", ()) if one["error"] and one["storage"] in wanted]
         yield from (Unknown(f"connect the storage {name}") for name in inactive)
-        yield from (Unknown(f"accounts on {name}") for name in _names(host) if name not in host.run.play)
 
 
 @PHASE.step("resources", once=True, delegates=True, after=["backup.check"])
@@ -93,7 +92,7 @@ def accounts(host: Host) -> Work:
     return (Call({"config": config}, on=name) for name, config in _plan(host)["servers"].items())
 
 
-@PHASE.step("storage", once=True, after=["backup.check"])
+@PHASE.step("storage", once=True, after=["backup.check", "backup.accounts"])
 def storages(host: Host) -> Work:
     if _names(host) and not _plan(host)["findings"]:
         made = [] if host.run.planning else host.result("__pve_backup_accounts").get("results", [])

@@ -54,7 +54,7 @@ def secret(host: Host) -> bool:
 
 @PHASE.step("node_info", reads=True)
 def read(host: Host) -> Work:
-    if not host.run.current:
+    if not host.run.current or ahead(host):
         yield Call({"gather": ["host", "cluster", "packages", "services"], **_questions(host)})
 
 

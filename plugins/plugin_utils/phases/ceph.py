@@ -84,7 +84,7 @@ def install(host: Host) -> Work:
         )
 
 
-@PHASE.step("ceph_init", once=True, delegates=True)
+@PHASE.step("ceph_init", once=True, delegates=True, anywhere=True)
 def init(host: Host) -> Work:
     networks = {name: plan(host)[name] for name in ("network", "cluster_network") if plan(host)[name]}
     return administered(host, networks | host.values.pick(size="pve_ceph_size", min_size="pve_ceph_min_size"))
@@ -105,13 +105,13 @@ def manager(host: Host) -> Work:
     return _create(host, "mgrs")
 
 
-@PHASE.step("ceph_config", once=True, delegates=True, leaf=True)
+@PHASE.step("ceph_config", once=True, delegates=True, anywhere=True, leaf=True)
 def settings(host: Host) -> Work:
     if config := host.values["pve_ceph_settings"]:
         yield from administered(host, {"config": config})
 
 
-@PHASE.step("ceph_mgr_module", once=True, delegates=True, leaf=True)
+@PHASE.step("ceph_mgr_module", once=True, delegates=True, anywhere=True, leaf=True)
 def manager_modules(host: Host) -> Work:
     if options := host.values.pick(config="pve_ceph_mgr_modules"):
         yield from administered(host, options)
@@ -139,7 +139,7 @@ def metadata_server(host: Host) -> Work:
     return _create(host, "mds")
 
 
-@PHASE.step("resources", once=True, delegates=True)
+@PHASE.step("resources", once=True, delegates=True, anywhere=True)
 def data(host: Host) -> Work:
     values = host.values
     sizes = {"default_size": "pve_ceph_size", "default_min_size": "pve_ceph_min_size"}
@@ -156,7 +156,7 @@ def data(host: Host) -> Work:
     return administered(host, {"config": config})
 
 
-@PHASE.step("resources", once=True, delegates=True)
+@PHASE.step("resources", once=True, delegates=True, anywhere=True)
 def data_removal(host: Host) -> Work:
     lists = host.values.pick(ceph_pool="pve_ceph_pools_remove", ceph_fs="pve_ceph_filesystems_remove")
     config = {

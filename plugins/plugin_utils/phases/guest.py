@@ -71,6 +71,8 @@ def reserve(host: Host) -> Work:
     """The module runs on the controller, so the comparison has asked it beforehand."""
     if not host.run.planning:
         yield from survey(host)
+    elif reason := host.result(_RESERVED).get("msg"):
+        yield Problem(reason)
     elif found := list(changes_in(host.result(_RESERVED), "guest_address")):
         yield Call(changes=found)
 
@@ -120,7 +122,7 @@ def host_name(system: Data) -> str:
 def finish(host: Host) -> Work:
     late = items(host)["late"]
     # check mode installs nothing, and predicts a run that succeeds
-    if any(late.values()) and (host.run.limited or not host.run.check_mode):
+    if any(late.values()) and not host.run.planning and (host.run.limited or not host.run.check_mode):
         late = _items(host, ready=list(_ready(host)))["late"]
     if any(late.values()):
         yield Call({"config": {kind: {"config": late[kind]} for kind in KINDS}})

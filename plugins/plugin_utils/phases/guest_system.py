@@ -17,6 +17,10 @@ PHASE = Phase("guest_system", hosts="guests", tags=["guest"])
 _FOUND = "__pve_guest_found"
 
 
+def content(system: Data) -> dict[str, object]:
+    return {key: system[key] for key in ("packages", "pairs") if system[key]}
+
+
 def vmids(host: Host) -> list[int]:
     return [one["vmid"] for one in guest.items(host)["hosts"]]
 

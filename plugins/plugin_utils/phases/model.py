@@ -68,6 +68,7 @@ class Step:
     module: str = ""
     once: bool = False
     delegates: bool = False
+    anywhere: bool = False
     leaf: bool = False
     after: Sequence[str] = ()
     part_of: str = ""
@@ -104,6 +105,7 @@ class Phase:
         *,
         once: bool = False,
         delegates: bool = False,
+        anywhere: bool = False,
         leaf: bool = False,
         after: Sequence[str] = (),
         part_of: str = "",
@@ -114,6 +116,7 @@ class Phase:
         """Declares a step. C(module): one of this collection, or the full name of another. Without one, it only checks.
 
         C(once): for the cluster, not for each host. C(delegates): such a step has calls that are compared on other hosts.
+        C(anywhere): any node with Ceph would do as well.
         C(leaf): only the steps that name it in C(after) depend on it; otherwise, all later steps do.
         C(part_of): it only runs together with that step, whose lines in the plan stand for it. C(reads): it changes nothing.
         Not C(checkable): check mode shows the declared changes instead of running the module.
@@ -124,7 +127,7 @@ class Phase:
         def declare(decide: Decide) -> Decide:
             name = f"{self.name}.{decide.__name__}"
             self.steps[name] = Step(
-                name, self, decide, module, once, delegates, leaf, after, part_of, reads, checkable, founds
+                name, self, decide, module, once, delegates, anywhere, leaf, after, part_of, reads, checkable, founds
             )
             return decide
 

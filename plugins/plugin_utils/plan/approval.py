@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ...module_utils.core.errors import InputError
+from ..phases import guest, guest_system
 from ..phases.context import Host
 from ..phases.registry import STEPS
 from ..validation.inventory import plain
@@ -32,9 +33,17 @@ def required(host: Host) -> bool:
 
 def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
     """The lines of the error, if there is one."""
-    extra = unapproved(lines, _read(host))
+    extra = unapproved(lines, [one for one in _read(host) if not _outdated(host, one)])
     heading = f"{VARIABLE}: the approved plan does not have the following. Nothing was changed."
     return [heading, *page(extra), "Run plan.yml again, and approve the new plan."] if extra else []
+
+
+def _outdated(host: Host, one: Line) -> bool:
+    """The line for a new guest stands for all changes inside it, as long as the inventory says the same."""
+    if (one["id"], one["action"]) != ("guest_system.system", SET_UP):
+        return False
+    wanted = {guest.host_name(system): guest_system.content(system) for system in guest.items(host)["hosts"]}
+    return bool(wanted.get(one["host"]) != one["new"])
 
 
 def _read(host: Host) -> list[Line]:
@@ -63,7 +72,8 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
     by_subject: dict[str, list[Line]] = {}
     for one in approved:
         by_subject.setdefault(one["subject"], []).append(one)
-    begun = {(one["host"], one.get("step")) for one in approved if one["kind"] == "change"}
+    begun = {one["host"] for one in approved if one["kind"] == "change"}
+    rebooting = {one["host"] for one in approved if (one["kind"], one["action"]) == ("change", "reboot")}
     founded = {(one["host"], one["step"]) for one in approved if one["id"] in STEPS and STEPS[one["id"]].founds}
     systems = {one["host"]: one for one in approved if one["id"] == "guest_system.system" and one["action"] == SET_UP}
 
@@ -71,8 +81,11 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
         place = now["host"], now["step"]
         if now["kind"] == "unknown" and now["action"]:
             return True
+        # the reason for the one reboot of a new node depends on where its installation was interrupted
+        if now["action"] == "reboot" and place in founded and now["host"] in rebooting:
+            return True
         if now["kind"] == "change" and not now["effects"]:
-            if now["action"] == "arm" or (now["action"] in _RESUMING and place in begun):
+            if now["action"] == "arm" or (now["action"] in _RESUMING and now["host"] in begun):
                 return True
             if (place in founded and not now["new"]) or (now["host"] in systems and now["action"] != SET_UP):
                 return True
@@ -84,7 +97,7 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
 def _covers(approved: Line, now: Line) -> bool:
     step = STEPS[now["id"]]
     # any node may speak for the cluster
-    anywhere = step.once and step.module == "resources" and not step.delegates and approved["id"] == now["id"]
+    anywhere = (step.anywhere or (step.once and not step.delegates)) and approved["id"] == now["id"]
     if approved["kind"] != now["kind"] or not (anywhere or approved["host"] == now["host"]):
         return False
     if not set(now["effects"]) <= set(approved["effects"]):
@@ -97,7 +110,9 @@ def _covers(approved: Line, now: Line) -> bool:
     same = (approved["action"], approved["name"]) == (now["action"], now["name"])
     dropped = all(key in now["new"] or (key in approved["old"] and key not in approved["new"]) for key in now["old"])
     if now["action"] in _CREATING:
-        return same and now["new"] == approved["new"]
+        # the certificate of a new backup server does not exist yet
+        found = {"fingerprint"} - approved["new"].keys() if step.id == "backup.storages" else set()
+        return same and {key: value for key, value in now["new"].items() if key not in found} == approved["new"]
     return same and dropped and _within(now["new"], approved["new"]) and _within(now["old"], approved["old"])
 
 

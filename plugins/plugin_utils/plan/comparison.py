@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 
 from ...module_utils.core.effects import Change
 from ...module_utils.core.errors import ProxmoxError
-from ..phases import guest, registry, resources
+from ..phases import guest, guest_system, registry, resources
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from . import approval
@@ -136,7 +136,12 @@ def describe(host: Host) -> tuple[list[Line], list[Data]]:
         own = host is first if step.once else step.phase.hosts in kinds
         source = host if own else first if step.delegates else None
         for one in _work(step, source) if source else ():
-            if isinstance(one, Call) and one.changes is None:
+            if isinstance(one, Call) and one.changes is None and own and one.on and one.on not in run.play:
+                if step.anywhere and host.node["ceph"]["answers"]:
+                    entries.append(_entry(step, one))
+                else:
+                    lines.append(remark(step, one.on, f"{step.id.replace('.', ' ')}, outside of this run", "unknown"))
+            elif isinstance(one, Call) and one.changes is None:
                 entries += [_entry(step, one)] if one.on == host.name or (own and not one.on) else []
             elif isinstance(one, Call):
                 lines += [line(step, one.on or host.name, change) for change in one.changes or () if own]
@@ -162,7 +167,7 @@ def collect(run: Run) -> list[Line]:
     lines: list[Line] = []
     for name in run.variables["ansible_play_hosts_all"]:
         lines += _of_host(run.host(name), next(iter(registry.STEPS.values())), "problem")
-    if guests(run.own) and not run.limited and (first := _first(run)):
+    if guests(run.own) and (first := _first(run)):
         lines += _of_guests(first, list(lines))
     return sorted(lines, key=lambda one: registry.POSITION[one["id"]])
 
@@ -185,9 +190,8 @@ def _of_guests(first: Host, lines: list[Line]) -> Iterator[Line]:
     for system in guest.items(first)["hosts"]:
         name = guest.host_name(system)
         if starting & {f"{kind} {system['vmid']}" for kind in guest.KINDS}:
-            wanted = {key: system[key] for key in ("packages", "pairs") if system[key]}
-            yield line(step, name, Change(approval.SET_UP, "the system", new=wanted))
-        elif first.run.knows(name):
+            yield line(step, name, Change(approval.SET_UP, "the system", new=guest_system.content(system)))
+        elif first.run.host(name).result(_COMPARED):
             yield from _of_host(first.run.host(name), step, "unknown")
 
 
@@ -210,7 +214,12 @@ def plan(host: Host) -> Work:
     if approved and (refusal := approval.refusal(host, shown)):
         yield from map(Problem, refusal)
     compared = all("planned" in run.host(name).result(_COMPARED) for name in run.variables["ansible_play_hosts_all"])
-    schedule = {"work": work, "prepares": sorted(prepares), "complete": whole(run) and compared, "approved": approved}
+    schedule = {
+        "work": work,
+        "prepares": sorted(prepares),
+        "complete": compared and (approved or whole(run)),
+        "approved": approved,
+    }
     yield Call(returns={"lines": shown, **schedule})
 
 

@@ -15,11 +15,18 @@ PLAN = "__pve_plan"
 SITE = "__pve_site"
 
 
+def _plan(run: Run) -> Data:
+    """Guests take no part in the play that registers it."""
+    if PLAN in run.variables or "guest_system" not in run.variables.get("group_names", ()):
+        return dict(run.variables.get(PLAN) or {})
+    return next(filter(None, (run.host(name).result(PLAN) for name in run.nodes)), {})
+
+
 class Schedule:
     """Without a plan for the whole rack, everything runs."""
 
     def __init__(self, run: Run) -> None:
-        plan: Data = (run.variables.get(PLAN) or {}) if run.variables.get(SITE) else {}
+        plan: Data = _plan(run) if run.variables.get(SITE) else {}
         self.approved, self.known = bool(plan.get("approved")), bool(plan.get("complete"))
         # hosts by step
         self._work: Data = plan.get("work", {})

@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes, changes_in
 
 
 @pytest.mark.parametrize(
@@ -55,3 +55,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording imp
 )
 def test_changes(result: dict[str, Any], lines: list[str]) -> None:
     assert list(changes(result)) == lines
+
+
+def test_lines_of_a_file_have_no_password():
+    diff = {"after_header": "/a.list", "before": "# same\n", "after": "# same\ndeb https://me:secret@mirror/pve\n"}
+    [change] = changes_in({"files": ["/a.list"], "diff": [diff]})
+    assert (change.old, change.new) == ({"/a.list": []}, {"/a.list": ["deb https://********@mirror/pve"]})
