@@ -95,8 +95,9 @@ def read_list(value: object) -> list[object]:
 
 def read_keys(value: object) -> list[str]:
     """SSH public keys, from the text of a file or a list of such texts. Options and comments may contain commas."""
-    texts = value if isinstance(value, (list, tuple)) else [value]
-    if not all(isinstance(text, str) for text in texts):
+    items = value if isinstance(value, (list, tuple)) else [value]
+    texts = [one for one in items if isinstance(one, str)]
+    if len(texts) < len(items):
         raise Invalid("expected SSH public keys as text")
     if any("PRIVATE KEY-----" in text for text in texts):
         raise Invalid("expected a public key, found a private one")
