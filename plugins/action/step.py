@@ -16,7 +16,7 @@ from ..module_utils.core.errors import ProxmoxError
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
 from ..plugin_utils.plan import tasks
-from ..plugin_utils.validation.inventory import plain, without
+from ..plugin_utils.validation.inventory import plain
 
 SPEC = {"name": {"type": "str", "required": True}, "item": {"type": "raw"}, "only": {"type": "list", "elements": "str"}}
 
@@ -64,7 +64,7 @@ class ActionModule(ActionBase):
         own = "." not in step.module
         task = self._task.copy()
         task.action = f"baremetal.proxmox.{step.module}" if own else step.module
-        task.args = without(self._with_defaults(task.action, dict(call.arguments)), variables.get("omit"))
+        task.args = self._with_defaults(task.action, dict(call.arguments))
         actions = self._shared_loader_obj.action_loader
         usual = "baremetal.proxmox.node_module" if own else "ansible.legacy.normal"
         action = actions.get(
@@ -89,7 +89,8 @@ class ActionModule(ActionBase):
             return dict(module_common._apply_action_arg_defaults(module, task, arguments, self._templar))
         groups = task._parent._play._action_groups
         apply = module_common.get_action_args_with_defaults
-        return dict(apply(module, arguments, task.module_defaults, self._templar, action_groups=groups))
+        found = apply(module, arguments, task.module_defaults, self._templar, action_groups=groups)
+        return {name: value for name, value in found.items() if value != self._templar.available_variables["omit"]}
 
 
 def _done(step: Step, call: Call, answer: Data) -> list[str]:

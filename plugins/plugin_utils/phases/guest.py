@@ -13,7 +13,7 @@ from ...filter.guest_items import guest_items
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.wording import changes_in
 from .context import Data, Host, cached
-from .model import Call, Phase, Work
+from .model import Call, Phase, Problem, Work
 
 RESERVATION = Phase("reservation", tags=["guest"], title="resources")
 RELEASE = Phase("release", tags=["guest"], title="resources")
