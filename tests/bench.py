@@ -15,6 +15,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "tests/acceptance"))
 
+import bench_validation  # noqa: E402
 from osd_under_test import node, twelve  # noqa: E402
 from site_under_test import Rack, Site, load_spec  # noqa: E402
 
@@ -181,6 +182,10 @@ def demo(name: str) -> Iterator[Site]:
 
 
 def main() -> None:
+    ratio, megabytes = bench_validation.many_hosts()
+    row("ratio CPU to validate 5,000 guests, 32 hosts / 3", f"{ratio:.2f}")
+    row("    memory", f"{megabytes:.0f} MB")
+    row("ratio CPU to validate ten times the users and ACLs", f"{bench_validation.many_users():.1f}")
     with demo("bench-expert") as bare:
         script = ["tests/baseline.sh"]
         expert = timed(

@@ -340,7 +340,9 @@ def _together(where: str, *, refused: bool = False) -> Call:
 def _planned() -> Call:
     """The same in check mode, with modules that work on the node itself."""
     known = [
-        call for call in CALLS if call.config is not None or call.module in ("ceph_rgw", "cluster", "subscription")
+        call
+        for call in CALLS
+        if call.config is not None or call.module in ("ceph_rgw", "certificate", "cluster", "subscription")
     ]
     steps = [{"step": call.module, "modules": {call.module: call.arguments}} for call in known]
     return Call("planned_changes", extra={"steps": steps}, where="node")

@@ -28,7 +28,7 @@ CONVERGE: dict[str, Any] = {
     "tasks": [
         {"include_role": {"name": "baremetal.proxmox.pve_certificate"}},
         *RESOURCES["tasks"],
-        {"baremetal.proxmox.step": {"name": "ha.resources"}},
+        {"include_role": {"name": "baremetal.proxmox.pve_ha", "tasks_from": "converge"}},
     ],
 }
 STATES = ("certificate", "mapping", "storage", "access", "datacenter", "firewall", "ha")
