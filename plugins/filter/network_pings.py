@@ -69,8 +69,8 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..module_utils.network.interfaces import terms
 from ..module_utils.network.interfaces.address_checks import addresses
+from ..module_utils.node.interfaces import terms
 from .switch import switch
 
 Interfaces = Sequence[Mapping[str, Any]]

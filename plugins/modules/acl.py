@@ -85,8 +85,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.access.acl import Acl
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -106,8 +106,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.acme import AcmeAccount
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

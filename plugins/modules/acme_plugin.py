@@ -109,8 +109,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.acme import AcmePlugin
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

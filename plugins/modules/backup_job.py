@@ -215,8 +215,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.jobs import BackupJob
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

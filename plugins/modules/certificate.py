@@ -127,8 +127,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.api.client import CONNECTION_SPEC, Client
 from ..module_utils.core import errors
 from ..module_utils.core.masking import Module
-from ..module_utils.node.certificate import Endpoint
 from ..module_utils.resources.certificate import ARGUMENTS, converge
+from ..module_utils.resources.node_certificate import Endpoint
 
 
 def run(connect: Callable[[AnsibleModule], Client] = Client.from_module, endpoint: Endpoint | None = None) -> None:

@@ -174,8 +174,8 @@ gathered:
   type: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.datacenter import DatacenterOptions
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -84,8 +84,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.firewall.objects import Alias
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

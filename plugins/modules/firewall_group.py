@@ -133,8 +133,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.firewall.objects import SecurityGroup
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -165,8 +165,8 @@ gathered:
   type: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.firewall.options import FirewallNodeOptions
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

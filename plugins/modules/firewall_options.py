@@ -115,8 +115,8 @@ gathered:
   type: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.firewall.options import FirewallOptions
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -123,8 +123,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.firewall.rule_lists import ClusterRules
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

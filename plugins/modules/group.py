@@ -75,8 +75,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.access.users import Group
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -129,8 +129,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.guests.images import GuestImage
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -106,8 +106,8 @@ created:
     110 before-upgrade: '2026-12-17T07:47:58Z'
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.guests.snapshot import Snapshot
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -89,8 +89,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.ha.objects import HaGroup
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -107,8 +107,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.ha.objects import HaResource
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -115,8 +115,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.ha.objects import HaRule
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

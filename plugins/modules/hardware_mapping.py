@@ -116,8 +116,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.mappings import HardwareMapping
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

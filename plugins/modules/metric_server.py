@@ -208,8 +208,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.metrics import MetricServer
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -91,7 +91,7 @@ reboot_required:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.core import errors
-from ..module_utils.node.upgrade import ARGUMENTS, converge
+from ..module_utils.maintenance.upgrade import ARGUMENTS, converge
 
 
 def main() -> None:

@@ -106,8 +106,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.notifications import NotificationMatcher
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

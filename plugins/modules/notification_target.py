@@ -188,8 +188,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.notifications import NotificationTarget
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -188,7 +188,7 @@ def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, An
     elif name == "cluster_gate":
         from ..module_utils.gate.converge import ARGUMENTS, converge
     elif name == "subscription":
-        from ..module_utils.node.subscription import ARGUMENTS, converge
+        from ..module_utils.api.subscription import ARGUMENTS, converge
     elif name == "node_settings":
         from ..module_utils.node.settings import ARGUMENTS, converge
     elif name == "cluster":

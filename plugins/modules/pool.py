@@ -86,8 +86,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.access.pools import Pool
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

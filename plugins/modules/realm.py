@@ -314,8 +314,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.access.realms import Realm
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

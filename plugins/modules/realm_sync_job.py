@@ -111,8 +111,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.access.realms import RealmSyncJob
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

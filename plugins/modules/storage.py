@@ -458,7 +458,7 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
+from ..module_utils.resources.run import ResourceModule
 from ..module_utils.resources.storage import Storage
 
 

@@ -48,9 +48,9 @@ from collections.abc import Callable
 from typing import Any
 
 from ..module_utils.api.client import CONNECTION_SPEC, Client
+from ..module_utils.api.subscription import ARGUMENTS, converge
 from ..module_utils.core import errors
 from ..module_utils.core.masking import Module
-from ..module_utils.node.subscription import ARGUMENTS, converge
 
 
 def run(connect: Callable[[Any], Client] = Client.from_module) -> None:

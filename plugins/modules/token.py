@@ -121,8 +121,8 @@ secrets:
     backup@pve!rack1: 00000000-0000-0000-0000-000000000000
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.access.tokens import Token
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

@@ -122,8 +122,8 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.core.run import ResourceModule
 from ..module_utils.resources.access.users import User
+from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:

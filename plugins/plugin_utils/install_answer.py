@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.core.findings import Finding
-from ..module_utils.network.interfaces import terms
+from ..module_utils.node.interfaces import terms
 from .install_options import option_problems, section
 from .ip import address, network
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tells modules which run they belong to, and whether the run that holds the cluster still exists (see gate/lock.py)."""
+"""Tells modules which run they belong to, and whether the run that holds the cluster still exists (see lease/lock.py)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.gate.identity import VARIABLE, Run
+from ..module_utils.lease.identity import VARIABLE, Run
 
 # The modules that take the lock
 GATED = {

@@ -16,7 +16,7 @@ import time
 
 from ..core.errors import AuthError, CliError, NotInstalled, Timeout, writing
 from ..node import commands
-from .certificates import file_fingerprint
+from ..node.certificates import file_fingerprint
 from .product import BACKUP_SERVER
 from .session import HttpSession, Identity, Ticket
 

@@ -20,9 +20,9 @@ from typing import TYPE_CHECKING, Any, Protocol
 from ..core.errors import ApiError, AuthError, ConnectionLost, InputError, ProxmoxError, TaskError, Timeout
 from ..core.identifiers import has_dot_segment
 from ..core.kinds import Repeated
+from ..node.certificates import TrustError
 from ..node.machine import Machine
 from . import backup_server, session
-from .certificates import TrustError
 from .product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT, Product
 from .session import HttpSession, Identity, PveshReader, Ticket, Token
 

@@ -7,13 +7,18 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from ..core.errors import NotInstalled, ProxmoxError, TaskError
 from .client import Client
 
-if TYPE_CHECKING:
-    from ..ceph.connection import Ceph
+
+class Monitors(Protocol):
+    """See ceph/connection.py."""
+
+    def command(self, prefix: str, /, **arguments: Any) -> Any: ...
+
+    def close(self) -> None: ...
 
 
 class Api:
@@ -22,7 +27,7 @@ class Api:
     C(writes) counts successful writes. C(on_ceph): whether Ceph is required; C(ceph) is None where this machine has none.
     """
 
-    def __init__(self, client: Client, ceph: Ceph | None = None, *, on_ceph: bool = False) -> None:
+    def __init__(self, client: Client, ceph: Monitors | None = None, *, on_ceph: bool = False) -> None:
         self.client = client
         self.ceph = ceph
         self.product = "Ceph" if on_ceph else client.product.title

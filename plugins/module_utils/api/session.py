@@ -19,8 +19,8 @@ from urllib.parse import quote
 
 from ..core.errors import ApiError, AuthError, CliError, ConnectionLost, NotInstalled, ProxmoxError, Timeout
 from ..node import commands
+from ..node.certificates import TrustError, file_fingerprint, served_file
 from ..node.machine import Machine
-from .certificates import TrustError, file_fingerprint, served_file
 from .product import VIRTUAL_ENVIRONMENT, Product
 
 PMXCFS = "/etc/pve"

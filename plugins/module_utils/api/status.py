@@ -13,9 +13,9 @@ from typing import Any
 
 from ..core.errors import ApiError, ProxmoxError
 from ..node import ceph_keys
+from ..node.certificates import fingerprint
 from ..node.files import TimedCalls
 from ..node.machine import Machine
-from .certificates import fingerprint
 from .client import Client, local_session
 
 VERSION_SECONDS = 10.0

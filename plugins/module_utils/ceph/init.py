@@ -25,7 +25,7 @@ from ..node.machine import Machine, require_root
 from . import conf, connection
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ADMIN_KEYRING = "/etc/pve/priv/ceph.client.admin.keyring"
 FOLDER = "/etc/pve/ceph"

@@ -11,14 +11,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from ..core.errors import InputError
-from ..gate.lock import held
+from ..lease.lock import held
 from ..node.machine import Machine
 from . import connection
 from .connection import Ceph
 from .health import CephWait
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ITEM = {
     "name": {"type": "str", "required": True},

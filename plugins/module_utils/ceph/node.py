@@ -19,8 +19,8 @@ from ..api.client import Client
 from ..api.connection import Api
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, TaskError
 from ..core.wait import Deadline
-from ..gate.away import in_maintenance
-from ..gate.lock import held
+from ..lease.away import in_maintenance
+from ..lease.lock import held
 from ..node import commands
 from ..node.files import write
 from ..node.machine import Machine

@@ -16,13 +16,13 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
-from ..api.certificates import fingerprint, presented_fingerprint, served_file
 from ..core.effects import INTERRUPTS, Declared, effects_of
 from ..core.errors import InputError, ProxmoxError
 from ..core.parsers import read_bytes
 from ..core.wait import Deadline
-from ..gate.lock import held
+from ..lease.lock import held
 from ..node import keepalived
+from ..node.certificates import fingerprint, presented_fingerprint, served_file
 from ..node.commands import Command
 from ..node.configuration import Configuration, Refresh, Setting, Symlink
 from ..node.files import write
@@ -34,7 +34,7 @@ from . import conf
 from .node import CHOWN, IDENT
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str"},

@@ -17,7 +17,7 @@ from .peer import Connections, find_peer
 from .plan import Action, ClusterSettings, Link
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "str", "required": True},

@@ -18,11 +18,11 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from ..api.certificates import TrustError, presented_fingerprint
 from ..api.session import local_address
 from ..core.errors import ApiError, AuthError, CliError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ..core.wait import Deadline
 from ..node import commands
+from ..node.certificates import TrustError, presented_fingerprint
 from ..node.files import write
 from ..node.machine import Machine
 from .database import retire_database

@@ -14,7 +14,7 @@ from ..core.effects import INTERRUPTS, Declared
 from ..core.errors import InputError, ProxmoxError, Refused
 from ..core.findings import Finding
 from ..core.wait import Deadline
-from ..gate.lock import held
+from ..lease.lock import held
 from ..node.machine import Machine, require_root
 from . import link_plan
 from .converge import ARGUMENTS as CLUSTER_ARGUMENTS
@@ -24,7 +24,7 @@ from .membership import CLUSTER_CONF, read_membership
 from .plan import Link
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ARGUMENTS: dict[str, Any] = {
     "nodes": {

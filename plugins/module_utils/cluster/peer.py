@@ -13,10 +13,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..api import session
-from ..api.certificates import TrustError
 from ..api.client import Client, local_session
 from ..core.errors import AuthError, InputError
 from ..node import commands
+from ..node.certificates import TrustError
 from ..node.machine import Machine
 from . import corosync
 from .membership import AUTHKEY, CLUSTER_CONF, parse_json, parse_members, read_membership

@@ -18,7 +18,7 @@ from .corosync import same_address
 from .membership import await_quorum, corosync_status
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ARGUMENTS: dict[str, Any] = {
     "address": {"type": "str"},

@@ -273,7 +273,7 @@ class Resource:
     options: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
 
     module: ClassVar[str] = ""
-    runner: ClassVar[str] = "core.run.ResourceModule"
+    runner: ClassVar[str] = "resources.run.ResourceModule"
     variable: ClassVar[str] = ""
     state_variable: ClassVar[str] = ""
     part: ClassVar[str] = "cluster"

@@ -16,9 +16,9 @@ from typing import Any
 from ..api.connection import Api
 from ..core.errors import ApiError, CliError, ConnectionLost
 from ..core.wait import Deadline
-from .away import by_ha
-from .identity import Run
-from .record import Disarmed, Record
+from ..lease.away import by_ha
+from ..lease.identity import Run
+from ..lease.record import Disarmed, Record
 
 _SERVICES = ("pve-ha-lrm", "pve-ha-crm")
 Rows = Sequence[Mapping[str, Any]]

@@ -12,11 +12,11 @@ from ..api.connection import Api
 from ..cluster.membership import corosync_status, read_membership
 from ..core.errors import Timeout
 from ..core.findings import Finding
-from ..core.run import Options
+from ..core.options import Options
 from ..core.wait import Deadline
+from ..lease.record import Step
 from ..node.machine import Machine
 from .links import links
-from .record import Step
 
 # They harm nobody if they end
 _CONSOLES = {"vncproxy", "vncshell", "termproxy", "spiceproxy", "spiceshell", "aptupdate"}

@@ -20,17 +20,18 @@ from ..cluster.membership import await_quorum, read_membership
 from ..core.changes import judge
 from ..core.errors import InputError, Timeout
 from ..core.findings import Finding, listed
-from ..core.run import Options
+from ..core.options import Options
 from ..core.wait import Deadline
+from ..lease import lock
+from ..lease.away import in_maintenance
+from ..lease.identity import Run
+from ..lease.record import Record, State, Step
 from ..node import ceph_record
 from ..node.machine import Machine, require_root
-from . import checks, lock, steps
+from . import checks, steps
 from .arming import Arming
-from .away import in_maintenance
 from .ceph import Daemons
-from .identity import Run
 from .links import links
-from .record import Record, State, Step
 
 ARGUMENTS: dict[str, Any] = {
     "state": {"type": "str", "choices": ["locked", "entered", "left", "unlocked"], "required": True},

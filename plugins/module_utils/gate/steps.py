@@ -11,10 +11,10 @@ from dataclasses import replace
 
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
+from ..lease.record import Record, Step
 from ..network.transaction import DIRECTORY, Transaction
 from ..node.commands import Command
 from .checks import until_back
-from .record import Record, Step
 
 SYSTEM_STATE = Command(("systemctl", "is-system-running"), ok=tuple(range(256)))
 

@@ -20,8 +20,8 @@ from ..ceph.health import key_advice
 from ..core.errors import InputError, Refused
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline
-from ..gate.away import in_maintenance
-from ..gate.lock import held
+from ..lease.away import in_maintenance
+from ..lease.lock import held
 from ..node import ceph_record
 from ..node import ceph_releases as releases
 from ..node.ceph_record import Record

@@ -16,12 +16,13 @@ from ..ceph.connection import Ceph
 from ..core.changes import judge
 from ..core.findings import Finding
 from ..core.wait import Deadline
-from ..gate import away, checks, lock
+from ..gate import checks
 from ..gate import steps as open_steps
 from ..gate.arming import Arming
 from ..gate.ceph import Daemons
-from ..gate.identity import Run
-from ..gate.record import Maintenance, Record, moment
+from ..lease import away, lock
+from ..lease.identity import Run
+from ..lease.record import Maintenance, Record, moment
 from ..node.machine import Machine
 from .drain import Drain, Return, Undone
 from .guests import Step

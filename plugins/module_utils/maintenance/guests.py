@@ -17,7 +17,7 @@ from ..api.connection import Api
 from ..core.changes import refuse
 from ..core.errors import ApiError, InputError, TaskError
 from ..core.findings import Finding
-from ..gate.away import HOME_TAG
+from ..lease.away import HOME_TAG
 from ..resources.guests import located
 from ..resources.guests.actions import Named
 from ..resources.guests.migration import Cluster, Move, finished

@@ -15,7 +15,7 @@ from ..core.errors import Timeout
 from ..core.findings import Finding
 from ..core.kinds import parse_property_string, read_bool
 from ..core.wait import Deadline
-from ..gate.away import by_ha
+from ..lease.away import by_ha
 from ..node.commands import Cli, Command
 from ..resources.guests import located
 from .ha_forecast import Forecast, Rule

@@ -28,8 +28,8 @@ from ..core.errors import InputError, ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline
 from ..gate.ceph import Daemons
-from ..gate.lock import held
-from ..gate.record import Record
+from ..lease.lock import held
+from ..lease.record import Record
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.guests import located

@@ -15,8 +15,8 @@ from ..api.client import Client, local_session
 from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..core import errors
-from ..core.run import not_installed
 from ..node.machine import Machine, require_root
+from ..resources.run import not_installed
 
 
 def run(

@@ -24,7 +24,7 @@ from .node import INTERFACES, NodeNetwork
 from .transaction import Transaction, summary
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 LOCK = "/run/baremetal-proxmox-network.lock"
 ARGUMENTS: dict[str, Any] = {

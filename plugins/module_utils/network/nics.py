@@ -17,8 +17,8 @@ from typing import Any
 
 from ..core.findings import Finding
 from ..core.parsers import read_mac
+from ..node.interfaces import terms
 from ..node.machine import Machine
-from .interfaces import terms
 
 DIRECTORY = "/usr/local/lib/systemd/network"
 # PVE::IPRoute2 ip_link_is_physical accepts devices without a kind; containers have these for NICs

@@ -15,9 +15,9 @@ from ..core.findings import Finding
 from ..core.wait import Deadline
 from ..node import ifupdown
 from ..node.commands import Command, Output
+from ..node.interfaces import file, terms
 from ..node.machine import Machine
 from .guard import BUSY
-from .interfaces import file, terms
 
 INTERFACES = "/etc/network/interfaces"
 # PVE::INotify shadowfiles; pvenetcommit.service applies it at the next boot

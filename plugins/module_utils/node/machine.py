@@ -18,9 +18,9 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any, TypeVar
 
-from ..api.certificates import fingerprint, served_file
 from ..core.errors import CliError, InputError, NotInstalled, ProxmoxError
 from . import commands
+from .certificates import fingerprint, served_file
 from .files import TimedCalls
 
 # {unit: process}, for machines without systemd as init

@@ -20,7 +20,7 @@ from .files import write
 from .machine import MARKS, Machine, require_root
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ARGUMENTS: dict[str, Any] = {
     "name": {"type": "list", "elements": "str", "default": []},

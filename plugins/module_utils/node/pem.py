@@ -12,8 +12,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..api.certificates import fingerprint
 from ..core.errors import InputError
+from .certificates import fingerprint
 from .commands import OPENSSL_PKEY, OPENSSL_X509, Cli
 
 _BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]+)-----.*?-----END \1-----", re.DOTALL)

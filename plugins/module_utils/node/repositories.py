@@ -20,7 +20,7 @@ from . import apt_sources
 from .files import write
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ETC_APT = "/etc/apt"
 MODE = 0o644

@@ -23,7 +23,7 @@ from .kernel_settings import MODULE, kernel_parameters, loaded_modules, module_o
 from .machine import Machine, require_root, resolve
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 HOSTS = "/etc/hosts"
 CLOUD = "/etc/cloud/cloud.cfg.d"

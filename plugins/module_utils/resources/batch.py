@@ -15,13 +15,13 @@ from ..api.client import Client
 from ..core.changes import refuse
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, Refused, collected
 from ..core.findings import did_you_mean
-from ..core.run import ResourceModule, as_dict, version_of
 from .all import RESOURCES
 from .ceph.common import CephApiModule, CephModule
 from .guests.common import GuestModule
 from .ha import placement
 from .ha.objects import HaRule
 from .pbs.common import BackupServerModule
+from .run import ResourceModule, as_dict, version_of
 from .sdn.objects import TABLES
 from .sdn.run import SdnModule
 

@@ -14,8 +14,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import Client
 from ..core.errors import NotInstalled
-from ..node.certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
 from ..node.pem import KeyPair, blocks, gaps, read_pair
+from .node_certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
 
 ARGUMENTS: dict[str, Any] = {
     "state": {"type": "str", "choices": ["own", "acme", "absent"], "default": "own"},

@@ -28,7 +28,7 @@ from . import btrfs, luns, zpool
 from .file_systems import DATASTORE_SPEC, MOUNTS, NODE_MOUNTS, STORAGE_SPEC, FileSystem, check, unusable
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 WORKERS = frozenset({"dircreate", "zfscreate", "lvmcreate", "lvmthincreate"})
 _API = "/nodes/{node}/disks"

@@ -16,8 +16,8 @@ from ...api.client import Client, local_session
 from ...api.connection import Api
 from ...core.errors import InputError, ProxmoxError, TaskError
 from ...core.wait import Deadline
-from ...gate.away import in_maintenance
-from ...gate.lock import held
+from ...lease.away import in_maintenance
+from ...lease.lock import held
 from ...node.hardware.devices import Devices
 from ...node.machine import Machine, require_root
 from ..connection import Ceph, NotAvailable
@@ -33,7 +33,7 @@ from .removal import Removal
 from .steps import Configure, Create, Plan, Step
 
 if TYPE_CHECKING:
-    from ...core.run import Options
+    from ...core.options import Options
 
 # The monitors did not answer Proxmox (PVE/RADOS.pm, librados): an election, or they have just started
 _TRANSIENT = re.compile(r"got timeout|Connection timed out|error connecting to the cluster")

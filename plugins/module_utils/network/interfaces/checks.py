@@ -16,7 +16,8 @@ from typing import Any
 
 from ...core.findings import Finding, Invalid, did_you_mean
 from ...core.parsers import read_mac
-from . import address_checks, terms
+from ...node.interfaces import terms
+from . import address_checks
 
 MTU = range(1280, 65521)
 PCI = re.compile(r"[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]", re.IGNORECASE)

@@ -16,8 +16,8 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from . import terms
-from .file import Interface, Stanza, kind_of
+from ...node.interfaces import terms
+from ...node.interfaces.file import Interface, Stanza, kind_of
 
 # PVE::Network::Interfaces, simple_options without those in FIELDS
 EXTRA = (

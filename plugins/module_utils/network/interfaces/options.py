@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .terms import TYPES
+from ...node.interfaces.terms import TYPES
 
 _TEXT: dict[str, Any] = {"type": "str"}
 _NUMBER: dict[str, Any] = {"type": "int"}

@@ -12,9 +12,9 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ...core.findings import Finding
-from . import terms
+from ...node.interfaces import terms
+from ...node.interfaces.file import SOURCE, Document, Interface, Line, compose, has_source, parse
 from .checks import check_interfaces
-from .file import SOURCE, Document, Interface, Line, compose, has_source, parse
 from .interface import from_stanzas, normalize, of_family, public_item, same
 from .writer import unknown_lines, write_interface
 

@@ -14,8 +14,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...core.errors import CliError, NotInstalled, Timeout
-from ...network.interfaces import file
 from ..commands import Command
+from ..interfaces import file
 from ..machine import Machine
 from . import sysfs
 

@@ -16,7 +16,7 @@ from ...api.client import Client, local_session
 from ...ceph.connection import Ceph
 from ...core.findings import Finding
 from ...core.resource import Resource
-from ...core.run import ResourceModule
+from ..run import ResourceModule
 
 
 def _local(module: AnsibleModule) -> Client:

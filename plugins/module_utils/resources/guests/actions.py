@@ -17,7 +17,7 @@ from ...core import errors
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
 from ...core.masking import Module
-from ...core.run import not_installed
+from ..run import not_installed
 from . import located
 from .startup import Startup
 

@@ -24,11 +24,11 @@ from ...core.findings import Finding, Invalid, missing
 from ...core.kinds import TAGS, read_bool
 from ...core.plan import Planner
 from ...core.resource import Item, Reference, Resource
-from ...core.run import ResourceModule
 from ...core.wait import Deadline
-from ...gate.away import HOME_TAG
+from ...lease.away import HOME_TAG
 from ..cluster import KINDS, Node
 from ..mappings import HardwareMapping
+from ..run import ResourceModule
 from ..sdn.objects import Vnet
 from ..storage import Storage
 from . import addresses, creation, hardware, impact

@@ -15,7 +15,7 @@ from ...api.connection import Api
 from ...core.changes import Change, Wanted
 from ...core.findings import Finding
 from ...core.kinds import read_bool
-from ...gate.away import HOME_TAG
+from ...lease.away import HOME_TAG
 from . import located
 from .migration import storages_of
 from .placement import Placement

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ...gate.away import in_maintenance
+from ...lease.away import in_maintenance
 from ..cluster import KINDS
 
 Row = Mapping[str, Any]

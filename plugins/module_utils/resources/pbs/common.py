@@ -16,7 +16,7 @@ from ...api.client import BACKUP_CONNECTION_SPEC, Client
 from ...core.findings import Finding, expected
 from ...core.kinds import CALENDAR, INT, Kind, option_name, texts
 from ...core.resource import Field, Resource, Version
-from ...core.run import ResourceModule
+from ..run import ResourceModule
 
 # pbs-api-types: PROXMOX_SAFE_ID_REGEX_STR; job IDs, datastores and remotes have 3 to 32 characters
 SAFE = r"[A-Za-z0-9_][A-Za-z0-9._-]*"

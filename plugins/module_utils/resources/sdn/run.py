@@ -16,9 +16,10 @@ from ...core.changes import Change, Present, Wanted, outcome, read_wanted, refus
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError, Refused
 from ...core.findings import Finding, listed, missing
+from ...core.options import Options
 from ...core.plan import Planner
 from ...core.resource import undocumented
-from ...core.run import STATES, Options, ResourceModule, Run, kept, not_installed, written
+from ..run import STATES, ResourceModule, Run, kept, not_installed, written
 from . import checks
 from .objects import TABLES, SdnObject, Zone
 from .staging import Patient, Stage, View

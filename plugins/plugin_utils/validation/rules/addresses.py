@@ -11,9 +11,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ....module_utils.core.findings import Finding
-from ....module_utils.network.interfaces import terms
 from ....module_utils.network.interfaces.checks import check_interfaces
 from ....module_utils.network.interfaces.options import INTERFACE
+from ....module_utils.node.interfaces import terms
 from ...findings import Place, listed, missing_reference
 from ...ip import address, network, reserved
 from ..inventory import Host, Inventory

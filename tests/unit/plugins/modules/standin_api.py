@@ -19,7 +19,7 @@ from urllib.parse import unquote
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, AuthError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import Repeated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.run import ResourceModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 PACKAGE = "ansible_collections.baremetal.proxmox.plugins.module_utils"

@@ -12,8 +12,8 @@ import time
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.filter.ceph_findings import ceph_findings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import mgr_modules
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.record import Holder, Maintenance, Record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Maintenance, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health, ceph_mgr_module, ceph_mon
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter import cephs

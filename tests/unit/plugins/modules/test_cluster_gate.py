@@ -17,8 +17,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, converge, links, steps
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.record import Maintenance, Record, State, Step
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Maintenance, Record, State, Step
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_gate

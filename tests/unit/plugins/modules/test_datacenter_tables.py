@@ -14,7 +14,6 @@ import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change, Present, Wanted
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import Repeated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.run import ResourceModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import (
     DatacenterOptions,
     NodeOptions,
@@ -26,6 +25,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.notifi
     NotificationMatcher,
     NotificationTarget,
 )
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_storage_table import RELEASES, schema
 
 TABLES: dict[str, type[Resource]] = {

@@ -15,9 +15,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.run import ResourceModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import GuestImage
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests import selfsigned
 from ansible_collections.baremetal.proxmox.tests.fileserver import FileServer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module

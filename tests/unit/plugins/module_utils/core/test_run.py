@@ -9,11 +9,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import run as core_run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import BOOL, SET
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Field, Resource
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.run import ResourceModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import run as core_run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 

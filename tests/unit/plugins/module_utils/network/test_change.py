@@ -14,9 +14,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core import erro
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import change as network_change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import guard as network_guard
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import nics, node, transaction
-from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces import file
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.ping import Pinger, Target
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.interfaces import file
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 
 FILE = "auto lo\niface lo inet loopback\n\niface ens18 inet manual\n\nsource /etc/network/interfaces.d/*\n"

@@ -10,8 +10,7 @@ import ssl
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.api import certificates
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import files
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node import certificates, files
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import machine as node_machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 

@@ -22,14 +22,14 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ..api.certificates import fingerprint, presented_fingerprint
 from ..api.client import Client
 from ..api.connection import Api
 from ..api.session import PMXCFS, local_address
 from ..core.errors import ConnectionLost, InputError, ProxmoxError
 from ..core.wait import Deadline
-from ..resources.acme import ACCOUNTS, Configured, configured
-from .pem import KeyPair, blocks
+from ..node.certificates import fingerprint, presented_fingerprint
+from ..node.pem import KeyPair, blocks
+from .acme import ACCOUNTS, Configured, configured
 
 CUSTOM = "pveproxy-ssl.pem"
 CLUSTER_SIGNED = "pve-ssl.pem"

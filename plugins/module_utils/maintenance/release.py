@@ -18,10 +18,10 @@ from dataclasses import dataclass
 from ..core.errors import NotInstalled, ProxmoxError
 from ..core.findings import Finding
 from ..network import nics
-from .apt_sources import ONE_LINE, Sources
-from .commands import Command
-from .files import write
-from .machine import MARKS, Machine
+from ..node.apt_sources import ONE_LINE, Sources
+from ..node.commands import Command
+from ..node.files import write
+from ..node.machine import MARKS, Machine
 
 # pve-docs and the release notes: the keyring of all releases since Debian 13
 _KEYRING = "/usr/share/keyrings/proxmox-archive-keyring.gpg"

@@ -20,15 +20,15 @@ from ..core.changes import judge
 from ..core.errors import ProxmoxError
 from ..core.findings import listed
 from ..core.wait import Deadline
-from ..gate.lock import held
-from . import ceph_record
-from .commands import Command
-from .machine import Machine, require_root
-from .packages import UPDATE, UPGRADE, Apt, booted_unfinished
+from ..lease.lock import held
+from ..node import ceph_record
+from ..node.commands import Command
+from ..node.machine import Machine, require_root
+from ..node.packages import UPDATE, UPGRADE, Apt, booted_unfinished
 from .release import RELEASES, TRY, Switch, begun
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ARGUMENTS: dict[str, Any] = {
     "release": {"type": "str", "choices": list(RELEASES)},

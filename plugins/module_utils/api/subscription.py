@@ -10,12 +10,12 @@ from collections.abc import Callable
 from contextlib import closing
 from typing import TYPE_CHECKING, Any
 
-from ..api.client import Client
 from ..core import identifiers
 from ..core.errors import ApiError, ConnectionLost, InputError, NotInstalled
+from .client import Client
 
 if TYPE_CHECKING:
-    from ..core.run import Options
+    from ..core.options import Options
 
 ARGUMENTS: dict[str, Any] = {"key": {"type": "str", "required": True, "no_log": True}}
 SHOWN = ("status", "message", "level", "nextduedate", "productname")

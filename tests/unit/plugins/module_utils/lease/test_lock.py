@@ -13,9 +13,9 @@ import time
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import lock
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.gate.record import PATH, Holder, Record, Step
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import lock
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import PATH, Holder, Record, Step
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils import runs
 

@@ -8,37 +8,28 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Protocol
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.validation import check_type_dict
 
 from ..api.client import CONNECTION_SPEC, Client, asking
 from ..api.connection import Api, failure_reason
-from . import errors
-from .changes import Change, Present, Wanted, judge, null, outcome, read_present, read_wanted, refuse
-from .effects import Declared
-from .errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
-from .masking import Module
-from .parsers import tidied
-from .plan import Planner
-from .reader import require_reader
-from .resource import AtOnce, Item, Resource, Version, undocumented
+from ..core import errors
+from ..core.changes import Change, Present, Wanted, judge, null, outcome, read_present, read_wanted, refuse
+from ..core.effects import Declared
+from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
+from ..core.masking import Module
+from ..core.options import Options
+from ..core.parsers import tidied
+from ..core.plan import Planner
+from ..core.reader import require_reader
+from ..core.resource import AtOnce, Item, Resource, Version, undocumented
 
 STATES = ("merged", "replaced", "overridden", "deleted", "gathered")
 
 # A concurrent edit costs one attempt; so many in a row mean that something else is wrong.
 _ATTEMPTS = 8
-
-
-class Options(Protocol):
-    """What a run needs of its module. C(given) has what C(ResourceModule.written) returned."""
-
-    params: dict[str, Any]
-    given: Any
-    check_mode: bool
-
-    def warn(self, warning: str) -> None: ...
 
 
 class _Module(Module):
