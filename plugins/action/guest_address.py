@@ -16,7 +16,7 @@ from ..module_utils.core.findings import Invalid
 from ..plugin_utils.guest_items import Site, absent, reserved, used
 from ..plugin_utils.netbox import NetBox
 from ..plugin_utils.reservations import Reservations
-from ..plugin_utils.validation.inventory import plain
+from ..plugin_utils.validation.raw import plain
 
 NETBOX = {
     "url": {"type": "str", "required": True},

@@ -26,7 +26,7 @@ from ..module_utils.node.files import write
 from ..plugin_utils import install_server
 from ..plugin_utils.install_answer import answer, problems
 from ..plugin_utils.validation.forms import converted
-from ..plugin_utils.validation.inventory import plain
+from ..plugin_utils.validation.raw import plain
 from ..plugin_utils.validation.specs import meaning
 from ..plugin_utils.validation.values import SPECS
 

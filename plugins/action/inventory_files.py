@@ -15,7 +15,7 @@ from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.node.files import write
 from ..plugin_utils import inventory_files as inventory
 from ..plugin_utils import new_inventory
-from ..plugin_utils.validation.inventory import plain
+from ..plugin_utils.validation.raw import plain
 
 SPEC = {
     "directory": {"type": "path", "required": True},

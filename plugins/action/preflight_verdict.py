@@ -13,7 +13,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.node.files import write
 from ..plugin_utils.preflight import report, verdict
-from ..plugin_utils.validation.inventory import plain
+from ..plugin_utils.validation.raw import plain
 
 SPEC = {
     "members": {"type": "list", "elements": "str", "required": True},

@@ -16,7 +16,7 @@ from ..module_utils.core.errors import ProxmoxError
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
 from ..plugin_utils.plan import tasks
-from ..plugin_utils.validation.inventory import plain
+from ..plugin_utils.validation.raw import plain
 
 SPEC = {"name": {"type": "str", "required": True}, "item": {"type": "raw"}, "only": {"type": "list", "elements": "str"}}
 

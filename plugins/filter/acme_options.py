@@ -38,25 +38,9 @@ _value:
   sample: {acme: {account: default}, acmedomain0: {domain: pve1.example.org, plugin: cloudflare}, acmedomain1: null}
 """
 
-from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
-from ..module_utils.resources.datacenter import ACME_DOMAINS
-
-
-def acme_options(domains: Sequence[Mapping[str, Any]], account: str = "default") -> dict[str, Any]:
-    """Without domains, the account is removed as well."""
-    if len(domains) > len(ACME_DOMAINS):
-        raise AnsibleFilterError(
-            f"pve_certificate_domains: expected at most {len(ACME_DOMAINS)} domains, found {len(domains)}."
-        )
-    rows: list[dict[str, Any] | None] = [
-        {name: one[name] for name in ("domain", "plugin", "alias") if one.get(name)} for one in domains
-    ]
-    rows += [None] * (len(ACME_DOMAINS) - len(rows))
-    return {"acme": {"account": account} if domains else None, **dict(zip(ACME_DOMAINS, rows, strict=True))}
+from ..plugin_utils.decisions.acme_options import acme_options
 
 
 class FilterModule:

@@ -84,43 +84,9 @@ _value:
   type: dict
 """
 
-from collections.abc import Mapping, Sequence
-from types import MappingProxyType
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-from ansible.utils.display import Display
-
-from ..plugin_utils.guest_items import Site, describe
-
-
-def guest_items(
-    guests: Sequence[Any],
-    networks: Mapping[str, Any] | None = None,
-    images: Sequence[Any] = (),
-    defaults: Mapping[str, Any] | None = None,
-    numbers: str = "given",
-    storages: Mapping[str, Sequence[str]] | None = None,
-    pairs: Sequence[Any] = (),
-    addresses: Mapping[str, str | None] | None = MappingProxyType({}),
-    state: str = "merged",
-    created: Sequence[int] | None = None,
-    ready: Sequence[int | str] = "all",
-) -> dict[str, Any]:
-    site = Site(networks or {}, images, defaults or {}, numbers, storages or {}, pairs, addresses)
-    found = describe(guests, site)
-    if errors := [one for one in found.findings if not one.warning]:
-        raise AnsibleFilterError("; ".join(map(str, errors)))
-    if state == "deleted":
-        found.systems.clear()
-    templates = found.templates()
-    proven = templates.golden if ready == "all" else set(map(int, ready))
-    for vmid in sorted(templates.golden - proven):
-        Display().warning(
-            f"pve_guests[{found.names[str(vmid)]}]: not converted to a template or cloned, because this run has not installed"
-            " its packages. Run guest.yml again, without --limit."
-        )
-    return {**templates.first(), "late": templates.late(proven), "hosts": found.hosts(created)}
+from ..plugin_utils.decisions.guest_items import guest_items
 
 
 class FilterModule:

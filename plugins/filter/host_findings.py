@@ -64,61 +64,7 @@ _value:
   elements: str
 """
 
-import ipaddress
-from dataclasses import replace
-
-from ..module_utils.core import identifiers
-from ..module_utils.core.findings import Finding
-from .switch import switch
-
-
-def _address_finding(variable: str, address: str, owned: list[str]) -> Finding | None:
-    try:
-        wanted = ipaddress.ip_address(address)
-    except ValueError:
-        return Finding(variable, f"expected an IP address of this host, found '{address}'")
-    if str(wanted) != address:
-        return Finding(variable, f"expected the canonical form {wanted}, found {address}")
-    if wanted.is_loopback or wanted.is_unspecified:
-        return Finding(variable, f"other nodes cannot reach {address}")
-    if address not in owned:
-        return Finding(
-            variable, f"this host does not have the address {address}", f"It has {', '.join(owned) or 'none'}"
-        )
-    return None
-
-
-def host_findings(
-    node: dict,
-    host: str,
-    name: str,
-    address: str,
-    cluster_name: str,
-    repository_url: str,
-    releases: list[str],
-    prefix: str = "pve_host",
-    installed: bool | None = None,
-) -> list[str]:
-    findings = []
-    installed = node["proxmox"]["installed"] if installed is None else switch(installed, "installed")
-    found = node["cluster"]["name"]
-    if cluster_name and found and found != cluster_name:
-        findings.append(Finding("pve_cluster_name", f"this node is in the cluster '{found}', not '{cluster_name}'"))
-    if "://enterprise.proxmox.com/" in repository_url and not installed:
-        problem = "'enterprise' requires a subscription, which can only be set after the installation"
-        findings.append(Finding(f"{prefix}_repository", problem, "Use 'no-subscription' until then"))
-    release = node["debian"]["release"]
-    if release not in releases:
-        findings.append(Finding("", f"expected Debian {' or '.join(releases)}, found {release or 'no Debian'}"))
-    if node["architecture"] != "x86_64":
-        findings.append(Finding("", f"expected the architecture x86_64, found {node['architecture']}"))
-    if not identifiers.NODE.fullmatch(name):
-        findings.append(Finding(f"{prefix}_name", f"expected {identifiers.NODE_MEANING}, found '{name}'"))
-    elif node["proxmox"]["installed"] and node["hostname"] != name:
-        problem = f"expected '{node['hostname']}', found '{name}'"
-        findings.append(Finding(f"{prefix}_name", problem, "Proxmox VE nodes cannot be renamed"))
-    findings.append(_address_finding(f"{prefix}_address", address, node.get("addresses") or []))
-    return [str(replace(finding, host=host)) for finding in findings if finding]
+from ..plugin_utils.decisions.host_findings import host_findings
 
 
 class FilterModule:

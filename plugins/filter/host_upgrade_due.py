@@ -41,21 +41,9 @@ _value:
   type: bool
 """
 
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable
 
-from ..module_utils.node import ceph_keys
-
-_SERVERS = ("ceph-base", "corosync-qnetd", "proxmox-backup-server")
-
-
-def host_upgrade_due(node: Mapping[str, Any], mons: Sequence[str], external: int) -> bool:
-    # the installation upgrades all packages itself
-    if not node["proxmox"]["installed"] or node["unfinished"]["install"]:
-        return False
-    if node["cluster"]["member"] or node["guests"] != 0 or any(map(node["packages"].get, _SERVERS)):
-        return False
-    return bool(mons or (external and ceph_keys.outdated(node["packages"].get(ceph_keys.LIBRARY))))
+from ..plugin_utils.decisions.host_upgrade_due import host_upgrade_due
 
 
 class FilterModule:

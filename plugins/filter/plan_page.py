@@ -39,31 +39,14 @@ _value:
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..plugin_utils.decisions.plan_summary import plan_summary
 from ..plugin_utils.plan.lines import complete
 from ..plugin_utils.plan.page import page
-from ..plugin_utils.validation.inventory import plain
-
-WORDS = {"problem": "fails: ", "change": "", "unknown": "not compared: "}
-
-LEGEND = "Lines with ! fail, interrupt a host, or destroy data. All others do not."
+from ..plugin_utils.validation.raw import plain
 
 
 def plan_page(changes: Sequence[Mapping[str, Any]], values: bool = False) -> list[str]:
-    if values:
-        return page([complete(plain(one)) for one in changes])
-    rows: dict[tuple[str, str], tuple[list[str], Mapping[str, Any]]] = {}
-    for one in changes:
-        rows.setdefault((one["step"], one["change"]), ([], one))[0].append(str(one["host"]))
-    names = [", ".join(hosts) for hosts, _one in rows.values()]
-    width = max(map(len, names), default=0)
-    lines = [_line(name.ljust(width), one) for name, (_hosts, one) in zip(names, rows.values(), strict=True)]
-    return [*lines, LEGEND] if any(line.startswith("!") for line in lines) else lines
-
-
-def _line(hosts: str, one: Mapping[str, Any]) -> str:
-    grave = one["kind"] == "problem" or {"destroys", "interrupts"} & set(one["effects"])
-    effects = f"  ({', '.join(one['effects'])})" if one["effects"] else ""
-    return f"{'!' if grave else ' '} {hosts}  {WORDS[one['kind']]}{one['change']}{effects}"
+    return page([complete(plain(one)) for one in changes]) if values else plan_summary(changes)
 
 
 class FilterModule:

@@ -48,21 +48,7 @@ _value:
   type: dict
 """
 
-from typing import Any
-
-from ..plugin_utils.preflight.network import targets
-
-
-def preflight_targets(hostvars: Any, host: str, members: list[str], facts: str, networks: dict) -> dict[str, Any]:
-    known = {name: (hostvars[name].get(facts) or {}).get("facts") or {} for name in members}
-    main = {name: hostvars[name].get("ansible_host", name) for name in members}
-    links = {name: hostvars[name].get("pve_cluster_links") or [] for name in members}
-    wanted = targets(host, known, networks, links, main)
-    return {
-        "targets": wanted,
-        "names": [hostvars[name].get("pve_host_name") or name.partition(".")[0] for name in members if known[name]],
-        "addresses": sorted({target["address"] for target in wanted}),
-    }
+from ..plugin_utils.decisions.preflight_targets import preflight_targets
 
 
 class FilterModule:

@@ -57,25 +57,7 @@ _value:
   type: str
 """
 
-import time
-
-from ..plugin_utils.report import changes as _changes
-from ..plugin_utils.report import model, page
-
-
-def report(
-    nodes: dict,
-    facts: dict,
-    usage: dict,
-    format: str = "html",
-    findings: list[str] | None = None,
-    changes: list[str] | None = None,
-    previous: str = "",
-) -> str:
-    data = model.build(nodes, facts, usage, findings or [], changes or [], time.time())
-    before = page.parse(previous)
-    data["since"] = {"time": before["time"], "lines": _changes.since(before, data)} if before else None
-    return page.render(data, format)
+from ..plugin_utils.decisions.report import report
 
 
 class FilterModule:

@@ -37,16 +37,7 @@ _value:
 
 from collections.abc import Callable
 
-from ansible.errors import AnsibleFilterError
-
-from ..plugin_utils.switches import read_switch
-
-
-def switch(value: object, name: str) -> bool:
-    found = False if value is None else read_switch(value)
-    if found is None:
-        raise AnsibleFilterError(f"{name}: expected true or false, found '{value}'.")
-    return found
+from ..plugin_utils.decisions.switch import switch
 
 
 class FilterModule:

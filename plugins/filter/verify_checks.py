@@ -46,14 +46,7 @@ _value:
   elements: str
 """
 
-import time
-
-from ..plugin_utils.report import checks as _checks
-from ..plugin_utils.report import model
-
-
-def verify_checks(nodes: dict, facts: dict, usage: dict, checks: list[dict]) -> list[str]:
-    return [str(finding) for finding in _checks.findings(checks, model.build(nodes, facts, usage, (), (), time.time()))]
+from ..plugin_utils.decisions.verify_checks import verify_checks
 
 
 class FilterModule:

@@ -10,10 +10,10 @@ import base64
 import os
 from typing import Any
 
-from ...filter.backup_definitions import backup_definitions
-from ...filter.backup_plan import backup_plan
-from ...filter.backup_stagger import backup_stagger
 from ...module_utils.core.effects import Change
+from ..decisions.backup_definitions import backup_definitions
+from ..decisions.backup_plan import backup_plan
+from ..decisions.backup_stagger import backup_stagger
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 

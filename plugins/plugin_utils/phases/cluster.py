@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ...filter.cluster_plan import cluster_plan
 from ...module_utils.core.effects import Change
+from ..decisions.cluster_plan import cluster_plan
 from . import gate
 from .context import LAST, READ, Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work

@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 
 from ansible.parsing.dataloader import DataLoader
 
-from ..validation.inventory import plain
+from ..validation.raw import plain
 from ..validation.values import Values
 
 # The result of a module, or its options

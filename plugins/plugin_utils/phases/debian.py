@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...filter.host_findings import host_findings
 from ...module_utils.core.effects import Change
+from ..decisions.host_findings import host_findings
 from .context import LAST, Host
 from .model import Call, Problem, Work
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from ...filter.guest_items import guest_items
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.wording import changes_in
+from ..decisions.guest_items import guest_items
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 

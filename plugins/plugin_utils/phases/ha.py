@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ...filter.ha_fencing import ha_fencing
+from ..decisions.ha_fencing import ha_fencing
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 

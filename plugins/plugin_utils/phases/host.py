@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ...filter.host_upgrade_due import host_upgrade_due
 from ...module_utils.core.effects import Change
+from ..decisions.host_upgrade_due import host_upgrade_due
 from . import debian, ha
 from .context import Data, Host
 from .debian import PVE

@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ...filter.network_pings import network_pings
 from ...module_utils.core.effects import Change
+from ..decisions.network_pings import network_pings
 from . import gate
 from .context import LAST, Data, Host
 from .model import Call, Phase, Work

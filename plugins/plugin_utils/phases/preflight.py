@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ...filter.preflight_targets import preflight_targets
-from ..validation.inventory import plain
+from ..decisions.preflight_targets import preflight_targets
+from ..validation.raw import plain
 from .context import Host
 from .model import Call, Phase, Work
 

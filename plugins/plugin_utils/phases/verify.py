@@ -9,12 +9,12 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ...filter.ceph_findings import ceph_findings
-from ...filter.plan_page import plan_page
-from ...filter.report import report
-from ...filter.verify_checks import verify_checks
-from ...filter.verify_findings import verify_findings
-from ...filter.verify_summary import verify_summary
+from ..decisions.ceph_findings import ceph_findings
+from ..decisions.plan_summary import plan_summary
+from ..decisions.report import report
+from ..decisions.verify_checks import verify_checks
+from ..decisions.verify_findings import verify_findings
+from ..decisions.verify_summary import verify_summary
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Work
 
@@ -130,7 +130,7 @@ def verdict(host: Host) -> Work:
 
 @REPORT.step("ansible.builtin.copy", reads=True)
 def files(host: Host) -> Work:
-    changes = plan_page([one for one in host.result("__pve_plan").get("lines", ()) if one["kind"] == "change"])
+    changes = plan_summary([one for one in host.result("__pve_plan").get("lines", ()) if one["kind"] == "change"])
     # Ansible would take the directory of the playbook
     for path in (Path(name).expanduser().resolve() for name in host.values["pve_report_files"]):
         previous = path.read_text(errors="replace") if path.is_file() else ""

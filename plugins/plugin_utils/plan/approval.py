@@ -14,7 +14,7 @@ from ...module_utils.core.errors import InputError
 from ..phases import guest, guest_system
 from ..phases.context import Host
 from ..phases.registry import STEPS
-from ..validation.inventory import plain
+from ..validation.raw import plain
 from .lines import Line, complete
 from .page import page
 

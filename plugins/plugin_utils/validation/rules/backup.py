@@ -11,11 +11,11 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ....filter.backup_stagger import backup_stagger
 from ....module_utils.core.findings import Finding, did_you_mean, listed
 from ....module_utils.core.kinds import option_name
 from ....module_utils.resources.file_systems import MOUNTS
 from ... import backups
+from ...decisions.backup_stagger import backup_stagger
 from ...findings import Place
 from ...switches import read_switch
 from ..inventory import Host, Inventory

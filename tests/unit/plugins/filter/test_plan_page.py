@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.baremetal.proxmox.plugins.filter.plan_page import LEGEND, plan_page
+from ansible_collections.baremetal.proxmox.plugins.filter.plan_page import plan_page
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.plan_summary import LEGEND
 
 
 def change(host: str, what: str, *effects: str, step: str = "host", kind: str = "change") -> dict[str, Any]:

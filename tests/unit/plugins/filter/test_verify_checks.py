@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.verify_checks import verify_checks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.verify_checks import verify_checks
 
 from .test_report import guest, rack
 

@@ -10,12 +10,12 @@ import os
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.ceph_findings import ceph_findings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import mgr_modules
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Maintenance, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health, ceph_mgr_module, ceph_mon
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.ceph_findings import ceph_findings
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter import cephs
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World, quorum

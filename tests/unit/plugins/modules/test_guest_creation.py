@@ -5,7 +5,7 @@
 """New guests get the built-in defaults, also if their creation is interrupted."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import ISO, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import ERP, IMAGE, WEB, Node
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_vm import FOREIGN, from_esxi

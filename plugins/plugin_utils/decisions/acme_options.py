@@ -1,0 +1,27 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Convert ACME domains to node options. The filter acme_options documents the arguments."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+
+from ...module_utils.resources.datacenter import ACME_DOMAINS
+
+
+def acme_options(domains: Sequence[Mapping[str, Any]], account: str = "default") -> dict[str, Any]:
+    """Without domains, the account is removed as well."""
+    if len(domains) > len(ACME_DOMAINS):
+        raise AnsibleFilterError(
+            f"pve_certificate_domains: expected at most {len(ACME_DOMAINS)} domains, found {len(domains)}."
+        )
+    rows: list[dict[str, Any] | None] = [
+        {name: one[name] for name in ("domain", "plugin", "alias") if one.get(name)} for one in domains
+    ]
+    rows += [None] * (len(ACME_DOMAINS) - len(rows))
+    return {"acme": {"account": account} if domains else None, **dict(zip(ACME_DOMAINS, rows, strict=True))}

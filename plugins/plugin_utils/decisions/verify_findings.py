@@ -1,0 +1,210 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check the health of a running cluster. The filter verify_findings documents the arguments."""
+
+from __future__ import annotations
+
+from ...module_utils.core.findings import Finding
+
+# can be disabled if HA or the firewall is not used; all other services have to run on every node
+OPTIONAL = {"pve-firewall", "pve-ha-crm", "pve-ha-lrm"}
+# of the data or the metadata of an LVM-thin pool, in percent. Guests get I/O errors at 100.
+THIN_POOL_FULL = 90
+UNITS = {"lrm": "pve-ha-lrm", "master": "pve-ha-crm"}
+
+
+def _cluster(cluster: dict, cluster_name: str, names: dict[str, str]) -> list[str]:
+    if not cluster["member"] or cluster["name"] != cluster_name:
+        other = f", but in '{cluster['name']}'" if cluster["name"] else ""
+        return [f"not in the cluster '{cluster_name}'{other}"]
+    problems = []
+    if not cluster["quorate"]:
+        votes = cluster["votes"]
+        reason = (
+            "corosync is not running" if votes["total"] is None else f"{votes['total']} of {votes['expected']} votes"
+        )
+        problems.append(f"no quorum ({reason})")
+    if not cluster["writable"]:
+        problems.append("/etc/pve is read-only")
+    online = {node["name"]: node["online"] for node in cluster["nodes"]}
+    problems += [
+        f"{name} is {'offline' if name in online else 'not in the cluster'}"
+        for name in sorted({*names.values(), *online})
+        if not online.get(name)
+    ]
+    node_ids = {node["nodeid"]: node["name"] for node in cluster["nodes"]}
+    problems += [
+        f"corosync link {link['number']} ({link['address']}) to {node_ids.get(peer['nodeid'], peer['nodeid'])} is disconnected"
+        for link in cluster["links"]
+        for peer in link["peers"]
+        if not peer["connected"]
+    ]
+    return problems + _qdevice(cluster)
+
+
+def _qdevice(cluster: dict) -> list[str]:
+    """States from corosync-quorumtool(8): NR not registered; A or NA alive; V or NV casting its vote."""
+    qdevice = cluster["qdevice"]
+    if not qdevice:
+        return []
+    if qdevice["state"] == "NR":
+        return [
+            f"not registered with the QDevice, which has {qdevice['votes']} of {cluster['votes']['expected']} votes."
+            " Start corosync-qdevice on this node, or remove the QDevice and set it up again (pvecm qdevice)"
+        ]
+    if not qdevice["state"].startswith("A,V"):
+        return ["the QDevice does not vote. Check its QNetd host (corosync-qdevice-tool -s)"]
+    return []
+
+
+def _node(node: dict) -> list[str]:
+    problems = [
+        f"service {service} is not running ({state})"
+        for service, state in node["services"].items()
+        if state not in ("active", "reloading") and not (service in OPTIONAL and service in node["disabled"])
+    ]
+    problems += [
+        f"storage {storage['storage']} is inactive" + (f": {storage['error']}" if storage.get("error") else "")
+        for storage in node["storage"]
+        if storage["enabled"] and not storage["active"]
+    ]
+    problems += [
+        f"SDN zone {zone['zone']} is in state {zone['status']}" + (f": {zone['error']}" if zone["error"] else "")
+        for zone in node["sdn"]
+        if zone["status"] != "available"
+    ]
+    problems += [f"replication job {job['id']} failed: {job['error']}" for job in node["replication"] if job["error"]]
+    problems += [
+        f"file system {one['path']} is {'read-only' if one['read_only'] else 'full'}"
+        for one in node["filesystems"]
+        if one["read_only"] or one["free"] * 100 < one["size"] or one["free_inodes"] == 0
+    ]
+    problems += _disks(node)
+    api = node["api"]
+    problems += [
+        f"certificate {name} has expired. Renew it" + (" (pvecm updatecerts --force)" if name == "pve-ssl.pem" else "")
+        for name, days in api["certificates"].items()
+        if days < 0
+    ]
+    if not api["answers"]:
+        problems.append("the API does not answer on port 8006" + (f": {api['error']}" if api["error"] else ""))
+    elif api["error"]:
+        problems.append(f"API call failed: {api['error']}")
+    return problems
+
+
+def _disks(node: dict) -> list[str]:
+    problems = [f"SMART predicts the failure of {disk}. Replace the disk" for disk in node["failing_disks"]]
+    for pool in node["thin_pools"]:
+        for kind, hint in (
+            ("data", "Delete or move disks of guests, or extend it (lvextend)"),
+            ("metadata", f"Extend it (lvextend --poolmetadatasize +1G {pool['pool']})"),
+        ):
+            used = pool[f"{kind}_percent"]
+            if used >= THIN_POOL_FULL:
+                problems.append(f"{kind} of the LVM-thin pool {pool['pool']} is {used:.0f}% full. {hint}")
+    for pool in node["zfs"]:
+        problems += [f"ZFS pool {pool['pool']}: {problem}" for problem in _pool(pool)]
+    return problems
+
+
+def _pool(pool: dict) -> list[str]:
+    """States from zpoolconcepts(7). A disk that is being replaced is not listed."""
+    problems = []
+    for disk in pool["disks"]:
+        if disk["state"] != "ONLINE":
+            reason = f" ({disk['reason']})" if disk["reason"] else ""
+            hint = "To replace it, put the new disk in its place in pve_storage_local"
+            problems.append(f"{disk['disk']} is {disk['state']}{reason}. {hint}")
+        elif disk["errors"]:
+            hint = f"Check its cable and SMART data, then run 'zpool clear {pool['pool']}'"
+            problems.append(f"{disk['disk']} had {disk['errors']} errors. {hint}")
+    if pool["errors"]:
+        hint = f"Restore the files that 'zpool status -v {pool['pool']}' lists, then scrub the pool"
+        problems.append(f"{pool['errors'].partition(',')[0]}. {hint}")
+    # a pool without a failed disk is degraded while a new disk does not have all data
+    if not problems and pool["state"] not in ("ONLINE", "DEGRADED"):
+        problems.append(f"state {pool['state']}. Check 'zpool status {pool['pool']}'")
+    return problems
+
+
+def _ha(nodes: dict, wanted: list[str]) -> list[Finding]:
+    """HA belongs to the cluster, so the first node with an API is enough. States from PVE/HA/Manager.pm."""
+    host, node = next(((host, node) for host, node in nodes.items() if node and node["api"]["answers"]), (None, None))
+    if node is None:
+        return []
+    states = {guest["sid"]: guest for guest in node["ha"]}
+    problems = [f"{sid} is not an HA resource" for sid in wanted if sid not in states]
+    problems += [
+        f"HA resource {sid} on {guest['node']} is in state {guest['state']}"
+        for sid, guest in states.items()
+        if guest["state"] in ("error", "fence", "freeze", "recovery")
+    ]
+    if node.get("ha_disarmed"):
+        problems.append(
+            "HA is disarmed, and recovers no guests. After an interrupted run, run site.yml or network.yml again."
+            " Otherwise, run 'ha-manager crm-command arm-ha'"
+        )
+    disabled = {one["hostname"] for one in nodes.values() if one and UNITS["lrm"] in one["disabled"]}
+    return [Finding("", problem, host=host) for problem in problems] + _ha_managers(node, disabled)
+
+
+def _ha_managers(node: dict, disabled: set[str]) -> list[Finding]:
+    """States from PVE/API2/HA/Status.pm.
+
+    It also lists removed nodes, and those with a disabled LRM. Offline nodes have their own finding.
+    """
+    online = {one["name"] for one in node["cluster"]["nodes"] if one["online"]}
+    # without managed guests there is no master, and the LRM of a new node may not have reported yet
+    managed = any(guest["state"] not in ("queued", "ignored", "deleting") for guest in node["ha"])
+    return [
+        Finding(
+            "",
+            f"{UNITS[one['role']]} is in state '{one['state']}'",
+            f"Check journalctl -u {UNITS[one['role']]}",
+            one["node"],
+        )
+        for one in node["ha_managers"]
+        if one["node"] in online
+        and one["state"].startswith(("old timestamp", "detected time drift", "unable to read", "lost_agent_lock"))
+        and (
+            managed
+            or (one["role"] == "lrm" and one["node"] not in disabled and not one["state"].startswith("unable to read"))
+        )
+    ]
+
+
+def _unread(result: dict) -> str:
+    if timeout := result.get("timedout"):
+        return (
+            f"no answer within {timeout['period']} s. The SSH login or a file system hangs. If it is /etc/pve, restart"
+            " pve-cluster"
+        )
+    if result.get("failed") and not result.get("unreachable"):
+        return result["msg"]
+    return "unreachable over SSH"
+
+
+def verify_findings(
+    nodes: dict, cluster_name: str, ha_guests: list[str] | None = None, results: dict | None = None
+) -> list[str]:
+    findings = []
+    names = {host: node["hostname"] for host, node in nodes.items() if node}
+    for host, node in nodes.items():
+        if not node:
+            problems = [_unread((results or {}).get(host) or {})]
+        elif not node["proxmox"]["installed"]:
+            problems = ["Proxmox VE is not installed"]
+        else:
+            problems = (_cluster(node["cluster"], cluster_name, names) if cluster_name else []) + _node(node)
+        findings += [Finding("", problem, host=host) for problem in problems]
+    findings += _ha(nodes, ha_guests or [])
+    releases = {
+        host: node["proxmox"]["release"] for host, node in nodes.items() if node and node["proxmox"]["installed"]
+    }
+    if len({(release or "").split(".")[0] for release in releases.values()}) > 1:
+        found = ", ".join(f"{host} {release}" for host, release in releases.items())
+        findings.append(Finding("", f"the nodes have different major releases of Proxmox VE: {found}"))
+    return [str(finding) for finding in findings]
