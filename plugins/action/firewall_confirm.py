@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ..plugin_utils.untrusted_results import WithoutFacts
+from ..plugin_utils.common.untrusted_results import WithoutFacts
 
 MODULE = "baremetal.proxmox.firewall_confirm"
 PAUSE = 1

@@ -13,9 +13,9 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.core.errors import ProxmoxError
 from ..module_utils.core.findings import Invalid
-from ..plugin_utils.guest_items import Site, absent, reserved, used
-from ..plugin_utils.netbox import NetBox
-from ..plugin_utils.reservations import Reservations
+from ..plugin_utils.guests.items import Site, absent, reserved, used
+from ..plugin_utils.guests.netbox import NetBox
+from ..plugin_utils.guests.reservations import Reservations
 from ..plugin_utils.validation.raw import plain
 
 NETBOX = {

@@ -23,8 +23,8 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.core.parsers import tidied
 from ..module_utils.node.files import write
-from ..plugin_utils import install_server
-from ..plugin_utils.install_answer import answer, problems
+from ..plugin_utils.install import server as install_server
+from ..plugin_utils.install.answer import answer, problems
 from ..plugin_utils.validation.forms import converted
 from ..plugin_utils.validation.raw import plain
 from ..plugin_utils.validation.specs import meaning

@@ -11,7 +11,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils import awx
+from ..plugin_utils.common import awx
 
 SPEC = {
     "known_hosts": {"type": "path", "required": True},

@@ -13,8 +13,8 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.node.files import write
-from ..plugin_utils import inventory_files as inventory
-from ..plugin_utils import new_inventory
+from ..plugin_utils.gather import inventory_files as inventory
+from ..plugin_utils.gather import new_inventory
 from ..plugin_utils.validation.raw import plain
 
 SPEC = {

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from ansible.plugins.action.normal import ActionModule as Normal
 
-from ..plugin_utils.runs import PartOfRun
-from ..plugin_utils.untrusted_results import WithoutFacts
+from ..plugin_utils.common.runs import PartOfRun
+from ..plugin_utils.common.untrusted_results import WithoutFacts
 
 
 class ActionModule(WithoutFacts, PartOfRun, Normal):

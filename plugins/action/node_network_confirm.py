@@ -15,7 +15,7 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ..plugin_utils.untrusted_results import WithoutFacts
+from ..plugin_utils.common.untrusted_results import WithoutFacts
 
 MODULE = "baremetal.proxmox.node_network_confirm"
 # seconds for the rollback after the time limit

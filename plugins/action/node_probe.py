@@ -9,7 +9,7 @@ import time
 from collections.abc import Sequence
 from typing import Any
 
-from ..plugin_utils.untrusted_results import WithoutFacts
+from ..plugin_utils.common.untrusted_results import WithoutFacts
 
 Sample = tuple[float, float, float]
 

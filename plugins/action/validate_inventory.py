@@ -14,7 +14,7 @@ from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
 from ..module_utils.core import deprecated
-from ..plugin_utils import awx, ip
+from ..plugin_utils.common import awx, ip
 from ..plugin_utils.validation.validate import PREFIXES, Source, validate
 
 SPEC = {

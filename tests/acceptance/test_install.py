@@ -20,7 +20,7 @@ import pytest
 import redfish
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.bmc import Bmc
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils import install_server
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import server as install_server
 from fileserver import FileServer
 
 ROOT = Path(__file__).parents[2]

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils import awx
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import awx
 from site_playbook import ROOT, Play
 
 PLAYBOOK = """

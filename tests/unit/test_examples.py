@@ -13,7 +13,7 @@ import documentation
 import pytest
 import selfsigned
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils import new_inventory
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import new_inventory
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.preflight import racks
 from site_playbook import Play
 from validate_in_process import judge

@@ -13,8 +13,8 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from .. import key_files
-from ..backups import Storage
+from ..storage import key_files
+from ..storage.backups import Storage
 from .backup_plan import fingerprints, read
 
 

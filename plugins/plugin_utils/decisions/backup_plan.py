@@ -10,7 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from .. import awx, backups, key_files
+from ..common import awx
+from ..storage import backups, key_files
 
 
 def backup_plan(

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
-from .. import ceph_networks, ceph_release
+from ..storage import ceph_networks, ceph_release
 from .switch import switch
 
 VARIABLES = {"mons": "pve_ceph_mons", "mgrs": "pve_ceph_mgrs", "mds": "pve_ceph_mds", "rgw": "pve_ceph_rgw"}

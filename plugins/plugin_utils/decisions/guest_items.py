@@ -13,7 +13,7 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
 
-from ..guest_items import Site, describe
+from ..guests.items import Site, describe
 
 
 def guest_items(

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...module_utils.core.findings import Finding, did_you_mean
-from ..findings import Place
+from ..common.findings import Place
 
 FAIL, WARN, OFF = "fail", "warn", "off"
 LEVELS = (FAIL, WARN, OFF)

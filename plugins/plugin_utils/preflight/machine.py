@@ -11,7 +11,7 @@ from typing import Any
 
 from ...module_utils.ceph.osd.disk_safety import possible_leftovers
 from ...module_utils.core.findings import Finding
-from ..switches import read_switch
+from ..common.switches import read_switch
 from .limits import GIB, Machine, number
 
 # The rest is reserved for firmware, the kernel image and the crash kernel

@@ -17,7 +17,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.findings import Finding, did_you_mean
-from ..findings import looks_secret
+from ..common.findings import looks_secret
 
 # the loader in C is ten times as fast, but not available everywhere
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)

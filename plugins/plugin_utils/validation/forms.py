@@ -19,7 +19,7 @@ from ...module_utils.core.findings import Invalid
 from ...module_utils.core.parsers import GIB, read_address, read_bytes, read_keys, read_list, read_mac, tidied
 from ...module_utils.network.interfaces.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
-from .. import guest_items
+from ..guests import items as guest_items
 from .files import ambiguities
 from .raw import plain, survey
 

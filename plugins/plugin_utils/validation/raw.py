@@ -14,7 +14,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ...module_utils.core.findings import Invalid
-from ..findings import looks_secret
+from ..common.findings import looks_secret
 
 # Limits of one variable (docs/values.md)
 MOST_ITEMS, MOST_VALUES, DEEPEST = 50_000, 2_000_000, 32

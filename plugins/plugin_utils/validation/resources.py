@@ -26,7 +26,7 @@ from ...module_utils.resources.guests.common import ManagedGuest
 from ...module_utils.resources.guests.images import GuestImage
 from ...module_utils.resources.jobs import BackupJob
 from ...module_utils.resources.storage import Storage
-from ..findings import Place, missing_reference
+from ..common.findings import Place, missing_reference
 from .inventory import Host, Inventory
 from .specs import NOTHING, Checker
 

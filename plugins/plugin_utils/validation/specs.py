@@ -22,7 +22,7 @@ from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils.core.findings import Finding, did_you_mean, nearest
 from ...module_utils.core.parsers import read_bool, read_choice, read_int, read_list
-from ..findings import Place, listed, looks_secret
+from ..common.findings import Place, listed, looks_secret
 
 Options = Mapping[str, Mapping[str, Any]]
 Load = Callable[[str], Any]

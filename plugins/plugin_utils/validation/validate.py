@@ -13,8 +13,8 @@ from typing import Any
 
 from ...module_utils.core.deprecated import VARIABLES
 from ...module_utils.core.findings import Finding, did_you_mean
-from .. import ip
-from ..findings import sentences
+from ..common import ip
+from ..common.findings import sentences
 from ..preflight.limits import Rules
 from . import renamed, resources
 from .files import ambiguous, orphans

@@ -20,7 +20,7 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils.core.errors import Refused
 from ...module_utils.core.findings import Finding, Invalid
 from ...module_utils.core.masking import masked
-from ..findings import HIDDEN, Place, looks_secret
+from ..common.findings import HIDDEN, Place, looks_secret
 from .forms import converted
 from .raw import Survey, plain, secrets, survey, without
 from .specs import NOTHING, Checker, load_specs, nullable, summary

@@ -13,8 +13,8 @@ from ....module_utils.core.findings import Finding, did_you_mean, missing
 from ....module_utils.core.kinds import SET
 from ....module_utils.resources.access.common import ROOT
 from ....module_utils.resources.access.users import PRIVILEGES, ROLES
-from ...findings import Place, listed
-from ...switches import read_switch
+from ...common.findings import Place, listed
+from ...common.switches import read_switch
 from ..inventory import Host, Inventory
 
 

@@ -14,8 +14,8 @@ from ....module_utils.core.findings import Finding
 from ....module_utils.network.interfaces.checks import check_interfaces
 from ....module_utils.network.interfaces.options import INTERFACE
 from ....module_utils.node.interfaces import terms
-from ...findings import Place, listed, missing_reference
-from ...ip import address, network, reserved
+from ...common.findings import Place, listed, missing_reference
+from ...common.ip import address, network, reserved
 from ..inventory import Host, Inventory
 from ..specs import Checker
 from .networks import VARIABLE, Network

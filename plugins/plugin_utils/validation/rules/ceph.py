@@ -15,9 +15,10 @@ from ....module_utils.ceph.osd import options
 from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.resources.ceph.flags import FLAGS
 from ....module_utils.resources.ceph.pools import CODING
-from ... import ceph_networks, ip
-from ...findings import Place, listed, missing_reference
-from ...ip import network
+from ...common import ip
+from ...common.findings import Place, listed, missing_reference
+from ...common.ip import network
+from ...storage import ceph_networks
 from ..inventory import Host, Inventory
 from . import addresses
 from .networks import CIDR

@@ -17,7 +17,7 @@ from ....module_utils.core.findings import Finding
 from ....module_utils.node import pem
 from ....module_utils.resources.acme import AcmeAccount, AcmePlugin
 from ....module_utils.resources.datacenter import ACME_DOMAINS
-from ...findings import Place
+from ...common.findings import Place
 from ..inventory import Host, Inventory
 from ..resources import missing
 

@@ -13,8 +13,8 @@ from typing import Any
 from ....module_utils.core import identifiers
 from ....module_utils.core.findings import Finding
 from ....module_utils.node.interfaces.terms import name_list
-from ...findings import Place, listed, missing_reference, show
-from ...ip import address
+from ...common.findings import Place, listed, missing_reference, show
+from ...common.ip import address
 from .. import resources
 from ..inventory import Host, Inventory
 from . import addresses, ceph

@@ -16,7 +16,7 @@ from typing import Any
 from ....module_utils.core.findings import Finding
 from ....module_utils.resources.ha import affinity
 from ....module_utils.resources.ha import placement as ha_placement
-from ...findings import Place, missing_reference
+from ...common.findings import Place, missing_reference
 from ..inventory import Host, Inventory
 
 GUESTS, PLACEMENT, POLICY = "pve_ha_guests", "pve_ha_placement", "pve_ha_shutdown_policy"

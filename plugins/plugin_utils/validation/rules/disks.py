@@ -12,8 +12,8 @@ from dataclasses import replace
 from ....module_utils.core.findings import Finding
 from ....module_utils.resources import luns
 from ....module_utils.resources.file_systems import CLASSES, FileSystem, check
-from ... import disk_claims
-from ...findings import Place
+from ...common.findings import Place
+from ...storage import disk_claims
 from ..inventory import Host, Inventory
 
 

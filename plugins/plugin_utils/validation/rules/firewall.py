@@ -12,8 +12,8 @@ from typing import Any
 from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.resources.firewall.reachability import API, MANAGED, SSH, means
 from ....module_utils.resources.firewall.rules import MACROS, Rule, read_rule
-from ...findings import Place
-from ...switches import read_switch
+from ...common.findings import Place
+from ...common.switches import read_switch
 from ..inventory import Host, Inventory
 
 STATE = "pve_firewall_state"

@@ -13,11 +13,11 @@ from typing import Any
 
 from ....module_utils.core.findings import Finding, listed
 from ....module_utils.resources.guests.common import ManagedGuest
-from ...findings import Place
-from ...guest_items import EVERY, KINDS, VARIABLE, Described, Site, describe
-from ...guest_systems import VARIABLE as PAIRS
-from ...ip import address as ip_address
-from ...ip import network
+from ...common.findings import Place
+from ...common.ip import address as ip_address
+from ...common.ip import network
+from ...guests.items import EVERY, KINDS, VARIABLE, Described, Site, describe
+from ...guests.systems import VARIABLE as PAIRS
 from ..inventory import Host, Inventory
 from ..resources import judge, readable
 from .addresses import missing_bridge, uses

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
-from ... import install_answer
+from ...install import answer as install_answer
 from ..inventory import Host, Inventory
 
 BMC = "pve_install_bmc_address"

@@ -13,8 +13,8 @@ from typing import Any
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.network.interfaces.checks import MTU
-from ... import ip
-from ...findings import Place
+from ...common import ip
+from ...common.findings import Place
 from ..specs import NOTHING, Checker
 
 VARIABLE = "pve_networks"

@@ -13,7 +13,7 @@ from dataclasses import replace
 from ....module_utils.core.findings import Finding
 from ....module_utils.resources.sdn import checks
 from ....module_utils.resources.sdn.objects import Controller, Subnet, Vnet, Zone
-from ...findings import Place, listed
+from ...common.findings import Place, listed
 from ..inventory import Inventory
 from ..resources import readable
 from . import addresses

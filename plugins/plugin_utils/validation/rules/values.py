@@ -16,7 +16,7 @@ from ....module_utils.core.errors import InputError
 from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.network.interfaces.checks import MTU
 from ....module_utils.node import boot, kernel_settings, settings
-from ...ip import address
+from ...common.ip import address
 from ...report.checks import problem as query_problem
 from ..inventory import Inventory
 

@@ -19,7 +19,7 @@ import installer
 import pytest
 from ansible.errors import AnsibleActionFail
 from ansible_collections.baremetal.proxmox.plugins.action import install_answer as action
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils import install_server
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import server as install_server
 
 Offer = Callable[..., str]
 VARIABLES = {

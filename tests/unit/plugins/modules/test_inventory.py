@@ -26,7 +26,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaGroup, HaResource, HaRule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn import reloads
 from ansible_collections.baremetal.proxmox.plugins.modules import inventory_info
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils import inventory_files as files
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files as files
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.raw import plain
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Finding, nearest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.findings import (
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.findings import (
     Place,
     missing_reference,
     sentences,

@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install_answer import answer, disk_filter, problems
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install_server import toml
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install.answer import answer, disk_filter, problems
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install.server import toml
 
 HOST: dict[str, Any] = {
     "pve_host_name": "pve1",

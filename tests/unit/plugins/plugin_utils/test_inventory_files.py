@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils import inventory_files as files
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files as files
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.raw import plain
 
 

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils import new_inventory
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.new_inventory import Machine, Unusable
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import new_inventory
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.new_inventory import Machine, Unusable
 
 from .preflight import racks
 

@@ -17,7 +17,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import loc
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import PATH, Holder, Record, Step
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils import runs
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import runs
 
 FORK = multiprocessing.get_context("fork")
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.findings import Place
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.findings import Place
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.specs import NOTHING, Checker
 
 LINKS = {

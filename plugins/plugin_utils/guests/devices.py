@@ -10,8 +10,8 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..module_utils.core.kinds import parse_property_string
-from ..module_utils.resources.guests.hardware import free_drive
+from ...module_utils.core.kinds import parse_property_string
+from ...module_utils.resources.guests.hardware import free_drive
 
 Item = dict[str, Any]
 # The keys of an entry that describe its first network interface

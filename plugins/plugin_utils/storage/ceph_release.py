@@ -10,8 +10,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ..module_utils.core.findings import Finding, listed
-from ..module_utils.node import ceph_releases as releases
+from ...module_utils.core.findings import Finding, listed
+from ...module_utils.node import ceph_releases as releases
 
 # The Proxmox VE that a new machine gets
 _CURRENT = {"bookworm": "8.4", "trixie": "9.2"}

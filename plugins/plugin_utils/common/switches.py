@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..module_utils.core.parsers import read_bool
+from ...module_utils.core.parsers import read_bool
 
 
 def read_switch(value: object) -> bool | None:

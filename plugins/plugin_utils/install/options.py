@@ -15,8 +15,8 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from ..module_utils.core import identifiers
-from ..module_utils.core.findings import Finding, did_you_mean, listed
+from ...module_utils.core import identifiers
+from ...module_utils.core.findings import Finding, did_you_mean, listed
 
 VARIABLE = "pve_install_answer"
 # ISO 3166-1

@@ -15,7 +15,7 @@ from ansible.errors import AnsibleError, AnsibleFilterError
 from ansible.parsing.vault import is_encrypted
 from jinja2 import pass_environment
 
-from . import awx
+from ..common import awx
 
 if TYPE_CHECKING:
     from jinja2 import Environment

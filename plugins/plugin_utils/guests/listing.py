@@ -19,8 +19,8 @@ from ipaddress import IPv4Address, IPv6Address, ip_address
 from itertools import groupby
 from typing import Any
 
-from ..module_utils.api.client import Client
-from ..module_utils.core.errors import ProxmoxError
+from ...module_utils.api.client import Client
+from ...module_utils.core.errors import ProxmoxError
 
 Row = dict[str, Any]
 # {reason: VMIDs}

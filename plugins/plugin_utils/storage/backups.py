@@ -14,11 +14,12 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils.core.findings import Finding
-from ..module_utils.core.kinds import PRUNE, option_name
-from . import awx, key_files
-from .findings import Place, missing_reference
-from .switches import read_switch
+from ...module_utils.core.findings import Finding
+from ...module_utils.core.kinds import PRUNE, option_name
+from ..common import awx
+from ..common.findings import Place, missing_reference
+from ..common.switches import read_switch
+from . import key_files
 
 STORAGES = "pve_backup_storages"
 # datastore.rs: only the second role may prune

@@ -17,11 +17,11 @@ from typing import Any
 
 from jinja2 import Environment, StrictUndefined
 
-from ..module_utils.core import identifiers
-from . import ip
+from ...module_utils.core import identifiers
+from ..common import ip
+from ..preflight import report
+from ..preflight.limits import Machine as Hardware
 from .inventory_files import dump
-from .preflight import report
-from .preflight.limits import Machine as Hardware
 
 _INTERFACE = re.compile(r"[A-Za-z0-9_.-]{1,15}")
 _DISK = re.compile(r"/dev/disk/by-id/[A-Za-z0-9_.:=+-]+")

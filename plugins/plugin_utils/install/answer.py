@@ -16,10 +16,10 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.core.findings import Finding
-from ..module_utils.node.interfaces import terms
-from .install_options import option_problems, section
-from .ip import address, network
+from ...module_utils.core.findings import Finding
+from ...module_utils.node.interfaces import terms
+from ..common.ip import address, network
+from .options import option_problems, section
 
 VARIABLES = (
     "pve_host_name", "pve_host_domain", "pve_host_address", "pve_networks", "pve_network_interfaces",

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
-from ..module_utils.core.findings import Finding, did_you_mean
+from ...module_utils.core.findings import Finding, did_you_mean
 
 HIDDEN = "a hidden value"
 # If all hosts have a finding, they are listed up to this number

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..module_utils.core.findings import Finding, Invalid, expected, missing
-from . import ip
+from ...module_utils.core.findings import Finding, Invalid, expected, missing
+from ..common import ip
 
 VARIABLE = "pve_guest_pairs"
 

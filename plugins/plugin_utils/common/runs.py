@@ -19,7 +19,7 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.lease.identity import VARIABLE, Run
+from ...module_utils.lease.identity import VARIABLE, Run
 
 # The modules that take the lock
 GATED = {

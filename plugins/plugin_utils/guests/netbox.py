@@ -15,7 +15,7 @@ from urllib.parse import urlencode
 from ansible.module_utils.urls import ConnectionError as NoConnection
 from ansible.module_utils.urls import Request
 
-from ..module_utils.core.errors import ApiError, ConnectionLost, InputError
+from ...module_utils.core.errors import ApiError, ConnectionLost, InputError
 
 Row = dict[str, Any]
 

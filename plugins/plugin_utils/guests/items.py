@@ -12,19 +12,19 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
-from ..module_utils.core.findings import Finding, Invalid, did_you_mean, expected, listed, missing
-from ..module_utils.core.kinds import BOOL, LIST, TAGS, option_name
-from ..module_utils.core.parsers import read_mebibytes, tidied
-from ..module_utils.resources.guests.common import ManagedGuest
-from ..module_utils.resources.guests.container import Container
-from ..module_utils.resources.guests.fields import ADDRESSING
-from ..module_utils.resources.guests.images import content_type
-from ..module_utils.resources.guests.vm import VirtualMachine
-from . import ip
-from .guest_devices import NETWORK, Devices
-from .guest_systems import System, join
-from .guest_templates import Templates
-from .switches import read_switch
+from ...module_utils.core.findings import Finding, Invalid, did_you_mean, expected, listed, missing
+from ...module_utils.core.kinds import BOOL, LIST, TAGS, option_name
+from ...module_utils.core.parsers import read_mebibytes, tidied
+from ...module_utils.resources.guests.common import ManagedGuest
+from ...module_utils.resources.guests.container import Container
+from ...module_utils.resources.guests.fields import ADDRESSING
+from ...module_utils.resources.guests.images import content_type
+from ...module_utils.resources.guests.vm import VirtualMachine
+from ..common import ip
+from ..common.switches import read_switch
+from .devices import NETWORK, Devices
+from .systems import System, join
+from .templates import Templates
 
 VARIABLE = "pve_guests"
 # The key in C(pve_guest_storages) for guests with any tag or none

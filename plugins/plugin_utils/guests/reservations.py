@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Any
 
-from ..module_utils.core.errors import InputError
-from ..module_utils.core.findings import listed
+from ...module_utils.core.errors import InputError
+from ...module_utils.core.findings import listed
 from .netbox import NetBox, Row
 
 if TYPE_CHECKING:

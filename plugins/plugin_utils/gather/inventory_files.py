@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from ..module_utils.gather import resources
+from ...module_utils.gather import resources
 
 # Variables of the connection, which no host reports
 CONNECTION = (
