@@ -14,7 +14,6 @@ from ...module_utils.core import deprecated
 from ...module_utils.core.findings import Finding, did_you_mean
 from ...module_utils.resources.all import RESOURCES
 from ..common.findings import Place, looks_secret
-from .raw import plain as plain
 from .specs import Specs
 from .values import Shared, Values, without_secrets
 
