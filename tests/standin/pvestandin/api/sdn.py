@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import network_sdn, paths, pvefiles, sdn, tasks
+from .. import network_sdn, paths, pvefiles, registry, sdn, tasks
 from ..dispatch import Call, answer
 from ..errors import Failure
 from ..registry import Context, endpoint
@@ -58,6 +58,8 @@ def apply(ctx: Context, params: dict[str, Any]) -> str:
 
 def reload_all() -> None:
     """The task succeeds whatever becomes of the nodes: what failed is in its log."""
+    # a worker has only imported this file
+    registry.load()
     for node in pvefiles.node_names():
         print(f"{node}: reloading network config")
         try:
