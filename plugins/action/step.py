@@ -60,7 +60,8 @@ class ActionModule(ActionBase):
 
     def _make(self, step: Step, call: Call, variables: dict[str, Any]) -> Data:
         if not step.module or (self._task.check_mode and not step.checkable):
-            return {"changed": bool(call.changes)}
+            shown = {"msg": [f"would {one}" for one in call.changes or ()], "_ansible_verbose_always": True}
+            return {"changed": True, **shown} if call.changes else {}
         own = "." not in step.module
         task = self._task.copy()
         task.action = f"baremetal.proxmox.{step.module}" if own else step.module

@@ -15,7 +15,7 @@ def test_old_variables_and_results(node, tmp_path):
     }
     secret = "{{ hostvars.localhost.pve_access_tokens_made.secrets['root@pam!old'] }}"
     tasks = [
-        {"ansible.builtin.import_role": {"name": "baremetal.proxmox.pve_ceph", "tasks_from": "variables"}},
+        {"ansible.builtin.import_role": {"name": "baremetal.proxmox.pve_ceph", "tasks_from": "health"}},
         {"ansible.builtin.assert": {"that": "pve_ceph_settings == pve_ceph_config"}},
         {"ansible.builtin.copy": {"content": secret, "dest": str(tmp_path / "secret")}, "no_log": True},
     ]

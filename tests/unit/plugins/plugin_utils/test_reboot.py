@@ -1,0 +1,53 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""When the phase host reboots a machine. The containers of the rack have no kernel to switch."""
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+
+DEBIAN = {"running": "6.12.1-amd64", "proxmox": False, "installed_proxmox": ["6.17.2-pve"]}
+KERNEL, SETTING = "reboot into the Proxmox kernel", "reboot for cmdline"
+
+
+def step(name, policy="fresh", installed=False, member=False, pending=(), kernel=DEBIAN, check=False):
+    node = {"proxmox": {"installed": installed}, "unfinished": {"install": False, "kernel": False}, "container": False}
+    node |= {"kernel": DEBIAN, "cluster": {"member": member}, "guests": 0, "packages": {}}
+    variables = {
+        "inventory_hostname": "pve1",
+        "ansible_play_hosts": ["pve1"],
+        "pve_host_reboot": policy,
+        "__pve_read": {"node": node},
+        "__pve_result": {"skipped": True} if check else {"node": {"kernel": kernel}},
+        "__pve_host_settings": {"reboot_required": list(pending)},
+    }
+    return task(Run(variables, DataLoader(), check_mode=check), f"reboot.{name}")
+
+
+@pytest.mark.parametrize("check", [False, True])
+@pytest.mark.parametrize(
+    ("state", "reboots"),
+    [
+        ({}, [[KERNEL]]),
+        ({"pending": ["cmdline"]}, [[SETTING, KERNEL]]),
+        ({"policy": "never", "pending": ["cmdline"]}, []),
+        ({"installed": True}, []),
+        ({"installed": True, "member": True, "pending": ["cmdline"]}, []),
+        ({"installed": True, "member": True, "policy": "always"}, [[KERNEL]]),
+    ],
+)
+def test_one_reboot_covers_all_reasons(state, reboots, check):
+    assert [list(map(str, call.changes)) for call in step("node", check=check, **state).calls] == reboots
+    checked = step("check", check=check, **state)
+    assert (checked.problems, bool(checked.notes)) == ([], "pending" in state and not reboots)
+
+
+def test_debian_kernel_goes_only_from_a_new_node_that_has_booted_the_other():
+    assert "None is installed" in step("check", kernel={**DEBIAN, "installed_proxmox": []}).problems[0]
+    assert "booted the kernel 6.12.1-amd64 instead of 6.17.2-pve" in step("booted").problems[0]
+    assert step("booted", kernel={**DEBIAN, "proxmox": True}).problems == []
+    assert "linux-image-6.*" in step("debian_kernel").calls[0].arguments["name"]
+    assert step("debian_kernel", policy="never").calls == step("debian_kernel", "always", installed=True).calls == []
