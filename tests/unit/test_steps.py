@@ -40,7 +40,7 @@ def walk(path, entries=None):
         assert "roles" not in entry
         action = next((key for key in entry if "." in key), "")
         if action.endswith(("_playbook", "_tasks")):
-            yield from walk(path.parent / entry[action])
+            yield from walk(path.parent / (entry[action] if isinstance(entry[action], str) else entry[action]["file"]))
         elif action.endswith("_role"):
             role, file = entry[action]["name"].rpartition(".")[2], entry[action].get("tasks_from", "main")
             # an early start of what its phase does

@@ -23,11 +23,15 @@
 
     # One include per host, so that a node that fails stops the run
     - name: Change cluster members one at a time
-      ansible.builtin.include_tasks: member.yml
+      ansible.builtin.include_tasks:
+        file: member.yml
+        # Not on the include itself: the hosts would take turns in the order of their answers, and the pings rely on this one
+        apply:
+          when: inventory_hostname == __pve_turn
       loop: "{{ ansible_play_hosts }}"
       loop_control:
         loop_var: __pve_turn
-      when: inventory_hostname == __pve_turn and lookup('baremetal.proxmox.due', 'network.in_turn')
+      when: lookup('baremetal.proxmox.due', 'network.in_turn')
   always:
     - name: Arm HA and unlock the cluster
       baremetal.proxmox.step: {name: network.unlock}

@@ -12,7 +12,7 @@ import yaml
 
 COLLECTION = Path(__file__).resolve().parents[4]
 # these ask no machine
-ON_THE_CONTROLLER = {
+ON_THE_CONTROLLER = {"step",
     "guest_address", "install_answer", "install_check", "inventory_files", "preflight_verdict", "validate_inventory",
 }  # fmt: skip
 

@@ -41,6 +41,7 @@ def arguments(*members: str, artifact: str = "", rack: tuple[str, ...] = ()) -> 
         "probe": "probe",
         "ceph_fsids": [],
         "artifact": artifact,
+        "brief": False,
     }
 
 
