@@ -8,3 +8,5 @@ bugfixes:
   - node_network - refuses to remove an address that corosync or Ceph uses.
   - pve_network - raising the MTU of a running cluster is no longer rolled back.
   - cluster - a host name in ``corosync.conf`` equals the address that it resolves to.
+  - node_network - a change is rolled back if a device refuses its MTU.
+  - pve_network - cluster members change in the order of the inventory.

@@ -96,8 +96,11 @@ def test_mtu_changes(site: Site, mtu):
         sizes = [re.findall(r"mtu: (\d+)", site.run(node, ["corosync-cfgtool", "-n"])) for node in site.nodes]
         return all(found and all(mtu - 200 < int(size) < mtu for size in found) for found in sizes)
 
+    # ifupdown2 sets the MTU through /sys, which is read-only in a container
+    variables = nic(CLUSTER, mtu=mtu, post_up=[f"ip link set dev {NIC} mtu {mtu}"])
     with quorum_log(site) as log:
-        site.converge(*extra(nic(CLUSTER, mtu=mtu)), playbook="network.yml")
+        run = site.converge(*extra(variables), playbook="network.yml")
+        assert re.findall(r"^changed: \[(\w+)", run.output, re.MULTILINE) == site.nodes
         processes.wait_until(adopted, 180, f"corosync uses MTU {mtu}", "see corosync-cfgtool -n")
         site.run("pve1", ["sh", "-ec", "head -c 100000 /dev/urandom > /etc/pve/large; rm /etc/pve/large"])
     log.assert_quorate(*site.nodes, members=3)

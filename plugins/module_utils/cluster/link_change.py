@@ -57,7 +57,7 @@ class LinkChange:
         steps = list(versions(self.conf, wanted, self._original))
         for step in steps:
             self._check(step)
-        write(self._machine.path(ORIGINAL), self._original.text)
+        write(self._machine.path(ORIGINAL), self._original.text, 0o600)
         try:
             for step in steps:
                 self._step(step)

@@ -147,6 +147,13 @@ class Guard:
             hook = re.match(r"(\S+): (pre-up|up|post-up) ", line.partition("warning: ")[2])
             if (found and found.group(1) == "error") or (hook and new.get(hook.group(1), {}).get("listed")):
                 raise Failed(f"ifreload failed: {line.strip()}")
+            # the first node of a cluster has nobody to ping with a larger MTU
+            write_error = re.search(r"writing to file /sys/class/net/([^/]+)/mtu", line)
+            wanted = new.get(write_error[1], {}) if write_error else {}
+            if write_error and wanted.get("listed") and wanted.get("mtu"):
+                shown = run("ip", "link", "show", "dev", write_error[1]).stdout
+                if f" mtu {wanted['mtu']} " not in shown:
+                    raise Failed(f"{write_error[1]} did not get its MTU {wanted['mtu']}: {line.strip()}")
 
     def _missing(self, config: dict[str, Any]) -> None:
         there = addresses()

@@ -64,6 +64,8 @@ def summary(items: Mapping[str, Mapping[str, Any]], listed: Iterable[str]) -> di
             },
         )
         device["listed"] = name.partition(":")[0] in wanted
+        if item["mtu"] and ":" not in name:
+            device["mtu"] = item["mtu"]
         device["addresses"] += item["addresses"]
         device["dhcp"] += [version for version, key in ((4, "method"), (6, "method6")) if item[key] == "dhcp"]
         device["gateways"] += [item[key] for key in ("gateway", "gateway6") if item[key]]

@@ -29,11 +29,15 @@
 
     # One include per host, so that a node that fails stops the run
     - name: Change cluster members one at a time
-      ansible.builtin.include_tasks: member.yml
+      ansible.builtin.include_tasks:
+        file: member.yml
+        # Not on the include itself: the hosts would take turns in the order of their answers, and the pings rely on this one
+        apply:
+          when: inventory_hostname == __pve_network_turn
       loop: "{{ ansible_play_hosts }}"
       loop_control:
         loop_var: __pve_network_turn
-      when: inventory_hostname == __pve_network_turn and __pve_network_due and __pve_network_member
+      when: __pve_network_due and __pve_network_member
   always:
     # Also without a change, because a killed run may have left HA disarmed
     - name: Arm HA and unlock the cluster

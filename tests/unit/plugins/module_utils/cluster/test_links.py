@@ -65,8 +65,10 @@ class Cluster(commands.Cli):
     def networks(self):
         return {n: int(one.split(".")[2]) if "." in one else 1 for n, one in self.running.nodes["pve1"].links.items()}
 
-    def write(self, path, text):
-        files.write(path, text)
+    def write(self, path, text, mode=None):
+        # pmxcfs refuses any other mode there
+        assert path.parent.name != "priv" or mode == 0o600
+        files.write(path, text, mode)
         if path == self.file and not self.slow:
             assert (path.parent / "priv/lock/file-corosync_conf").is_dir()
             self.reload()

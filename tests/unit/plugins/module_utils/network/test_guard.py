@@ -283,3 +283,12 @@ def test_a_name_that_cannot_be_had_is_taken_back(world: World, monkeypatch: Any)
     assert world.now()["state"] == "rolled_back"
     assert world.now()["reason"].startswith("eno1 could not be renamed to nic0")
     assert "ip link set dev bmtmp0 name eno1" in world.calls
+
+
+@pytest.mark.parametrize(("actual", "state"), [(1500, "rolled_back"), (9000, "applied")])
+def test_mtu_that_the_device_refuses_rolls_back(world: World, actual: int, state: str) -> None:
+    world.transaction["new"] = {"interfaces": {"eno1": device(mtu=9000)}}
+    world.answers["unshare"] = (0, "warning: error while writing to file /sys/class/net/eno1/mtu: [Errno 22]\n")
+    world.answers["ip link show dev eno1"] = (0, f"2: eno1: <UP> mtu {actual} qdisc mq")
+    world.guard().apply()
+    assert world.now()["state"] == state
