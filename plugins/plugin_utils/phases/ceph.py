@@ -43,7 +43,7 @@ def ahead(host: Host) -> bool:
     """Whether the installation starts in the background, while the cluster is created."""
     seen = host.result(SEEN).get("node")
     due = seen and not seen["packages"]["ceph-mds"] and described(host) and host.run.reaches(PHASE.name)
-    return bool(due and ceph_cluster.release(host).certain)
+    return bool(due and ceph_cluster.release(host, ahead=True).certain)
 
 
 @PHASE.step("node_info", reads=True)

@@ -26,12 +26,16 @@ def satellites(host: Host) -> list[str]:
     return [] if host.run.limited else [name for name in names if name not in values["pve_ceph_members"]]
 
 
+def _seen(host: Host) -> dict[str, Any]:
+    return {name: host.run.host(name).result(SEEN).get("node", {}) for name in host.values["pve_ceph_members"]}
+
+
 @cached
 def nodes(host: Host) -> dict[str, Any]:
     """By inventory name. Empty for members that did not answer. Ahead of the phase, only the comparison has read them."""
     members = [host.run.host(name) for name in host.values["pve_ceph_members"]]
     if host.run.background:
-        return {one.name: one.result(SEEN).get("node", {}) for one in members}
+        return _seen(host)
     outside = [] if host.run.planning else [host.run.host(name) for name in satellites(host)]
     return {one.name: one.node for one in members} | {one.name: one.node for one in outside if one.node}
 
@@ -56,8 +60,12 @@ def plan(host: Host) -> Data:
     return dict(found)
 
 
-def release(host: Host) -> Choice:
-    return choose(nodes(host), host.values.get("pve_ceph_release"), host.values.get("pve_ceph_repository_url"))
+def release(host: Host, *, ahead: bool = False) -> Choice:
+    return choose(
+        _seen(host) if ahead else nodes(host),
+        host.values.get("pve_ceph_release"),
+        host.values.get("pve_ceph_repository_url"),
+    )
 
 
 def url(host: Host, name: str) -> str:
