@@ -78,6 +78,6 @@ def test_a_place_that_cannot_be_written_to(monkeypatch: pytest.MonkeyPatch, tmp_
 @pytest.mark.parametrize(("brief", "listed"), [(False, {"pve1", "pve2"}), (True, {"pve2"})])
 def test_brief_result_lists_the_hardware_of_new_hosts_only(monkeypatch, brief, listed):
     rack = Rack()
-    rack.facts["pve1"]["proxmox"] |= {"installed": True, "version": "9.2.1", "release": "9.2"}
+    rack.facts["pve2"]["proxmox"] = {"installed": False, "version": None, "release": None}
     result = run(monkeypatch, {**arguments("pve1", "pve2"), "brief": brief}, hosts(rack))
     assert {line.split()[0] for line in result["lines"] if line.split()[1] in ("disk", "NIC")} == listed
