@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from cluster_under_test import cluster, extra, quorum_log
 from site_under_test import kill
-from test_upgrade import OUTDATE, guests, outdate
+from test_upgrade import OUTDATE, guests
 
 RECORD = "/etc/pve/priv/baremetal-proxmox.json"
 # inventories/rack has more than this cluster
@@ -19,6 +19,8 @@ PLAIN = extra({"pve_verify_ha_guests": ["vm:110"], "pve_verify_checks": []})
 @pytest.fixture(scope="module")
 def site():
     with cluster("gate-test") as made:
+        # as if the disks of the guests were on all nodes
+        made.run("pve1", ["pvesm", "set", "local", "--shared", "1"])
         if "vm:110" not in made.run("pve1", ["pvesh", "get", "/cluster/ha/resources"]):
             made.run("pve1", ["pvesh", "create", "/cluster/ha/resources", "--sid", "vm:110"])
         if guests(made)[111][1] != "running":
@@ -49,7 +51,9 @@ def boots(site):
 
 @pytest.mark.parametrize("attempt", range(5))
 def test_two_upgrades_in_the_same_second(site, attempt):
-    outdate(site)
+    outdated = site.nodes[1:] if attempt else site.nodes
+    for node in outdated:
+        site.run(node, ["python3", "-c", OUTDATE])
     home, before = guests(site), boots(site)
     with quorum_log(site) as log, ThreadPoolExecutor() as pool:
         runs = pool.map(lambda _number: site.play(*PLAIN, playbook="upgrade.yml"), range(2))
@@ -58,7 +62,7 @@ def test_two_upgrades_in_the_same_second(site, attempt):
     assert loser.code != 0
     assert "The cluster is held by root@" in loser.output
     assert set(loser.changed.values()) == {0}
-    assert not before & boots(site)
+    assert len(boots(site) - before) == len(outdated)
     # with two nodes down, none has quorum; a sampler skips a second now and then
     quorate = {one.second for samples in log.samples.values() for one in samples if one.quorate}
     assert [second for second in range(log.start, log.end) if not {second, second + 1} & quorate] == []
