@@ -17,7 +17,8 @@
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
       when: >-
-        not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'resources', 'release', 'node_options', 'firewall')
+        not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'resources',
+                   'release', 'node_options', 'firewall')
       tags: [always]
 
     - name: Validate the inventory
