@@ -115,7 +115,7 @@ def test_killed_upgrade_is_completed(site, task, condition):
 )
 def test_killed_network_change_is_completed(site, task, condition):
     comment = f"changed at {time.time():.0f}"
-    bridge = {"name": "vmbr9", "type": "bridge", "comment": comment}
+    bridge = {"name": "vmbr9", "type": "bridge", "comments": comment}
     change = extra(
         {"pve_network_interfaces": [bridge], "pve_network_state": "merged", "pve_network_confirm_timeout": 30}
     )
