@@ -134,7 +134,7 @@ def test_deliberate_drain_outlasts_an_upgrade(site):
     home = guests(site)
     assert site.module("pve1", "node_maintenance", reason="new fans")["changed"]
     drained = guests(site)
-    assert "new fans" in site.module("pve2", "node_maintenance")["msg"]
+    assert "new fans" in site.module("pve2", "node_maintenance", state="present")["msg"]
     site.run("pve1", ["python3", "-c", OUTDATE])
     site.converge(*PLAIN, playbook="upgrade.yml")
     assert guests(site) == drained != home

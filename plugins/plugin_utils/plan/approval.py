@@ -89,7 +89,7 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
                 return True
             if (place in founded and not now["new"]) or (now["host"] in systems and now["action"] != SET_UP):
                 return True
-        return any(_covers(one, now) for key in {now["subject"], now["change"]} for one in by_subject.get(key, ()))
+        return any(_covers(one, now) for key in (now["subject"], now["change"]) for one in by_subject.get(key, ()))
 
     return [one for one in lines if not allowed(one)]
 
