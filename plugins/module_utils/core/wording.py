@@ -50,7 +50,8 @@ def _with_values(change: Change, entry: Mapping[str, Any]) -> Change:
         details = {key: value for key, value in entry.items() if key not in ("action", "item")}
         return replace(change, effects=effects_of(entry), new=details)
     before, after = entry.sides
-    name = str(before.get("name") or after.get("name") or "") if "vmid" in {**before, **after} else ""
+    known = {**after, **before}
+    name = str(known.get("name") or known.get("hostname") or "") if "vmid" in known else ""
     old, new = _differing(before, after)
     return replace(change, effects=entry.effects, old=old, new=new, name=name)
 
@@ -72,7 +73,8 @@ def _of_diff(result: Mapping[str, Any], header: str | None = None) -> tuple[Valu
         if isinstance(before, str) and isinstance(after, str):
             lines = list(difflib.unified_diff(before.splitlines(), after.splitlines(), n=0))[2:]
             lines = [_LOGIN.sub("://********@", line) for line in lines]
-            before, after = ({name: [line[1:].strip() for line in lines if line[0] == sign]} for sign in "-+")
+            gone, come = ([line[1:].strip() for line in lines if line[0] == sign] for sign in "-+")
+            before, after = {name: gone} if before else {}, {name: come}
         if isinstance(before, Mapping) and isinstance(after, Mapping):
             for side, values in zip((old, new), _differing(before, after), strict=True):
                 side.update(values)

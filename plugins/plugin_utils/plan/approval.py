@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -24,6 +25,8 @@ ARTIFACT = "proxmox_plan"
 SET_UP = "set up"
 # What an interrupted run leaves to the next one
 _RESUMING = ("finish", "complete", "arm")
+# The installation adds and disables it
+_ADDED_SOURCE = re.compile(r"/etc/apt/sources\.list\.d/(pve|pbs)-enterprise\.(list|sources)")
 _CREATING = ("create", "recreate", "join", "add")
 
 
@@ -87,8 +90,12 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
         if now["kind"] == "change" and not now["effects"]:
             if now["action"] == "arm" or (now["action"] in _RESUMING and now["host"] in begun):
                 return True
-            if (place in founded and not now["new"]) or (now["host"] in systems and now["action"] != SET_UP):
+            if now["host"] in systems and now["action"] != SET_UP:
                 return True
+            if place in founded and (not now["new"] or _ADDED_SOURCE.fullmatch(now["subject"])):
+                return True
+            # the packages have brought their own versions of files
+            now = {**now, "old": {}} if place in founded and now["action"] == "change" else now
         return any(_covers(one, now) for key in (now["subject"], now["change"]) for one in by_subject.get(key, ()))
 
     return [one for one in lines if not allowed(one)]

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from ansible.errors import AnsibleError
 
-from ...module_utils.core.effects import Change
+from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
 from ..phases import guest, guest_system, registry, resources
 from ..phases.context import SEEN, Data, Host, Run
@@ -169,7 +169,21 @@ def collect(run: Run) -> list[Line]:
         lines += _of_host(run.host(name), next(iter(registry.STEPS.values())), "problem")
     if guests(run.own) and (first := _first(run)):
         lines += _of_guests(first, list(lines))
-    return sorted(lines, key=lambda one: registry.POSITION[one["id"]])
+    return list(_with_conversions(sorted(lines, key=lambda one: registry.POSITION[one["id"]])))
+
+
+def _with_conversions(lines: list[Line]) -> Iterator[Line]:
+    """In check mode, a new template does not exist when its phase comes. In the run, it is a running guest by then."""
+    created = {one["subject"] for one in lines if (one["id"], one["action"]) == ("resources.cluster", "create")}
+    for one in lines:
+        if (one["id"], one["action"]) == ("templates.finish", "create") and one["subject"] in created:
+            new = {"running": False, "template": True}
+            change = Change(
+                "update", one["subject"], (DESTROYS, INTERRUPTS), {"running": True}, new, tuple(new), one["name"]
+            )
+            yield line(registry.STEPS[one["id"]], one["host"], change)
+        else:
+            yield one
 
 
 def _of_host(host: Host, step: Step, kind: Kind) -> list[Line]:

@@ -45,10 +45,10 @@ def _mark(one: Line) -> str:
 
 def _row(one: Line) -> Iterator[str]:
     details = list(_details(one))
-    title = one["subject"] if details and one["action"] in ("update", "change") else one["change"]
+    title = one["subject"] if details and one["action"] == "update" else one["change"]
     title += f" ({one['name']})" if one["name"] else ""
     effects = f"  ({', '.join(one['effects'])})" if one["effects"] else ""
-    if details and len(title) <= SUBJECT - 4:
+    if details and len(title) <= SUBJECT - 4 and not details[0].startswith(("- ", "+ ")):
         first, indent = f"{_mark(one)} {title}".ljust(SUBJECT), " " * SUBJECT
         details[0] += effects
     else:
@@ -77,7 +77,8 @@ def _differences(
 ) -> Iterator[str]:
     for key in dict.fromkeys([*old, *new]):
         before, after = old.get(key), new.get(key)
-        if before == after:
+        # a new file would fill the page
+        if before == after or (key.startswith("/") and key not in old):
             continue
         if isinstance(before, dict) and isinstance(after, dict):
             yield from _differences(before, after, f"{path}{key}.")

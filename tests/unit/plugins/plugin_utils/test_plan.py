@@ -12,7 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, tasks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import complete, line, remark
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.schedule import Schedule
@@ -71,6 +71,18 @@ NEW = vm("create", new={"memory": 2, "running": True})
 )
 def test_approval_covers_the_same_change_or_a_part_of_it(approved, now, passes):
     assert approval.unapproved([now], [approved]) == ([] if passes else [now])
+
+
+def test_installation_covers_the_repository_that_its_packages_add():
+    approved = [line(STEPS["host.install"], "pve1", Change("install", "Proxmox VE"))]
+    files = [f"/etc/apt/sources.list.d/{name}.sources" for name in ("pve-enterprise", "vendor")]
+    now = [line(STEPS["host.repositories"], "pve1", Change("change", one, new={one: ["Enabled: no"]})) for one in files]
+    assert approval.unapproved(now, approved) == now[1:]
+
+
+def test_new_template_is_created_once_and_then_converted():
+    lines = comparison._with_conversions([NEW, {**NEW, "id": "templates.finish"}])
+    assert [one["change"] for one in lines] == ["create vm 200", "update vm 200: running, template"]
 
 
 @pytest.mark.parametrize("text", [None, "", "{}", "[1]", '[{"host": "pve1"}]'])
