@@ -39,6 +39,8 @@ def changes_in(result: Mapping[str, Any], module: str = "") -> Iterator[Change]:
     elif module == "node_network":
         yield from (Change("install", name) for name in result.get("missing_packages") or ())
         yield Change("change", "the network", (INTERRUPTS,), *_of_diff(result))
+    elif module == "ceph_upgrade":
+        yield from (Change("", str(one)) for one in listed or ())
     elif isinstance(listed, list):
         yield from (_with_values(_change(one, module), one) for one in listed if isinstance(one, Mapping) and one)
     else:
