@@ -44,6 +44,7 @@ class ActionModule(ActionBase):
         hostvars = variables["hostvars"]
         extra = load_extra_vars(self._loader)
         of_play = {name: variables[name] for name in self._task.get_play().vars} if partial else {}
+        limited = "ansible_limit" in variables and bool(extra)
         verdict = validate(
             Source(
                 pattern=arguments["pattern"],
@@ -54,6 +55,7 @@ class ActionModule(ActionBase):
                 loader=self._loader,
                 extra={*extra, *of_play},
                 partial=partial,
+                left_out=set(arguments["hosts"]) - set(variables["ansible_play_hosts_all"]) if limited else (),
                 arguments=context.CLIARGS.get("extra_vars") or (),
                 skipped=variables.get("ansible_skip_tags") or (),
                 prefixes=arguments["prefixes"],

@@ -26,3 +26,11 @@ def test_hosts_go_through_a_play_together(play: dict) -> None:
 def test_guests_without_packages_and_pairs_cost_nothing(play: Play) -> None:
     run = play(PLAYBOOKS.parent / "tests" / "inventories" / "good" / "bonds.yml", playbook="guest_system.yml")
     assert (run.code, run.connected, "WARNING" in run.output) == (0, False, False), run.output
+
+
+@pytest.mark.parametrize("limit", [("--limit", "pve1"), ()])
+def test_extra_variables_for_one_host_need_a_limit(play: Play, tmp_path: Path, limit: tuple) -> None:
+    (tmp_path / "hosts").write_text("[pve]\npve1 ansible_host=192.0.2.11\npve2 ansible_host=192.0.2.12\n")
+    given = '{"pve_network_interfaces": [{"name": "eno1", "addresses": ["192.0.2.11/24"]}]}'
+    run = play(tmp_path / "hosts", *limit, "-e", given, playbook="network.yml")
+    assert run.connected == bool(limit), run.output

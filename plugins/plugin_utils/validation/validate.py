@@ -70,6 +70,8 @@ class Source:
     prefixes: Sequence[str] = PREFIXES
     omit: Any = None
     partial: bool = False
+    # hosts that --limit leaves out
+    left_out: Collection[str] = ()
     arguments: Sequence[str] = ()
 
 
@@ -127,11 +129,14 @@ def validate(source: Source) -> Verdict:
 
 def _of_given(source: Source, findings: Sequence[Finding]) -> Iterator[Finding]:
     """What counts for a single phase. The phase itself refuses a variable that it needs and cannot read."""
+    # with --limit, -e may give one host its own values, which the others only seem to have
+    others = set(source.left_out) if SPECS.options.keys() & set(source.extra) else set()
     for one in findings:
+        elsewhere = bool(others & {one.host, *re.findall(r"[\w.-]*\w", one.problem)})
         variable = re.split(r"[.\[]", one.path)[0]
         if variable in SPECS.options and variable not in source.variables.get(one.host, SPECS.options):
             continue
-        yield replace(one, warning=True) if one.pending else one
+        yield replace(one, warning=True) if one.pending or elsewhere else one
 
 
 def _servers(source: Source) -> list[str]:
