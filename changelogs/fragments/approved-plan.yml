@@ -8,4 +8,4 @@ minor_changes:
   - A failed task lists what it had already changed.
 bugfixes:
   - plan.yml - includes certificates, and the packages and shared addresses inside guests.
-  - The playbook of a single phase validates the inventory.
+  - The playbook of a single phase validates the inventory. ``--skip-tags validate`` turns that off.

@@ -170,7 +170,8 @@ def _references(inventory: Inventory, host: Host, resource: Resource, item: Want
         where = Place(host.name, item.finding(one.option, "").path)
         if one.resource is Node:
             if one.name not in nodes:
-                yield missing_reference(where, "node", one.name, sorted(nodes))
+                # the inventory of a single phase may list only some of the nodes
+                yield replace(missing_reference(where, "node", one.name, sorted(nodes)), pending=True)
         elif one.resource is not Storage or one.name not in local:
             yield from missing(host, where, one.resource(), one.name)
 

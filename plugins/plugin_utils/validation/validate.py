@@ -136,7 +136,9 @@ def _of_given(source: Source, findings: Sequence[Finding]) -> Iterator[Finding]:
         variable = re.split(r"[.\[]", one.path)[0]
         if variable in SPECS.options and variable not in source.variables.get(one.host, SPECS.options):
             continue
-        yield replace(one, warning=True) if one.pending or elsewhere else one
+        # only the phase host needs it to be the node's own address, and checks that itself
+        lenient = one.pending or elsewhere or variable == "ansible_host"
+        yield replace(one, warning=True) if lenient else one
 
 
 def _servers(source: Source) -> list[str]:

@@ -34,7 +34,7 @@ def placement(inventory: Inventory) -> Iterator[Finding]:
             place = Place(host.name, f"{PLACEMENT}[{one.get('name') or index}].nodes")
             for name in (str(node).partition(":")[0] for node in one.get("nodes") or ()):
                 if name not in nodes:
-                    yield missing_reference(place, "node", name, nodes)
+                    yield replace(missing_reference(place, "node", name, nodes), pending=True)
         # the list of guests has its own findings
         once = list({str(one.get("sid")): one for one in guests if isinstance(one, Mapping)}.values())
         findings = list(ha_placement.placement_findings(entries, once))
@@ -48,10 +48,11 @@ def _conflicts(host: Host, items: list[dict[str, Any]], nodes: list[str]) -> Ite
     """Rules that are valid on their own, but conflict."""
     rules = [one for one in map(affinity.rule, items) if one]
     seen: set[str] = set()
-    for name, problem in (*affinity.too_few_nodes(rules, nodes), *affinity.conflicts(rules)):
+    crowded = list(affinity.too_few_nodes(rules, nodes))
+    for name, problem in (*crowded, *affinity.conflicts(rules)):
         # one finding for all entries that a problem is about
         if problem not in seen:
-            yield Place(host.name, f"{PLACEMENT}[{name}]").finding(problem)
+            yield Finding(f"{PLACEMENT}[{name}]", problem, host=host.name, pending=(name, problem) in crowded)
         seen.add(problem)
 
 
