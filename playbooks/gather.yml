@@ -16,5 +16,8 @@
     pve_gather_groups:
       pve: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
       pbs: "{{ query('ansible.builtin.inventory_hostnames', pbs_hosts | default('pbs' if 'pbs' in groups else 'all:!all')) }}"
-  roles:
-    - role: baremetal.proxmox.pve_gather
+  tasks:
+    - name: Read the hosts and write the inventory
+      ansible.builtin.import_role:
+        name: baremetal.proxmox.pve_gather
+        rolespec_validate: false

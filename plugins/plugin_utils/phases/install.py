@@ -2,12 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""playbooks/install.yml: which machines are installed, and what their answer files are made from."""
+"""playbooks/install.yml: Proxmox's installer, booted through the BMC of a machine without an operating system."""
 
 from __future__ import annotations
 
-from .context import Data, Host
-from .model import Phase
+import os
+from pathlib import Path
+
+from ...module_utils.core.effects import Change
+from ...module_utils.core.errors import InputError
+from .context import LAST, Data, Host
+from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("install")
 _FOUND = "__pve_install_found"
@@ -20,19 +25,169 @@ _ANSWERS = (
 )
 
 
-@PHASE.decision
-def variables(host: Host) -> Data:
-    return {name: host.values.get(name, "") for name in _ANSWERS}
+def _path(host: Host, name: str) -> Path:
+    """On the controller. Without its known hosts, a node that is off would count as a bare machine."""
+    text = host.values[f"pve_install_{name}"]
+    if not text.strip():
+        raise InputError(f"{host.name}: pve_install_{name}: expected a path, found an empty text.")
+    return Path(os.path.expanduser(os.path.expandvars(text))).absolute()
 
 
-@PHASE.decision
-def again(host: Host) -> bool:
+def _file(host: Host, kind: str) -> Path:
+    return _path(host, "directory") / f"{host.name}.{kind}"
+
+
+def _image(host: Host) -> str:
+    """The URL for the BMCs. Empty until the image is prepared."""
+    file = _path(host, "directory") / "url"
+    return str(host.values.get("pve_install_media") or (file.read_text().strip() if file.exists() else ""))
+
+
+def _bmc(host: Host, **options: object) -> Data:
+    names = {
+        name: f"pve_install_bmc_{name}" for name in ("address", "username", "password", "validate_certs", "ca_path")
+    }
+    return {**host.values.pick(serial="pve_install_serial", **names), **options}
+
+
+def _answer(host: Host, **options: object) -> Call:
+    return Call({"host": host.name, "directory": str(_path(host, "directory")), **options}, ())
+
+
+def _again(host: Host) -> bool:
     return bool(host.values["pve_install_reinstall"] and host.values.get("pve_allow_reinstall"))
 
 
-@PHASE.decision
-def system(host: Host) -> str:
+def _system(host: Host) -> str:
     """Why the machine may have one. A node that is off may be unknown to this controller, but not to its cluster."""
     answers = (host.run.host(name).result(_FOUND) for name in host.run.variables["ansible_play_hosts_all"])
     known = any(host.values["pve_host_name"] in one.get("members", ()) for one in answers)
     return str(host.result(_FOUND).get("system") or ("its cluster knows it" if known else ""))
+
+
+@PHASE.decision
+def has_bmc(host: Host) -> bool:
+    return "pve_install_bmc_address" in host.values
+
+
+@PHASE.decision
+def wanted(host: Host) -> bool:
+    return bool(host.result(_FOUND).get("install") and (_again(host) or not _system(host)))
+
+
+@PHASE.decision
+def reported(host: Host) -> bool:
+    """Whether the installer has finished, so that only the first start is missing."""
+    return _file(host, "report").exists()
+
+
+@PHASE.step("install_check", reads=True)
+def survey(host: Host) -> Work:
+    if not reported(host):
+        state = {"interrupted": _file(host, "asked").exists(), "reinstall": _again(host)}
+        yield Call({"known_hosts": str(_path(host, "known_hosts")), **state})
+
+
+@PHASE.step(reads=True)
+def spared(host: Host) -> Work:
+    if (reason := _system(host)) not in ("", "it answers on SSH") and not _again(host):
+        yield Note(
+            f"{host.name} is left alone, because it may have an operating system: {reason}."
+            " To install it again, set pve_install_reinstall and run with -e pve_allow_reinstall=true."
+        )
+
+
+@PHASE.step("bmc", reads=True)
+def machine(host: Host) -> Work:
+    """In check mode. Reports a wrong address, password or serial number before anything is changed."""
+    yield Call(_bmc(host, media=image) if (image := _image(host)) else _bmc(host))
+
+
+@PHASE.step(reads=True)
+def check(host: Host) -> Work:
+    """Only our own image proves an interrupted installation."""
+    found = host.result(LAST)
+    if not (_again(host) or found["machine"]["power"] == "off" or found["already_inserted"]):
+        yield Problem(
+            f"{host.name} is on, but does not answer on SSH, so it may have an operating system."
+            " If it has none, turn it off and run the playbook again."
+        )
+    elif not (host.values.get("pve_install_iso") or _image(host)):
+        yield Problem(f"{host.name}: pve_install_iso: required: the ISO image of Proxmox VE on the controller.")
+    elif host.run.check_mode:
+        disks = " and ".join(host.values.get("pve_install_disks", ())) or "selected disks"
+        yield Note(f"Would install {host.name} on {disks}")
+
+
+@PHASE.step("install_answer")
+def offer(host: Host) -> Work:
+    server = host.values.pick(image="pve_install_iso", address="pve_install_address", port="pve_install_port")
+    yield _answer(host, variables={name: host.values.get(name, "") for name in _ANSWERS}, **server)
+
+
+@PHASE.step("bmc")
+def boot(host: Host) -> Work:
+    yield Call(_bmc(host, power="off"), [Change("turn off", host.name)])
+    yield Call(_bmc(host, media=_image(host), boot="cd", power="on"), [Change("boot", "the installer")])
+
+
+@PHASE.step("ansible.builtin.wait_for", reads=True)
+def asked(host: Host) -> Work:
+    seconds = host.values["pve_install_boot_timeout"]
+    message = (
+        f"{host.name}: the installer has not asked for its answer file within {seconds} s. The console shows whether the"
+        f" machine has booted the image, got an address by DHCP, and reaches {host.result(LAST)['url']}. Machines with other"
+        f" serial numbers or MAC addresses are in {_path(host, 'directory')}/strangers. Run the playbook again to start over."
+    )
+    yield Call({"path": str(_file(host, "asked")), "timeout": seconds, "msg": message})
+
+
+@PHASE.step("ansible.builtin.wait_for", reads=True)
+def ended(host: Host) -> Work:
+    seconds = host.values["pve_install_timeout"]
+    message = (
+        f"{host.name}: the installation has not ended within {seconds} s. The console shows where it stopped."
+        " Run the playbook again to start over."
+    )
+    yield Call({"path": str(_file(host, "report")), "timeout": seconds, "msg": message})
+
+
+@PHASE.step("install_answer")
+def withdrawal(host: Host) -> Work:
+    yield _answer(host, state="withdrawn")
+
+
+@PHASE.step(reads=True)
+def ssh_name(host: Host) -> Work:
+    """In a delegated task, Ansible fills in missing connection variables with those of the controller."""
+    address, port = host.values.get("ansible_host", host.name), int(host.values.get("ansible_port", 22))
+    yield Call(returns={"known_as": address if port == 22 else f"[{address}]:{port}"})
+
+
+@PHASE.step("ansible.builtin.known_hosts")
+def trust(host: Host) -> Work:
+    name, key = host.result(LAST)["known_as"], _file(host, "report").read_text().strip()
+    options = {"path": str(_path(host, "known_hosts")), "name": name, "key": f"{name} {key}"}
+    yield Call(options, [Change("trust", f"the SSH host key of {name}")])
+
+
+@PHASE.step("bmc", reads=True)
+def media(host: Host) -> Work:
+    yield Call(_bmc(host))
+
+
+@PHASE.step("bmc")
+def start(host: Host) -> Work:
+    wait = {} if host.result(LAST)["machine"]["media"] is None else {"wait_for": "off"}
+    options = _bmc(host, eject=True, power="on", timeout=host.values["pve_install_boot_timeout"], **wait)
+    yield Call(options, [Change("start", "the installed system")])
+
+
+@PHASE.step("ansible.builtin.wait_for_connection", reads=True)
+def started(host: Host) -> Work:
+    yield Call(host.values.pick(timeout="pve_install_boot_timeout"))
+
+
+@PHASE.step("install_answer", checkable=False)
+def cleanup(host: Host) -> Work:
+    yield _answer(host, state="absent")

@@ -15,6 +15,7 @@ from . import (
     certificate,
     cluster,
     firewall,
+    gather,
     guest,
     guest_system,
     ha,
@@ -65,6 +66,7 @@ OTHER: tuple[Phase, ...] = (
     upgrade.SERVER,
     ceph_upgrade.PHASE,
     install.PHASE,
+    gather.PHASE,
 )
 
 STEPS = {name: step for phase in SITE for name, step in phase.steps.items()}

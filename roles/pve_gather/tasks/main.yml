@@ -6,11 +6,11 @@
 
 - name: Write the inventory
   baremetal.proxmox.inventory_files:
-    directory: "{{ pve_gather_directory }}"
-    groups: "{{ pve_gather_groups }}"
+    directory: "{{ __pve_gather.directory }}"
+    groups: "{{ __pve_gather.groups }}"
     found: __pve_gather_found
-    keep: "{{ pve_gather_keep }}"
-    overwrite: "{{ pve_gather_overwrite }}"
+    keep: "{{ __pve_gather.keep }}"
+    overwrite: "{{ __pve_gather.overwrite }}"
   register: __pve_gather_written
   run_once: true
 
@@ -22,6 +22,6 @@
 
 - name: Show other inventory files in the directory
   ansible.builtin.debug:
-    msg: "{{ pve_gather_directory }}: contains other inventory files: {{ __pve_gather_written.others | join(', ') }}"
+    msg: "{{ __pve_gather.directory }}: contains other inventory files: {{ __pve_gather_written.others | join(', ') }}"
   run_once: true
   when: __pve_gather_written.others | length > 0

@@ -1,0 +1,26 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""playbooks/gather.yml and new.yml, which write an inventory and change no host."""
+
+from __future__ import annotations
+
+from ...module_utils.core.parsers import tidied
+from .context import Data, Host
+from .model import Phase
+
+PHASE = Phase("gather")
+
+
+@PHASE.decision
+def options(host: Host) -> Data:
+    found = host.values.pick(**{name: f"pve_gather_{name}" for name in ("directory", "keep", "overwrite")})
+    return {**found, "groups": tidied({"each": {"type": "list"}}, host.values["pve_gather_groups"])}
+
+
+@PHASE.decision
+def parts(host: Host) -> list[str]:
+    """One node is enough to read the cluster-wide configuration."""
+    nodes = [name for name in options(host)["groups"].get("pve", ()) if name in host.run.play]
+    return ["host", "backup_server", *(["cluster"] if [host.name] == nodes[:1] else [])]

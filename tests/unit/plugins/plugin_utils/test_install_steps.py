@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The roles pve_install and pve_gather get typed values."""
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+
+
+def run(**variables):
+    return Run({"inventory_hostname": "pve1", "ansible_play_hosts": ["pve1"], **variables}, DataLoader())
+
+
+def test_the_login_of_the_bmc():
+    given = run(pve_install_bmc_address="bmc1", pve_install_bmc_validate_certs="No ", pve_install_serial=1234)
+    (call,) = task(given, "install.media").calls
+    assert call.arguments == {"address": "bmc1", "validate_certs": False, "serial": "1234"}
+    assert not decided(run(pve_install_bmc_address=None), "install.has_bmc")
+
+
+@pytest.mark.parametrize(("port", "name"), [("22", "pve1"), ("2222", "[pve1]:2222")])
+def test_the_name_in_known_hosts(port, name):
+    assert task(run(ansible_port=port), "install.ssh_name").calls[0].returns == {"known_as": name}
+
+
+@pytest.mark.parametrize("name", ["pve_install_known_hosts", "pve_install_directory"])
+def test_an_empty_path_is_refused(name, tmp_path):
+    with pytest.raises(InputError, match=f"pve1: {name}: expected a path"):
+        task(run(**{"pve_install_directory": str(tmp_path), name: ""}), "install.survey")
+
+
+def test_gather_reads_texts():
+    given = run(pve_gather_groups="pve: pve0, pve1", pve_gather_keep="pve_networks, pve_host_reboot")
+    assert decided(given, "gather.options")["keep"] == ["pve_networks", "pve_host_reboot"]
+    assert decided(given, "gather.parts") == ["host", "backup_server", "cluster"]
