@@ -233,7 +233,7 @@ def storages(host: Host) -> Work:
 @EXTERNAL.step("storage_ceph_conf", once=True)
 def conf(host: Host) -> Work:
     """After Proxmox VE has written the key."""
-    for one in (one for one in host.values["pve_ceph_external"] if "conf" in one):
+    for one in (one for one in host.values["pve_ceph_external"] if one.get("conf") is not None):
         subject = f"the ceph.conf of {one['storage']}"
         call = Call({"storage": one["storage"], "conf": one["conf"]}, [Change("change", subject)], item=one["storage"])
         yield Unknown(subject) if host.run.planning else call

@@ -11,6 +11,7 @@
   baremetal.proxmox.step: {name: backup_server.mounted, item: "{{ item }}"}
   loop: "{{ query('baremetal.proxmox.decided', 'backup_server.mounted') }}"
   check_mode: false
+  changed_when: false
   # 1: util-linux is older than 2.36, or the directory does not exist yet
   failed_when: __pve_result.rc not in [0, 1, 32]
   register: __pve_result
