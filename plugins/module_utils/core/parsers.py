@@ -85,7 +85,7 @@ def read_list(value: object) -> list[object]:
     """The items of a text are separated by commas or line breaks."""
     if isinstance(value, (list, tuple)):
         return list(value)
-    if not isinstance(value, (str, int, float)):
+    if isinstance(value, bool) or not isinstance(value, (str, int, float)):
         raise expected("a list", value)
     if re.search(_KEY, str(value)):
         return list(read_keys(value))

@@ -244,10 +244,21 @@ def _unknown(guest: Mapping[str, Any]) -> Iterator[Finding]:
             yield Finding(str(key), f"unknown key{near}", hint)
 
 
+def ignored_defaults(defaults: Mapping[str, Any]) -> Iterator[Finding]:
+    """Warnings for the keys of C(pve_guest_defaults) that reach no guest."""
+    known = _OWN.union(*_VOLUMES.values(), *_SYSTEM.values(), *_OPTIONS.values())
+    for key in defaults:
+        path = f"pve_guest_defaults.{key}"
+        if key in ("kind", "preset"):
+            yield Finding(path, "ignored", "Set it for each guest in pve_guests", warning=True)
+        elif key not in known:
+            yield Finding(path, f"ignored, because the key is unknown{did_you_mean(key, sorted(known))}", warning=True)
+
+
 def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System, Any]:
     """(module, guest, what no other guest may have as its address)."""
     kind = guest.get("kind")
-    if kind not in KINDS:
+    if not isinstance(kind, str) or kind not in KINDS:
         raise expected(" or ".join(KINDS), kind).inside("kind")
     if not guest.get("name"):
         raise Invalid("required", path="name")
@@ -398,7 +409,7 @@ def _network(values: Mapping[str, Any], site: Site) -> tuple[Any, Item, Item]:
 def _home(values: Mapping[str, Any], site: Site) -> Mapping[str, Any]:
     """The network in C(pve_networks) that a guest names, or that its address or VLAN belongs to."""
     known = {str(name): one for name, one in site.networks.items() if isinstance(one, Mapping) and one.get("cidr")}
-    if named := values.get("network"):
+    if named := str(values.get("network") or ""):
         if named not in known:
             raise Invalid(missing("network", named, known), "List it in pve_networks", "network")
         return known[named]

@@ -18,6 +18,7 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.findings import Finding, did_you_mean
 from ..common.findings import looks_secret
+from .ini import changed_texts
 
 # the loader in C is ten times as fast, but not available everywhere
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -33,7 +34,7 @@ _SUFFIXES = {"", ".yml", ".yaml", ".json"}
 def ambiguous(
     variables: Mapping[str, Mapping[str, Any]], arguments: Iterable[str], known: Collection[str], loader: DataLoader
 ) -> Iterator[Finding]:
-    """What YAML misreads in the inventory and in the C(arguments) of C(-e). C(known): the variables of the collection."""
+    """What YAML and INI misread in the inventory and in the C(arguments) of C(-e). C(known): the variables of the collection."""
     inventories = {Path(str(own.get("inventory_file"))) for own in variables.values()}
     files = {
         file: str(file.relative_to(one)) for one in _directories(variables) for file in sorted(_files(one, inventories))
@@ -43,6 +44,13 @@ def ambiguous(
     for name, text in (*texts, *(("-e", one) for one in arguments if one.startswith("{"))):
         for line, finding in ambiguities(_compose(text), known):
             yield replace(finding, host=f"{name}, line {line}")
+
+    def is_text(name: str) -> bool:
+        return name in known and bool(looks_secret(name) or _TEXT_KEY.search(name))
+
+    for file in sorted(one for one in inventories if one.suffix in ("", ".ini") and one.is_file()):
+        for line, finding in changed_texts(_text(file, loader), is_text):
+            yield replace(finding, host=f"{file.name}, line {line}")
 
 
 def _text(file: Path, loader: DataLoader) -> str:

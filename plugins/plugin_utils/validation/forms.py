@@ -14,9 +14,10 @@ from collections.abc import Mapping
 from typing import Any
 
 import yaml
+from ansible.module_utils.common.validation import check_type_dict
 
 from ...module_utils.core.findings import Invalid
-from ...module_utils.core.parsers import GIB, read_address, read_bytes, read_keys, read_list, read_mac, tidied
+from ...module_utils.core.parsers import GIB, read_address, read_bytes, read_keys, read_mac, tidied
 from ...module_utils.network.interfaces.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
 from ..guests import items as guest_items
@@ -25,7 +26,13 @@ from .raw import plain, survey
 
 Option = Mapping[str, Any]
 # An IPv6 address may be in brackets, too
-_STRUCTURE = {"list": re.compile(r"\[(?![0-9a-fA-F]*:|v[12]:)|-\s|---"), "dict": re.compile(r"\{|[^\s=]+:\s|---")}
+_STRUCTURE = {
+    "list": re.compile(r"\[(?![0-9a-fA-F]*:|v[12]:)|-\s|---|\{|\(['\"]"),
+    "dict": re.compile(r"\{|[^\s=]+:\s|---"),
+}
+_QUOTED = re.compile(r"""(?:(?:"[^"]*"|'[^']*')\s*(?:,\s*|$))+""")
+# The kernel's own options of these parameters look like further parameters
+_NESTED = re.compile(r"\b(?:pci|rootflags|video)=\S*,\S")
 _MAC = {"read": lambda value: read_mac(value).lower()}
 _GIB = {"read": lambda value: read_bytes(value, GIB) / GIB if isinstance(value, str) else value}
 _ADDRESS, _INT = {"read": read_address}, {"type": "int"}
@@ -58,14 +65,20 @@ def converted(name: str, option: Option, value: object) -> object:
     """Raises C(Invalid) for an ambiguous text. Other invalid values stay for the checker to report."""
     kind = option.get("type")
     if isinstance(value, str) and kind in _STRUCTURE:
-        if _STRUCTURE[kind].match(value.strip()):
+        value = value.removeprefix("\ufeff")
+        text = re.sub(r"(?m)^[ \t]*#.*", "", value).strip()
+        if kind == "list" and _QUOTED.fullmatch(text):
+            value = text = f"[{text}]"
+        if _STRUCTURE[kind].match(text):
             value = _structure(value)
             survey(value)
             value = plain(value)
         elif name in ("pve_host_cmdline", "pve_host_cmdline_absent"):
-            value = _kernel_parameters(value)
-        elif not value.strip() and option.get("elements") in ("str", "path"):
-            value = []
+            value = _kernel_parameters(text)
+        elif kind == "dict" and "=" in text:
+            value = _pairs(text)
+        else:
+            value = [] if not text and option.get("elements") in ("str", "path") else text
     return tidied(_FORMS.get(name, {}), value)
 
 
@@ -80,10 +93,25 @@ def _structure(text: str) -> object:
     raise Invalid("the text is neither valid JSON nor valid YAML", "With -e NAME=VALUE, quote a value with spaces")
 
 
+def _pairs(text: str) -> dict[str, str]:
+    """Lines with Ansible's C(a=1 b=2), or with C(a = 1 2) as in sysctl.conf."""
+    found: dict[str, str] = {}
+    for line in filter(None, map(str.strip, text.splitlines())):
+        spaced = re.fullmatch(r"([^\s=]+)\s+=\s*([^=]*)", line)
+        try:
+            pairs = {spaced[1]: spaced[2]} if spaced else check_type_dict(line)
+        except (TypeError, ValueError):
+            raise Invalid("expected a dictionary, found a string", "Write JSON, YAML or KEY=VALUE") from None
+        if found.keys() & pairs.keys():
+            raise Invalid("the text repeats a key", "Keep one of the lines")
+        found |= pairs
+    return found
+
+
 def _kernel_parameters(text: str) -> list[object]:
     """C(console=ttyS0,115200) is one, and C(iommu=pt,quiet) is two."""
-    if re.search(r"=\S*,[^\s=,]+(?:[\s,]|$)", text):
+    if _NESTED.search(text) or re.search(r"=\S*,[^\s=,]+(?:[\s,]|$)", text):
         raise Invalid(
             "a comma may separate parameters or be part of one", 'Write a list, such as ["console=ttyS0,115200"]'
         )
-    return [one for word in text.split() if word != "," for one in read_list(word)]
+    return re.findall(r'(?:"[^"]*"|[^\s,])+', text)

@@ -16,7 +16,7 @@ from ....module_utils.resources.guests.common import ManagedGuest
 from ...common.findings import Place
 from ...common.ip import address as ip_address
 from ...common.ip import network
-from ...guests.items import EVERY, KINDS, VARIABLE, Described, Site, describe
+from ...guests.items import EVERY, KINDS, VARIABLE, Described, Site, describe, ignored_defaults
 from ...guests.systems import VARIABLE as PAIRS
 from ..inventory import Host, Inventory
 from ..resources import judge, readable
@@ -78,6 +78,7 @@ def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
     )
     described = describe(host.get(VARIABLE, []), site)
     yield from described.findings
+    yield from ignored_defaults(site.defaults)
     nodes = {use.ip: node.name for node in inventory for use in uses(node)}
     for name, address in described.pairs.items():
         if address in nodes:
