@@ -86,9 +86,9 @@ class Run:
 class Site:
     """A rack and its inventory."""
 
-    def __init__(self, rack: Rack, skip: str = "") -> None:
+    def __init__(self, rack: Rack, skip: str = "", callback: str = "default") -> None:
         """`skip`: tags of phases that every run leaves out."""
-        self.rack = rack
+        self.rack, self.callback = rack, callback
         self.skip = ["--skip-tags", skip] if skip else []
         self.nodes = [node.name for node in rack.spec.nodes]
 
@@ -97,7 +97,7 @@ class Site:
             **os.environ,
             "RACK_NAME": self.rack.name,
             "ANSIBLE_NOCOLOR": "1",
-            "ANSIBLE_STDOUT_CALLBACK": "default",
+            "ANSIBLE_STDOUT_CALLBACK": self.callback,
         }
         return subprocess.Popen(
             ["ansible-playbook", "-i", "inventories/rack", f"playbooks/{playbook}", *self.skip, *arguments],

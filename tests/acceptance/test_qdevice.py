@@ -5,7 +5,9 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator
+from pathlib import Path
 
+import plan_lines
 import pytest
 from site_under_test import ROOT, Rack, Site, load_spec
 
@@ -35,6 +37,22 @@ def votes(made: Site, node: str = "pve1") -> tuple[int, int, str]:
 def test_the_second_run_changes_nothing(made: Site):
     assert votes(made) == (3, 3, "Yes")
     assert set(made.converge(*QDEVICE).changed.values()) == {0}
+
+
+def test_the_plan_for_a_removed_qdevice_is_what_the_run_does(made: Site, tmp_path: Path):
+    site, file = Site(made.rack, skip="ceph,guest", callback=plan_lines.CALLBACK), tmp_path / "plan.json"
+
+    def plan() -> list[tuple[str, str]]:
+        site.converge(*QDEVICE, "-e", f"pve_plan_file={file}", playbook="plan.yml")
+        return plan_lines.of_plan(file)
+
+    site.run("pve1", ["pvecm", "qdevice", "remove"])
+    before, planned = site.run("pve1", ["cat", "/etc/pve/corosync.conf"]), plan()
+    assert planned == [("pve1", "set up the QDevice")]
+    assert site.run("pve1", ["cat", "/etc/pve/corosync.conf"]) == before
+    assert plan_lines.of_run(site.converge(*QDEVICE, "-e", f"pve_plan_approved={file}").output) == planned
+    assert votes(site) == (3, 3, "Yes")
+    assert plan() == []
 
 
 def test_one_node_goes_on_without_the_other(made: Site):

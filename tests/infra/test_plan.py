@@ -8,6 +8,7 @@ import random
 import re
 from pathlib import Path
 
+import plan_lines
 import pytest
 from ansible_collections.baremetal.proxmox.tests.infra.run import ansible, raw
 from rack.rack import Rack
@@ -17,6 +18,13 @@ NODES = ("pve1", "pve2", "pve3")
 OWN_CERTIFICATE = "cd /etc/pve/local; cp pve-ssl.key pveproxy-ssl.key; cp pve-ssl.pem pveproxy-ssl.pem"
 # What the plan has to say, the hosts to choose from, and the command. No later step depends on these, so most steps are skipped.
 SETTINGS = [
+    # first, because the nodes reload their networks in the background
+    (
+        "outer: mtu",
+        NODES,
+        "pvesh create /cluster/sdn/zones --zone outer --type simple --mtu 1300; pvesh set /cluster/sdn",
+    ),
+    ("branch: cidr", NODES, "pvesh create /cluster/firewall/aliases --name branch --cidr 203.0.113.0/24"),
     ("keyboard", NODES, "pvesh set /cluster/options --keyboard en-us"),
     ("create user alice@pve", NODES, "pvesh delete /access/users/alice@pve"),
     ("group operators", NODES, "pvesh set /access/groups/operators --comment other"),
@@ -51,14 +59,15 @@ FOUNDATIONS = [
     ("install chrony", NODES, "apt-get remove --yes chrony"),
     ("start pvestatd", NODES, "systemctl stop pvestatd"),
     ("start pvescheduler", NODES, "systemctl stop pvescheduler"),
+    ("finish cluster_links", NODES, "cd /etc/pve; cat corosync.conf > priv/corosync.conf.before-link-change"),
     ("ceph_pool vms", NODES, "ceph osd pool set vms min_size 1"),
     ("pbs_verify_job weekly", ["pbs1"], "rm /etc/proxmox-backup/verification.cfg"),
 ]
 # The inventory of the rack says nothing about these phases
 MORE = {
     "pve_certificate_absent": True,
-    "pve_firewall_aliases": [{"name": "office", "cidr": "192.0.2.0/24"}],
-    "pve_sdn_zones": [{"zone": "inner", "type": "simple"}],
+    "pve_firewall_aliases": [{"name": "office", "cidr": "192.0.2.0/24"}, {"name": "branch", "cidr": "198.51.100.0/24"}],
+    "pve_sdn_zones": [{"zone": "inner", "type": "simple"}, {"zone": "outer", "type": "simple", "mtu": 1400}],
 }
 ROUNDS = [SETTINGS, FOUNDATIONS] if os.environ["RACK_RELEASE"] == "trixie" else [SETTINGS + FOUNDATIONS]
 
@@ -76,12 +85,12 @@ def state() -> list[str]:
 
 def play(name: str, **variables) -> str:
     given = json.dumps(MORE | variables, default=str)
-    return ansible("ansible-playbook", f"playbooks/{name}.yml", "-e", given, callback="baremetal.proxmox.phases")
+    return ansible("ansible-playbook", f"playbooks/{name}.yml", "-e", given, callback=plan_lines.CALLBACK)
 
 
 def plan(file: Path) -> list[tuple[str, str]]:
     print(play("plan", pve_plan_file=file))
-    return sorted((one["host"], one["change"]) for one in json.loads(file.read_text()) if one["action"] != "note")
+    return plan_lines.of_plan(file)
 
 
 @pytest.mark.parametrize("drift", ROUNDS)
@@ -101,7 +110,5 @@ def test_the_plan_is_what_the_run_does(tmp_path: Path, drift: list) -> None:
 
     output = play("site", pve_plan_approved=file)
     print(output)
-    lines = re.findall(r"(?m)^  ((?:(?:pve\d|pbs\d|\w+-\d+)(?: -> \S+?)?(?:, )?)+): (.+)$", output)
-    made = [(re.sub(r".* -> |\(.*", "", host), what) for hosts, what in lines for host in hosts.split(", ")]
-    assert sorted(made) == planned
+    assert plan_lines.of_run(output) == planned
     assert plan(file) == []

@@ -1,0 +1,16 @@
+"""The changes of a plan and of a run as (host, change), so that they can be compared exactly."""
+
+import json
+import re
+from pathlib import Path
+
+CALLBACK = "baremetal.proxmox.phases"
+
+
+def of_plan(file: Path) -> list[tuple[str, str]]:
+    return sorted((one["host"], one["change"]) for one in json.loads(file.read_text()) if one["action"] != "note")
+
+
+def of_run(output: str) -> list[tuple[str, str]]:
+    lines = re.findall(r"(?m)^  ((?:(?:pve\d|pbs\d|\w+-\d+)(?: -> \S+?)?(?:, )?)+): (.+)$", output)
+    return sorted((re.sub(r".* -> |\(.*", "", host), what) for hosts, what in lines for host in hosts.split(", "))
