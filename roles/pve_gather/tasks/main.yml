@@ -6,11 +6,11 @@
 
 - name: Write the inventory
   baremetal.proxmox.inventory_files:
-    directory: "{{ __pve_gather.directory }}"
-    groups: "{{ __pve_gather.groups }}"
+    directory: "{{ __pve_gather_options.directory }}"
+    groups: "{{ __pve_gather_options.groups }}"
     found: __pve_gather_found
-    keep: "{{ __pve_gather.keep }}"
-    overwrite: "{{ __pve_gather.overwrite }}"
+    keep: "{{ __pve_gather_options.keep }}"
+    overwrite: "{{ __pve_gather_options.overwrite }}"
   register: __pve_gather_written
   run_once: true
 
@@ -22,6 +22,6 @@
 
 - name: Show other inventory files in the directory
   ansible.builtin.debug:
-    msg: "{{ __pve_gather.directory }}: contains other inventory files: {{ __pve_gather_written.others | join(', ') }}"
+    msg: "{{ __pve_gather_options.directory }}: contains other inventory files: {{ __pve_gather_written.others | join(', ') }}"
   run_once: true
   when: __pve_gather_written.others | length > 0

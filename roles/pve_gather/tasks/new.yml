@@ -1,8 +1,8 @@
 ---
 - name: Write the inventory
   baremetal.proxmox.inventory_files:
-    directory: "{{ __pve_gather.directory }}"
-    groups: "{{ __pve_gather.groups }}"
+    directory: "{{ __pve_gather_options.directory }}"
+    groups: "{{ __pve_gather_options.groups }}"
     found: __pve_preflight_facts
     new: true
   register: __pve_gather_written
@@ -11,11 +11,11 @@
 - name: Show the next steps
   ansible.builtin.debug:
     msg:
-      - "The inventory is in {{ __pve_gather.directory }}. Choose names and disks in hosts.yml, then run:"
+      - "The inventory is in {{ __pve_gather_options.directory }}. Choose names and disks in hosts.yml, then run:"
       - "{{ __pve_gather_command | format('preflight') }}    # check the hosts"
       - "{{ __pve_gather_command | format('plan') }}         # show what site.yml would do"
   vars:
     __pve_gather_command: >-
-      ansible-playbook -i {{ __pve_gather.directory }}
+      ansible-playbook -i {{ __pve_gather_options.directory }}
       {{ 'baremetal.proxmox.%s' if '/ansible_collections/' in playbook_dir else (playbook_dir | relpath) ~ '/%s.yml' }}
   run_once: true
