@@ -23,13 +23,14 @@ from .nodes import member
 
 GIB = 1 << 30
 HOSTS = ("pve1", "pve2", "pve3")
-# Shows how much wider than its window the page is, and how many files it loads
+# Shows how much wider than its window the page is, how many files it loads, and where the first node ends
 FRAME = """<!doctype html><body><iframe src="report.html" style="width: {width}px; height: 900px; border: 0"></iframe>
 <pre></pre><script>onload = () => {{
   const page = frames[0];
   document.querySelector("pre").textContent = JSON.stringify({{
     overflow: page.document.documentElement.scrollWidth - page.document.documentElement.clientWidth,
     requests: page.performance.getEntriesByType("resource").length,
+    bottom: page.document.querySelector(".node").getBoundingClientRect().bottom,
     cards: page.document.querySelectorAll(".node").length}});
 }}</script>"""
 
@@ -142,6 +143,22 @@ def test_in_a_browser(width: int, tmp_path: Path) -> None:
         guest(100, name="a-guest-with-a-name-of-sixty-three-letters-which-is-the-most-that"), down="pve3"
     )
     page = report(nodes, hardware, usage, findings=verify_findings(nodes, "prod"), previous=report(*rack()))
+    found = shown(page, width, tmp_path)
+    assert (found["overflow"], found["requests"], found["cards"]) == (0, 0, 3)
+
+
+def test_the_rack_stays_on_the_first_screen_with_500_guests(tmp_path: Path) -> None:
+    vmids = range(1000, 1500)
+    guests = [guest(vmid, scheduled=False) for vmid in vmids]
+    findings = [f"HA does not manage {', '.join(map(str, vmids))}", *(f"vm:{vmid} is frozen" for vmid in vmids)]
+    changes = [f"create vm {vmid}" for vmid in vmids]
+    page = report(*rack(*guests), findings=findings, changes=changes, previous=report(*rack()))
+    assert shown(page, 1280, tmp_path)["bottom"] < 900
+    body = page.partition("<script")[0]
+    assert [text for text in (*findings, *changes, *(f">guest{vmid}<" for vmid in vmids)) if text not in body] == []
+
+
+def shown(page: str, width: int, tmp_path: Path) -> dict[str, float]:
     (tmp_path / "report.html").write_text(page)
     (tmp_path / "frame.html").write_text(FRAME.format(width=width))
     command = [
@@ -159,4 +176,4 @@ def test_in_a_browser(width: int, tmp_path: Path) -> None:
     assert "CONSOLE" not in done.stderr
     found = re.search("<pre>(.*)</pre>", done.stdout)
     assert found
-    assert json.loads(found[1]) == {"overflow": 0, "requests": 0, "cards": 3}
+    return json.loads(found[1])
