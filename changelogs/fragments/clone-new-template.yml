@@ -1,3 +1,0 @@
----
-bugfixes:
-  - vm, container - Clone a template that the same run has created.

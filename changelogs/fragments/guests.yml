@@ -1,0 +1,23 @@
+---
+major_changes:
+  - >-
+    pve_guest - manages VMs and containers, with images, templates, clones, imports from VMware, packages, shared addresses
+    and NetBox. Modules migrate guests and manage snapshots, and the inventory plugin ``guests`` makes them hosts.
+breaking_changes:
+  - >-
+    pve_guest - built-in defaults no longer change or start existing guests. To enforce them, set ``running: true``,
+    ``onboot: true``, ``memory: 2G`` or ``bridge: vmbr0`` in ``pve_guest_defaults``, and ``preset: linux`` in a guest's
+    entry.
+  - >-
+    pve_guest - ``networks``, ``ipconfig`` and ``rootfs`` no longer discard ``address``, ``vlan`` and ``disk``. For a guest
+    without a first interface, set ``net0: null``.
+  - >-
+    vm, container - ``merged`` keeps omitted keys of ``features``, ``agent`` and ``startup``. Use null to remove a key.
+minor_changes:
+  - >-
+    pve_guest - ``state: absent`` removes a single guest that is also in ``pve_guest_remove``.
+bugfixes:
+  - >-
+    pve_guest - ``iso`` and ``image`` no longer replace a disk or an address, clones keep the settings of their source, and
+    ``replaced`` and ``overridden`` keep ``protection``. With ``vlan_octet``, a changed address no longer creates a second
+    guest.

@@ -1,0 +1,21 @@
+---
+major_changes:
+  - >-
+    ``install.yml`` installs Proxmox VE on bare machines through their BMCs.
+breaking_changes:
+  - >-
+    bmc - upgrade ``sushy`` on the controller to 5.10 or later.
+  - >-
+    pve_install - in an execution environment, a machine that is off needs ``pve_install_reinstall`` and
+    ``pve_allow_reinstall``.
+  - >-
+    pve_host, pbs_server - a mirror with its own key needs ``pve_host_keyring_checksum`` or ``pbs_server_keyring_checksum``.
+minor_changes:
+  - >-
+    pve_host - enables services of Proxmox VE that are disabled at boot, and starts ``pvescheduler``.
+bugfixes:
+  - >-
+    pve_install - no longer installs over a running machine with another image in its virtual drive, or selects other disks
+    than those in ``pve_install_disks``. iDRAC 8, 9 and 10 boot from the virtual drive.
+  - >-
+    A first run copes with DHCP, the ISO's enterprise repositories, and interrupted package installations.

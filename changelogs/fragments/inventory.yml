@@ -1,0 +1,20 @@
+---
+minor_changes:
+  - >-
+    ``new.yml`` writes a first inventory from the addresses of machines. Values accept more forms, such as ``2 GiB``, and
+    the validation suggests the closest name for a wrong reference.
+breaking_changes:
+  - >-
+    The validation refuses what YAML misreads. Quote times, MAC addresses, port ranges and numbers with a leading zero, and
+    remove repeated keys. Playbooks of single phases validate, too.
+  - >-
+    Empty and malformed names are refused. Omit an option to get its default. An empty ``name`` made ``node_remove`` delete
+    the configurations of guests on other nodes.
+deprecated_features:
+  - >-
+    Replace ``pve_storage_config`` with ``pve_storage_definitions``, ``pve_mapping_config`` with ``pve_mapping_resources``,
+    and ``pve_ceph_config`` with ``pve_ceph_settings``. ``docs/deprecated.md`` lists all old names, which still work.
+bugfixes:
+  - >-
+    The text ``false`` from ``-e``, INI inventories and surveys no longer counts as true. ``-e pve_allow_reinstall=false``
+    could install over a running machine.

@@ -1,0 +1,16 @@
+---
+minor_changes:
+  - >-
+    pve_cluster - ``pve_cluster_qdevice`` gives a cluster with an even number of nodes another vote.
+breaking_changes:
+  - >-
+    pve_cluster - changes the corosync links of a running cluster to match ``pve_cluster_links``, instead of failing. Check
+    that the variable lists every link that you want to keep.
+  - >-
+    Listed firewall rules are enabled. Set ``enable: false`` on those that have to stay off.
+bugfixes:
+  - >-
+    pve_network - rolls back a change that cuts corosync or Ceph, refuses to remove their addresses, and can raise the MTU
+    of a running cluster.
+  - >-
+    sdn - releases its lock, which blocked all later SDN changes, and fails if a node cannot reload its network.

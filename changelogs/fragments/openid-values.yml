@@ -1,3 +1,0 @@
----
-bugfixes:
-  - realm - reject OpenID values with spaces in check mode, too. Proxmox VE refuses them.

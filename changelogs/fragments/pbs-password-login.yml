@@ -1,3 +1,0 @@
----
-bugfixes:
-  - storage_pbs_info - the correct password of a user is no longer reported as refused.
