@@ -8,15 +8,15 @@ description: Turns a rack of bare machines into a verified Proxmox VE cluster an
 license_file: LICENSE
 tags: [proxmox, virtualization, cluster, ceph, infrastructure]
 dependencies: {}
-repository: https://github.com/baremetal-proxmox/baremetal.proxmox
-documentation: https://github.com/baremetal-proxmox/baremetal.proxmox/blob/main/README.md
-issues: https://github.com/baremetal-proxmox/baremetal.proxmox/issues
+# A placeholder: Galaxy requires the key, and the project has no public address
+repository: https://example.org/baremetal.proxmox
 # Files that only developers need
 build_ignore:
   - .ansible
   - .ansible-lint
   - .ci
   - .git
+  - .github
   - .gitignore
   - .rack
   - .yamllint

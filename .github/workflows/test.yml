@@ -1,0 +1,42 @@
+name: Test
+
+'on':
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  make:
+    name: make ${{ matrix.target }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [test, test-long]
+    # The Makefile installs Debian packages, and the rack needs namespaces, cgroups and loop devices
+    container:
+      image: debian:12
+      options: --init --privileged --cgroupns=host
+      volumes:
+        - /dev:/dev
+        - /lib/modules:/lib/modules:ro
+    steps:
+      - name: Install git and make
+        run: |
+          apt-get update -q
+          apt-get install -yq --no-install-recommends ca-certificates git kmod make procps
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: make --keep-going ${{ matrix.target }}
