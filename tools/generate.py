@@ -5,6 +5,8 @@
     roles/*/meta/argument_specs.yml              the variables that hold resources
     meta/runtime.yml                             action groups and action plugins of all modules
     docs/variables.md                            all variables of the inventory
+    README.md, roles/*/README.md                 the tables of modules and variables
+    docs/plan.svg                                the picture of a plan
     playbooks/awx/surveys.yml                    questions of job templates in AWX
 
 With --check it only compares, and names the files that are out of date.
@@ -22,6 +24,8 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from doc_tables import cell, markdown, with_modules, with_variables
+from plan_picture import picture
 
 ROOT = Path(__file__).resolve().parents[1]
 PLUGINS = "ansible_collections.baremetal.proxmox.plugins"
@@ -469,15 +473,18 @@ def question(variable: str) -> dict[str, Any]:
     return {"question_name": variable, "question_description": text, "variable": variable, "required": False, **kind}
 
 
-def markdown(text: str) -> str:
-    """Ansible's markup as Markdown."""
-    text = re.sub(r"\b[OVC]\((?:\w+\[\]\.|config\.)?([^()]*(?:\([^()]*\))?[^()]*)\)", r"`\1`", text)
-    text = re.sub(r"\bM\(([\w.]+)\)", r"`\1`", text)
-    return re.sub(r"\bU\(([^)]*)\)", r"<\1>", text)
+# -- READMEs
 
 
-def cell(text: str) -> str:
-    return " ".join(text.split()).replace("|", "\\|")
+def readmes(generated: Mapping[str, str]) -> dict[str, str]:
+    paths = {*ROOT.glob("plugins/modules/*.py"), *(ROOT / name for name in generated)}
+    names = [path.stem for path in paths if path.parent.name == "modules"]
+    pages = {"README.md": with_modules((ROOT / "README.md").read_text(), names)}
+    for role in (ROOT / "roles").iterdir():
+        spec, page = f"roles/{role.name}/meta/argument_specs.yml", f"roles/{role.name}/README.md"
+        main = yaml.safe_load(generated.get(spec) or (ROOT / spec).read_text())["argument_specs"]["main"]
+        pages[page] = with_variables((ROOT / page).read_text(), page, main.get("options") or {})
+    return pages
 
 
 # --
@@ -492,6 +499,8 @@ def main() -> None:
     files |= specs
     files["docs/variables.md"] = variables(resources, specs)
     files["playbooks/awx/surveys.yml"] = surveys()
+    files |= readmes(files)
+    files["docs/plan.svg"] = picture()
     stale = [name for name, text in files.items() if not (ROOT / name).exists() or (ROOT / name).read_text() != text]
     if "--check" in sys.argv[1:]:
         if stale:

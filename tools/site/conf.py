@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import gc
 import re
+import sys
+from pathlib import Path
 from typing import Any
 
 from docutils import nodes
@@ -15,6 +17,8 @@ project = "baremetal.proxmox"
 html_title = "baremetal.<wbr>proxmox"
 html_theme = "furo"
 html_show_copyright = html_show_sphinx = html_copy_source = False
+html_static_path = ["static"]
+html_css_files = ["site.css"]
 html_use_index = False
 # A page opened as a file may not read the others
 html_show_search_summary = False
@@ -38,7 +42,8 @@ html_theme_options = {
     }
 }
 
-extensions = ["myst_parser", "sphinx_antsibull_ext"]
+sys.path.append(str(Path(__file__).parent))
+extensions = ["code_blocks", "myst_parser", "sphinx_antsibull_ext"]
 include_patterns = [
     "index.md",
     "CONTRIBUTING.md",
