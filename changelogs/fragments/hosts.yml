@@ -19,3 +19,4 @@ bugfixes:
     than those in ``pve_install_disks``. iDRAC 8, 9 and 10 boot from the virtual drive.
   - >-
     A first run copes with DHCP, the ISO's enterprise repositories, and interrupted package installations.
+  - pve_install - an empty ``pve_install_known_hosts`` is refused, because a node that is off would count as a bare machine.

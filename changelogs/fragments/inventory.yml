@@ -18,3 +18,5 @@ bugfixes:
   - >-
     The text ``false`` from ``-e``, INI inventories and surveys no longer counts as true. ``-e pve_allow_reinstall=false``
     could install over a running machine.
+  - The validation refuses passwords and serial numbers that an INI inventory changes, such as ``12E45`` or ``1234#abc``.
+  - The validation warns of keys in ``pve_guest_defaults`` that have no effect, such as ``preset``.
