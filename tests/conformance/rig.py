@@ -77,7 +77,7 @@ class Rig:
             "PVE_STANDIN_LISTEN": self.nodes[node],
             "PVE_STANDIN_UNAUTHORIZED_DELAY": "0",
             "PATH": f"{self.root(node) / 'bin'}{os.pathsep}{os.environ['PATH']}",
-            "PYTHONPATH": str(STANDIN),
+            "PYTHONPATH": f"{STANDIN}{os.pathsep}{STANDIN.parent / 'startup'}",
             "LC_ALL": "C.UTF-8",
         }
 
@@ -174,7 +174,7 @@ class Rig:
             if answer[2].get("data", {}).get("status") != "running":
                 return answer
             assert time.monotonic() < deadline, f"{path} still runs"
-            time.sleep(0.1)
+            time.sleep(0.04)
 
     def root_ticket(self) -> dict[str, str]:
         """Headers of a call by root@pam itself, made as the node's own root would."""

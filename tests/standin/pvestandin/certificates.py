@@ -7,6 +7,7 @@ import re
 import ssl
 import subprocess
 from datetime import datetime
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -38,6 +39,11 @@ def node_fingerprint(node: str) -> str | None:
     return None
 
 
+@lru_cache(maxsize=64)
+def _printed(pem: str, *command: str) -> str:
+    return subprocess.run(command, input=pem, capture_output=True, text=True, check=True).stdout
+
+
 def describe(path: Path) -> dict[str, Any]:
     """The entry of a certificate in GET /nodes/{node}/certificates/info."""
     pem = first_certificate(path)
@@ -55,12 +61,12 @@ def describe(path: Path) -> dict[str, Any]:
         "-nameopt",
         "compat",
     ]
-    done = subprocess.run(command, input=pem, capture_output=True, text=True, check=True)
-    known = dict(re.findall(r"^(\w+)=(.*)$", done.stdout, re.MULTILINE))
-    names = re.findall(r"(?:DNS|IP Address):([^,\s]+)", done.stdout)
-    key = subprocess.run(["openssl", "x509", "-noout", "-text"], input=pem, capture_output=True, text=True, check=True)
-    bits = re.search(r"Public-Key: \((\d+) bit\)", key.stdout)
-    kind = re.search(r"Public Key Algorithm: (\S+)", key.stdout)
+    fields = _printed(pem, *command)
+    known = dict(re.findall(r"^(\w+)=(.*)$", fields, re.MULTILINE))
+    names = re.findall(r"(?:DNS|IP Address):([^,\s]+)", fields)
+    key = _printed(pem, "openssl", "x509", "-noout", "-text")
+    bits = re.search(r"Public-Key: \((\d+) bit\)", key)
+    kind = re.search(r"Public Key Algorithm: (\S+)", key)
     return {
         "filename": path.name,
         "fingerprint": fingerprint(path),

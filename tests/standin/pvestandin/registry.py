@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from importlib import import_module
 from importlib.util import find_spec
 from typing import Any
@@ -100,7 +101,11 @@ class Endpoint:
     method: str
     path: str
     handler: Handler
-    pattern: re.Pattern[str]
+
+    @cached_property
+    def pattern(self) -> re.Pattern[str]:
+        """Compiled when needed: a command asks for one path, and a task for none."""
+        return _pattern(self.path)
 
 
 class Table:
@@ -119,7 +124,7 @@ class Table:
             key = (method, path)
             if key in self._entries:
                 raise ValueError(f"{method} {path} is declared twice")
-            self._entries[key] = Endpoint(method, path, handler, _pattern(path))
+            self._entries[key] = Endpoint(method, path, handler)
             return handler
 
         return register
@@ -139,8 +144,13 @@ class Table:
         exact = self._entries.get((method, clean))
         if exact and "{" not in exact.path:
             return exact, {}
-        for candidate in sorted(self._entries.values(), key=lambda entry: (entry.path.count("{"), entry.path)):
-            match = candidate.pattern.fullmatch(clean) if candidate.method == method else None
+        possible = (
+            entry
+            for entry in self._entries.values()
+            if entry.method == method and clean.startswith(entry.path.partition("{")[0])
+        )
+        for candidate in sorted(possible, key=lambda entry: (entry.path.count("{"), entry.path)):
+            match = candidate.pattern.fullmatch(clean)
             if match:
                 return candidate, {name.replace("__", "-"): value for name, value in match.groupdict().items()}
         return None

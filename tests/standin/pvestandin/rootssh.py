@@ -40,7 +40,8 @@ def make_keys() -> None:
     home.mkdir(mode=0o700, exist_ok=True)
     if not (home / "id_rsa.pub").exists():
         subprocess.run(
-            ["ssh-keygen", "-q", "-t", "rsa", "-N", "", "-b", "4096", "-f", str(home / "id_rsa")],
+            # Proxmox's has 4096 bits, which take seconds
+            ["ssh-keygen", "-q", "-t", "rsa", "-N", "", "-b", "2048", "-f", str(home / "id_rsa")],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             check=True,
