@@ -142,10 +142,10 @@ check: setup $(STATE)/browser-packages ## lint and the unit tests of what has ch
 	echo "Changed files: $$(wc -w <<< "$$changed"). Checked in $$SECONDS s."
 
 SCENARIOS := $(notdir $(patsubst %/,%,$(dir $(wildcard molecule/*/molecule.yml))))
-# the longest first
 PARTS := molecule-default unit sanity lint docs build
 LONG_PARTS := $(filter-out $(PARTS),$(SCENARIOS:%=molecule-%))
-JOBS ?= 2
+JOBS ?= 3
+UNIT_WORKERS ?= 2
 check $(PARTS) $(LONG_PARTS): export PYTHONPATH := $(PYTHONPATH):$(CURDIR)/tests/startup
 
 # $(call parts,NAMES)
@@ -154,33 +154,47 @@ export RACK_PAYLOADS=$(STATE)/payloads
 rm -rf $(STATE)/times $$RACK_PAYLOADS
 mkdir $$RACK_PAYLOADS
 code=0
-$(MAKE) --no-print-directory --keep-going --jobs=$(JOBS) --output-sync=recurse RACKS='$(filter molecule-%,$(1))' \
-  timed-racks $(addprefix timed-,$(filter-out molecule-%,$(1))) || code=$$?
+$(MAKE) --no-print-directory --keep-going --jobs=$(JOBS) --output-sync=recurse WANTED='$(1)' $(LANES) || code=$$?
 printf '\n%s\n' "$(words $(1)) parts in $$((SECONDS / 60)) min:"
 cat $(STATE)/times
 exit $$code
 endef
 
-# `make test test-long` runs all parts together, because the upgrades leave a core free for the unit tests
+# `make test test-long` runs all parts together. The racks then take so long that one process is enough for the unit tests,
+# and parts without timeouts give way.
 BOTH := $(and $(filter test,$(MAKECMDGOALS)),$(filter test-long,$(MAKECMDGOALS)))
+ifneq ($(BOTH),)
+export UNIT_WORKERS = 1
+export GIVE_WAY = nice -n 5
+endif
 
 .PHONY: test
 test: $(if $(BOTH),metal)
 test: setup $(STATE)/browser-packages ## lint, types, unit tests, sanity, documentation, build, the Molecule scenario default
-	@$(call parts,$(if $(BOTH),$(LONG_PARTS)) $(PARTS))
+	@$(call parts,$(if $(BOTH),metal-image) $(PARTS) $(if $(BOTH),$(LONG_PARTS)))
 
 .PHONY: test-long
 test-long: metal ## the Molecule scenarios eight (Proxmox VE 8.4 and upgrades) and metal (QEMU), one rack at a time
-	@$(if $(BOTH),true,$(call parts,$(LONG_PARTS)))
+	@$(if $(BOTH),true,$(call parts,metal-image $(LONG_PARTS)))
 
-# One job, so that one rack runs at a time, and the next one starts at once
-.PHONY: timed-racks
-timed-racks:
+# Three lanes run side by side, each one part at a time
+LANES := lane-racks lane-unit lane-rest
+lane-racks: LANE = $(filter molecule-%,$(WANTED))
+lane-unit: LANE = $(filter unit,$(WANTED))
+lane-rest: LANE = $(filter-out molecule-% unit,$(WANTED))
+lane-rest: NICE = $(GIVE_WAY)
+.PHONY: $(LANES)
+$(LANES):
 	@code=0
-	for part in $(RACKS); do $(MAKE) --no-print-directory timed-$$part || code=$$?; done
+	for part in $(LANE); do $(NICE) $(MAKE) --no-print-directory timed-$$part || code=$$?; done
 	exit $$code
 
-TIMED := $(addprefix timed-,$(PARTS) $(LONG_PARTS))
+# While the other racks run, so that the scenario metal does not wait for it
+.PHONY: metal-image
+metal-image: metal
+	@python3 -m rack image tests/rack/specs/metal.yml
+
+TIMED := $(addprefix timed-,metal-image $(PARTS) $(LONG_PARTS))
 .PHONY: $(TIMED)
 $(TIMED): timed-%:
 	@code=0 result=passed
@@ -212,11 +226,12 @@ types: setup
 	@files=$$(git ls-files -co --exclude-standard 'plugins/*.py' 'tools/*.py' | grep -vxFf tools/untyped.txt)
 	mypy --cache-dir $(STATE)/mypy $$files
 
-# No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time
+# No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time.
+# Without SSL_CERT_FILE, OpenSSL would read all public authorities for every connection.
 .PHONY: unit
 unit: setup $(STATE)/browser-packages
-	@RES_OPTIONS='timeout:1 attempts:1' python3 -m pytest -q -n 2 --dist loadfile --no-loadscope-reorder --durations=40 \
-	  tests/conformance tests/unit
+	@RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null python3 -m pytest -q -n $(UNIT_WORKERS) --dist loadfile \
+	  --no-loadscope-reorder --durations=40 tests/conformance tests/unit
 
 SANITY := $(STATE)/sanity/ansible_collections/baremetal/proxmox
 .PHONY: sanity

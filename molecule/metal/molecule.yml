@@ -9,6 +9,10 @@ platforms:
   - name: pve2
 provisioner:
   name: ansible
+  config_options:
+    defaults:
+      # looking for results a thousand times a second costs 3% of a core
+      internal_poll_interval: 0.005
   env:
     # as in ansible.cfg, which Molecule does not read
     ANSIBLE_PIPELINING: "true"

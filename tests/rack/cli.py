@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from rack import machine
+from rack import backend, host, machine
 from rack.errors import RackError
 from rack.rack import Rack
 from rack.spec import BACKENDS, RELEASES, load_spec
@@ -31,6 +31,15 @@ def _up(options: argparse.Namespace) -> int:
     spec = load_spec(Path(options.spec), options.name, options.release, options.nodes, options.backend)
     rack = Rack.bring_up(spec, _say)
     _show(rack.status())
+    return 0
+
+
+def _image(options: argparse.Namespace) -> int:
+    host.check_root()
+    spec = load_spec(Path(options.spec))
+    machines = backend.make(Rack(spec.name).directory, spec)
+    machines.check_host()
+    print(machines.ensure_image(host.find_mirrors(), _say))
     return 0
 
 
@@ -226,6 +235,7 @@ def _parser() -> argparse.ArgumentParser:
     up.add_argument("--release", choices=sorted(RELEASES), help="instead of the release in SPEC")
     up.add_argument("--backend", choices=BACKENDS, help="instead of the backend in SPEC (or RACK_BACKEND)")
     up.add_argument("--nodes", type=int, metavar="N", help="how many nodes, instead of what SPEC says")
+    add("image", _image, "build the image of a spec's machines ahead of `up`").add_argument("spec", metavar="SPEC")
     down = add("down", _down, "take a rack down; nothing of it stays but the caches")
     down.add_argument("name_or_none", nargs="?", metavar="NAME")
     down.add_argument("--all", action="store_true", help="every rack of this state directory")
