@@ -18,6 +18,7 @@ build_ignore:
   - .git
   - .github
   - .gitignore
+  - .hypothesis
   - .rack
   - .yamllint
   - '*.tar.gz'
