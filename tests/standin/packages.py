@@ -149,6 +149,7 @@ def _contents(release: Release, name: str, package: Package, root: Path, keyring
             f"{HOME}/version.json",
             json.dumps({"version": release.version, "release": release.short, "repoid": release.repoid}) + "\n",
         )
+        _write(root, "usr/share/perl5/PVE/pvecfg.pm", f"sub version {{ return '{release.version}' }}\n")
     if name == BACKUP_SERVER:
         _backup_server(release, root)
     if name == "libpve-access-control" and (CODE / "perl").is_dir():

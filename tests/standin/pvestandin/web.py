@@ -28,6 +28,7 @@ class Dropped(Exception):
 class Handler(http.server.BaseHTTPRequestHandler):
     """One connection. A server's own handler says what is answered, in `serve`."""
 
+    disable_nagle_algorithm = True
     protocol_version = "HTTP/1.1"
     server_version = ""
     sys_version = ""
