@@ -18,8 +18,9 @@
       baremetal.proxmox.step: {name: guests.keys}
       register: __pve_guest_found
 
-    - name: Check that the node has answered
+    - name: Check that the nodes have answered
       baremetal.proxmox.step: {name: guests.answered}
+      run_once: true
 
     - name: Add the running guests as hosts
       ansible.builtin.import_role:

@@ -95,7 +95,7 @@ def test_all_names_exist_and_are_used():
     asked = {name for names in lookups for name in re.findall(r"[\w.]+", names)}
     assert steps == set(known.STEPS)
     assert asked - steps - set(known.PHASES) == set(known.DECISIONS)
-    assert {name for step in known.STEPS.values() for name in step.after} <= steps
+    assert {name.split()[0] for step in known.STEPS.values() for name in step.after} <= steps
 
 
 def test_few_private_variables():

@@ -20,6 +20,8 @@ RELEASE = Phase("release", tags=["guest"], title="resources")
 TEMPLATES = Phase("templates", tags=["guest"])
 KINDS = ("container", "vm")
 _RESERVED, _GATHERED = "__pve_guest_reserved", "__pve_guest_gathered"
+# For C(after): the run changes a guest
+CHANGED = [f"resources.cluster {kind}" for kind in KINDS]
 
 
 def _items(host: Host, **more: Any) -> Data:
@@ -118,7 +120,7 @@ def host_name(system: Data) -> str:
     return f"{system['name']}-{system['vmid']}"
 
 
-@TEMPLATES.step("resources", once=True, leaf=True, after=["resources.cluster"])
+@TEMPLATES.step("resources", once=True, leaf=True, after=CHANGED)
 def finish(host: Host) -> Work:
     late = items(host)["late"]
     # check mode installs nothing, and predicts a run that succeeds

@@ -25,17 +25,23 @@ def vmids(host: Host) -> list[int]:
     return [one["vmid"] for one in guest.items(host)["hosts"]]
 
 
-@DISCOVERY.step("node_info", reads=True)
+def _outdated(host: Host) -> bool:
+    """Whether the comparison may have missed a guest that runs now."""
+    return not host.run.settled("guests.keys", "guests.keys") or bool(host.result(SEEN)["node"]["api"]["error"])
+
+
+@DISCOVERY.step("node_info", reads=True, after=[*guest.CHANGED, "host.boot", "ha.resources"])
 def keys(host: Host) -> Work:
-    if not host.run.idle and vmids(host):
+    if _outdated(host) and vmids(host):
         yield Call({"gather": ["guest_keys", "api"], "guests": vmids(host)})
 
 
 @DISCOVERY.step(reads=True)
 def answered(host: Host) -> Work:
-    node = host.result(_FOUND).get("node")
-    if node and node["proxmox"]["installed"] and node["api"]["error"]:
-        yield Problem(f"{host.name}: {node['api']['error']}")
+    for name in host.run.play:
+        node = host.run.host(name).result(_FOUND).get("node")
+        if node and node["proxmox"]["installed"] and node["api"]["error"]:
+            yield Problem(f"{name}: {node['api']['error']}")
 
 
 @DISCOVERY.decision

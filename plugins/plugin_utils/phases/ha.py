@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ..decisions.ha_fencing import ha_fencing
+from . import guest
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
@@ -47,7 +48,7 @@ def check(host: Host) -> Work:
         yield from map(Note, found["notes"])
 
 
-@PHASE.step("resources", once=True, leaf=True, after=["resources.cluster"])
+@PHASE.step("resources", once=True, leaf=True, after=guest.CHANGED)
 def resources(host: Host) -> Work:
     policy = datacenter_options(host)
     if policy or wanted(host):

@@ -117,7 +117,8 @@ class Phase:
 
         C(once): for the cluster, not for each host. C(delegates): such a step has calls that are compared on other hosts.
         C(anywhere): any node with Ceph would do as well.
-        C(leaf): only the steps that name it in C(after) depend on it; otherwise, all later steps do.
+        C(leaf): only the steps that name it in C(after) depend on it; otherwise, all later steps do. A second word in such a
+        name limits it to one kind of subject.
         C(part_of): it only runs together with that step, whose lines in the plan stand for it. C(reads): it changes nothing.
         Not C(checkable): check mode shows the declared changes instead of running the module.
         C(founds): it sets the host up, so its approval includes the harmless declared changes of the phase that remain after an

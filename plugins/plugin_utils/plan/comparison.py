@@ -218,7 +218,8 @@ def plan(host: Host) -> Work:
     lines = collect(run)
     work: dict[str, list[str]] = {}
     for one in lines:
-        work[one["id"]] = sorted({*work.get(one["id"], ()), one["host"]})
+        for name in (one["id"], f"{one['id']} {one['subject'].partition(' ')[0]}"):
+            work[name] = sorted({*work.get(name, ()), one["host"]})
     prepares = {one["id"] for one in lines if one["kind"] != "unknown" and not registry.STEPS[one["id"]].leaf}
     unique: dict[tuple[str, str, str], Line] = {}
     for one in lines:

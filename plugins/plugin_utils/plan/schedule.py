@@ -28,7 +28,7 @@ class Schedule:
     def __init__(self, run: Run) -> None:
         plan: Data = _plan(run) if run.variables.get(SITE) else {}
         self.approved, self.known = bool(plan.get("approved")), bool(plan.get("complete"))
-        # hosts by step
+        # hosts by step, and by step and kind of subject
         self._work: Data = plan.get("work", {})
         self._prepared = min((POSITION[name] for name in plan.get("prepares", ())), default=len(POSITION))
 

@@ -1,8 +1,9 @@
 ---
 - name: Ensure Python is installed
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: baremetal.proxmox.pve_host
     tasks_from: python
+    rolespec_validate: false
 
 - name: Configure the system
   baremetal.proxmox.step: {name: guest_system.system}

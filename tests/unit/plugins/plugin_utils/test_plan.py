@@ -122,3 +122,10 @@ def test_only_work_and_what_depends_on_it_runs():
     assert running({}) == running({"host.settings": ["pve2"]}) == []
     assert running({"host.settings": ["pve1"]}) == ["host.settings"]
     assert running({"ceph.osds": ["pve1"]}, ["ceph.osds"]) == everything[everything.index("ceph.osds") :]
+
+
+def test_ha_and_templates_depend_on_guests_but_not_on_users():
+    user, guest = (
+        set(running({"resources.cluster": ["pve1"], f"resources.cluster {kind}": ["pve1"]})) for kind in ("user", "vm")
+    )
+    assert guest - user == {"ha.resources", "guests.keys", "templates.finish"}
