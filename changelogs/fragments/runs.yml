@@ -9,6 +9,9 @@ major_changes:
   - >-
     ``report.yml`` writes the state of a rack as HTML, Markdown or JSON. ``verify.yml`` also checks disks, ZFS, replication,
     certificates, HA and your own ``pve_verify_checks``.
+minor_changes:
+  - >-
+    Runs are faster, because the controller and the hosts cache the code of the modules. See ``docs/performance.md``.
 breaking_changes:
   - >-
     AWX - run ``awx.yml`` again. The defaults of the old surveys overrode the inventory.

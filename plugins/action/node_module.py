@@ -6,9 +6,10 @@ from __future__ import annotations
 
 from ansible.plugins.action.normal import ActionModule as Normal
 
+from ..plugin_utils.common.payloads import KeepsPayloads
 from ..plugin_utils.common.runs import PartOfRun
 from ..plugin_utils.common.untrusted_results import WithoutFacts
 
 
-class ActionModule(WithoutFacts, PartOfRun, Normal):
+class ActionModule(WithoutFacts, PartOfRun, KeepsPayloads, Normal):
     """Runs the modules of this collection that have no action of their own (plugin_routing in meta/runtime.yml)."""

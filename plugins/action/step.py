@@ -27,9 +27,8 @@ class ActionModule(ActionBase):
     TRANSFERS_FILES = False
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        # This worker ends with the task. Each collection would walk, and so copy, all that it has inherited.
+        # This worker ends with the task. A collection would walk, and so copy, all that it has inherited.
         gc.freeze()
-        gc.set_threshold(50_000)
         given, variables = plain(self.validate_argument_spec(SPEC)[1]), task_vars or {}
         run = Run(variables, self._loader, check_mode=self._task.check_mode, only=given["only"])
         try:
@@ -47,7 +46,7 @@ class ActionModule(ActionBase):
             result |= {**answer, **call.returns, "changed": bool(result.get("changed") or answer.get("changed"))}
             if answer.get("failed") or answer.get("unreachable"):
                 result["msg"] = "\n".join([str(answer.get("msg", "")), *(f"Already done: {line}" for line in done)])
-                return result
+                return {**result, "changed": result["changed"] and not task.step.reads}
         if notes := [*task.notes, *result.get("notes", ())]:
             result |= {"notes": notes, **({} if task.calls else {"_ansible_verbose_always": True})}
         if not result:

@@ -223,6 +223,7 @@ class _Module(Module):
     """Remembers what the user wrote, by step and module."""
 
     def _load_params(self) -> None:
+        self.used: set[str] = set()
         super()._load_params()
         self.given = []
         steps = self.params.get("steps")
@@ -230,12 +231,13 @@ class _Module(Module):
             if isinstance(step, dict):
                 step["modules"], given = batch.written(step.get("modules") or {})
                 self.given.append(given)
+                self.used.update(step["modules"] if isinstance(step["modules"], Mapping) else ())
         self.no_log_values.update(secrets(self.masked_spec, self.params))
 
     @property
     def masked_spec(self) -> dict[str, Any]:
         modules = batch.spec()
-        for name in ("ceph_rgw", "certificate", "cluster", "subscription"):
+        for name in self.used & NODE.keys():
             modules["options"][name] = {"type": "dict", "options": node_module(name)[0]}
         return {**self.argument_spec, "steps": {"type": "list", "options": {**STEP, "modules": modules}}}
 

@@ -239,6 +239,8 @@ class HttpSession:
             self._session = None
 
     def _open(self) -> Any:
+        import ssl
+
         import requests
         import urllib3
         from requests.adapters import HTTPAdapter
@@ -252,10 +254,12 @@ class HttpSession:
             session.verify = self._authority
         elif self._fingerprint is not None:
             pin = self._fingerprint()
+            # without one, urllib3 loads all public authorities for each connection
+            context = urllib3.util.ssl_.create_urllib3_context(cert_reqs=ssl.CERT_NONE)
 
             class PinnedAdapter(HTTPAdapter):
                 def init_poolmanager(self, *args: Any, **kwargs: Any) -> None:
-                    super().init_poolmanager(*args, **kwargs, assert_fingerprint=pin)
+                    super().init_poolmanager(*args, **kwargs, assert_fingerprint=pin, ssl_context=context)
 
             # the pin replaces the chain: urllib3 compares it during every handshake
             session.verify = False

@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Keeps the ZIP files of this collection's modules from one run to the next.
+
+Ansible builds them in every run, from the syntax trees of all that they import. They hold code only, no arguments. If a release
+of Ansible keeps them elsewhere, nothing is found here, and it builds them as usual.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import os
+import shutil
+import time
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+
+from ansible import constants, release
+from ansible.plugins.action import ActionBase
+
+from ...module_utils.core import startup
+
+_PLUGINS, _ANSIBLE = Path(__file__).parents[2], Path(release.__file__).parent
+_SOURCES = (_PLUGINS / "modules", _PLUGINS / "module_utils", _ANSIBLE / "module_utils")
+# Another checkout may still use a younger set
+KEEP_SECONDS = 86400
+
+
+class KeepsPayloads(ActionBase):
+    def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
+        module = (kwargs.get("module_name") or self._task.action).rpartition(".")[2]
+        store = Path(constants.ANSIBLE_HOME, "baremetal-proxmox-payloads")
+        with kept(module, Path(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache"), store, _SOURCES):
+            return dict(super()._execute_module(*args, **kwargs))
+
+    def _low_level_execute_command(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
+        if isinstance(kwargs.get("in_data"), bytes):
+            kwargs["in_data"] = with_startup(kwargs["in_data"])
+        return dict(super()._low_level_execute_command(*args, **kwargs))
+
+
+def with_startup(wrapper: bytes) -> bytes:
+    """Ansible's wrapper imports Ansible's own library before the module has a say."""
+    before, main, rest = wrapper.rpartition(b"\nif __name__ == ")
+    if b"def _ansiballz_main(" not in before:
+        return wrapper
+    source = Path(startup.__file__).read_bytes()
+    # as the wrapper does: root must import nothing from the directory of the user who has logged in
+    before += b"\nimport sys; sys.path[:] = [one for one in sys.path if one not in ('', '.')]"
+    return before + f"\nexec({source!r}, {{'__name__': '__main__'}})".encode() + main + rest
+
+
+@contextlib.contextmanager
+def kept(module: str, of_run: Path, store: Path, sources: Iterable[Path]) -> Iterator[None]:
+    """Provides the stored files of a module to this run, or stores those that Ansible builds meanwhile."""
+    if _files(of_run, module) or not startup.private(str(store)):
+        yield
+        return
+    current = store / _fingerprint(sources)
+    _link(stored := _files(current, module), of_run)
+    yield
+    if not stored and current.name == _fingerprint(sources):
+        _link(_files(of_run, module), current)
+        for other in store.iterdir():
+            with contextlib.suppress(OSError):
+                if time.time() - other.stat().st_mtime > KEEP_SECONDS:
+                    shutil.rmtree(other)
+
+
+def _files(directory: Path, module: str) -> list[Path]:
+    """Complete ones, without the debugger or other extensions."""
+    name = f"ansible_collections.baremetal.proxmox.plugins.modules.{module}-{constants.DEFAULT_MODULE_COMPRESSION}"
+    return [file for file in (directory / name, directory / f"{name}-none") if file.is_file()]
+
+
+def _link(files: Iterable[Path], directory: Path) -> None:
+    """After a power failure, a file is whole or missing."""
+    for file in files:
+        with contextlib.suppress(OSError), file.open("rb") as content:
+            os.fsync(content)
+            directory.mkdir(exist_ok=True)
+            os.link(file, directory / file.name)
+
+
+def _fingerprint(sources: Iterable[Path]) -> str:
+    found = hashlib.sha256(release.__version__.encode())
+    for directory, _below, names in (one for top in sources for one in os.walk(top)):
+        for path in (f"{directory}/{name}" for name in names if name.endswith(".py")):
+            with contextlib.suppress(OSError), open(path, "rb", buffering=0) as file:
+                found.update(os.fsencode(path) + b"\0" + file.read())
+    return found.hexdigest()[:32]

@@ -1,0 +1,84 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What is kept between runs is never outdated, damaged or somebody else's."""
+
+import os
+import subprocess
+import sys
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import startup
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import payloads
+
+NAME = "ansible_collections.baremetal.proxmox.plugins.modules.vm-ZIP_DEFLATED-none"
+
+
+@pytest.fixture
+def run(tmp_path):
+    """The payload that a run uses. One that it has to build holds the name of the run."""
+    (tmp_path / "source").mkdir()
+
+    def payload(name, source):
+        (tmp_path / "source/vm.py").write_text(source)
+        file = tmp_path / name / NAME
+        with payloads.kept("vm", file.parent, tmp_path / "store", [tmp_path / "source"]):
+            if not file.exists():
+                file.parent.mkdir()
+                file.write_text(name)
+        return file.read_text()
+
+    return payload
+
+
+def test_payload_is_reused_until_a_source_changes(run):
+    assert [run("first", "a"), run("second", "a"), run("third", "b")] == ["first", "first", "third"]
+
+
+def test_store_that_others_can_write_to_is_ignored(run, tmp_path):
+    run("first", "a")
+    (tmp_path / "store").chmod(0o777)
+    assert run("second", "a") == "second"
+
+
+def test_old_payloads_are_removed(run, tmp_path):
+    run("first", "a")
+    [old] = (tmp_path / "store").iterdir()
+    os.utime(old, (0, 0))
+    run("second", "b")
+    assert not old.exists()
+
+
+def test_link_is_not_a_private_directory(tmp_path):
+    (tmp_path / "link").symlink_to("own")
+    assert startup.private(str(tmp_path / "own"))
+    assert not startup.private(str(tmp_path / "link"))
+
+
+def test_bytecode_is_compiled_again_if_it_is_outdated_or_damaged(tmp_path):
+    built = []
+
+    def build(name, source):
+        built.append(source)
+        return compile(source, name, "eval")
+
+    def value(source):
+        return eval(startup.cached(str(tmp_path), build, "/tmp/payload.zip/a/b.py", source))
+
+    assert [value(b"1"), value(b"1"), value(b"2")] == [1, 1, 2]
+    os.truncate(tmp_path / "a.b.pyc", 40)
+    assert value(b"2") == 2
+    assert built == [b"1", b"2", b"2"]
+
+
+def test_startup_precedes_the_wrapper_and_ignores_the_working_directory(tmp_path):
+    (tmp_path / "hashlib.py").write_text("raise SystemExit('imported')")
+    wrapper = b"""def _ansiballz_main():
+    import zipimport; print(hasattr(zipimport._compile_source, "cache_info"))
+if __name__ == "__main__":
+    _ansiballz_main()
+"""
+    script = payloads.with_startup(wrapper).replace(startup.CACHE.encode(), bytes(tmp_path / "cache"))
+    assert subprocess.check_output([sys.executable, "-S"], input=script, cwd=tmp_path) == b"True\n"
+    assert payloads.with_startup(b"other input") == b"other input"
