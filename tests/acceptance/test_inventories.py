@@ -46,6 +46,29 @@ SPECS: dict[str, dict[str, Any]] = {
         "networks": {"management": {"cidr": NETWORKS["management"]}},
         "nodes": [{"name": "pve1", "disks": [{"size": "8G"}]}],
     },
+    "rented": {
+        "networks": {"management": {"cidr": NETWORKS["management"]}},
+        "nodes": [{"name": "pve1"}],
+    },
+    "mesh": {
+        # Each cable is a network with two ports, whose addresses nobody uses
+        "networks": {
+            "management": {"cidr": NETWORKS["management"]},
+            **{f"cable{number}": {"cidr": f"10.98.{number}.0/24"} for number in range(3)},
+        },
+        "nodes": [
+            {
+                "name": f"pve{number + 1}",
+                "disks": [{"size": "10G"}],
+                "nics": [
+                    {"network": "management", "address": "auto"},
+                    {"network": f"cable{number}"},
+                    {"network": f"cable{(number - 1) % 3}"},
+                ],
+            }
+            for number in range(3)
+        ],
+    },
     "homelab": {
         "networks": {
             "management": {"cidr": "192.168.10.0/24"},
@@ -84,6 +107,17 @@ def replaced(name: str, rack: Rack) -> dict[str, Any]:
             "pve_guest_defaults": common["pve_guest_defaults"]
             | {"ssh_keys": [(rack.directory / "id_ed25519.pub").read_text().strip()]},
             "pve_network_interfaces": BRIDGE,
+        }
+    if name == "rented":
+        keys = [(rack.directory / "id_ed25519.pub").read_text().strip()]
+        return {"uplink": "ens18", "pve_guest_defaults": common["pve_guest_defaults"] | {"ssh_keys": keys}}
+    if name == "mesh":
+        ceph = DataLoader().load_from_file(str(ROOT / "inventories/rack/group_vars/ceph.yml"))
+        return {
+            "nics": {"lan": "ens18", "next": "ens19", "previous": "ens20"},
+            "first_disks": {node.name: disks.by_id(node, 0) for node in rack.spec.nodes},
+            "pve_ceph_osds": [{"device": "{{ first_disks[inventory_hostname_short] }}"}],
+            **{variable: ceph[variable] for variable in ("pve_ceph_repository_url", "pve_ceph_settings")},
         }
     if name == "homelab":
         return homelab(common, rack)

@@ -3,7 +3,7 @@ ansible_user: root
 
 pve_host_timezone: Europe/Vienna
 
-# A single node is a cluster, too, so that you can add nodes later. This name cannot be changed.
+# A cluster of one, ready for more nodes. This name cannot be changed. Without it, the node stays standalone.
 pve_cluster_name: lab
 
 # A mirror of two empty disks, which survives the failure of one. Disks with data are refused, never wiped.

@@ -10,7 +10,7 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ...module_utils.network.interfaces.address_checks import addresses
+from ...module_utils.network.interfaces.address_checks import addresses, destinations
 from ...module_utils.node.interfaces import terms
 from .switch import switch
 
@@ -72,11 +72,22 @@ def network_pings(
                     continue
                 later = order.index(peer) > order.index(host) if one_by_one else peer in members
                 for theirs, their_mtu in _of(wanted[peer], networks, address.network):
-                    if later and theirs not in present.get(peer, ()):
+                    if (later and theirs not in present.get(peer, ())) or _elsewhere(theirs, address, item, own):
                         continue
                     current = int((mtus or {}).get(peer, {}).get(theirs, 1500)) if later else their_mtu
                     pings[(device, theirs)] = _ping(peer, theirs, device, min(mtu, their_mtu, current))
     return list(pings.values())
+
+
+def _elsewhere(peer: str, address: Any, item: Mapping[str, Any], interfaces: Interfaces) -> bool:
+    """Whether a more specific route leads to the peer through another interface, as in a full mesh."""
+    routed = [
+        one["name"]
+        for one in interfaces
+        for to in destinations(one)
+        if ipaddress.ip_address(peer) in to.network and to.network.prefixlen > address.network.prefixlen
+    ]
+    return bool(routed) and item["name"] not in routed
 
 
 def _of(interfaces: Interfaces, networks: Mapping[str, Any], network: Any) -> list[tuple[str, int]]:

@@ -24,7 +24,7 @@ def _plan(host: Host) -> Data:
     """Empty without a cluster."""
     run = host.run
     if "pve_cluster_name" not in host.values:
-        return {"members": [], "joiners": [], "findings": []}
+        return {"members": [], "joiners": [], "seed": None, "findings": []}
     peers = [run.host(name) for name in host.values["pve_cluster_members"]]
     # only a host itself sees the variables of the play and of the role
     wanted = {
@@ -65,8 +65,12 @@ def others(host: Host) -> Work:
 @PHASE.step(once=True)
 def check(host: Host) -> Work:
     yield from map(Problem, _plan(host)["findings"])
-    if "pve_cluster_name" not in host.values:
-        yield Problem(f"{host.name}: pve_cluster_name: required")
+    if "pve_cluster_name" in host.values:
+        return
+    if name := host.node["cluster"]["name"]:
+        yield Problem(f"{host.name}: pve_cluster_name: required, because this node is in the cluster '{name}'")
+    elif len(host.values["pve_cluster_members"]) > 1:
+        yield Problem(f"{host.name}: pve_cluster_name: required for more than one node")
 
 
 @PHASE.step()

@@ -8,8 +8,9 @@ argument_specs:
     options:
       pve_cluster_name:
         type: str
-        required: true
-        description: Name of the cluster, at most 15 letters, digits and hyphens. It cannot be changed later.
+        description: >-
+          Name of the cluster, at most 15 letters, digits and hyphens. It cannot be changed later. Without it, a single node
+          stays standalone.
       pve_cluster_members:
         type: list
         elements: str

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Union
 
@@ -18,12 +19,25 @@ Interface = Union[ipaddress.IPv4Interface, ipaddress.IPv6Interface]  # noqa: UP0
 
 METHODS = {"method": ("static", "dhcp", "manual"), "method6": ("static", "dhcp", "auto", "manual")}
 VERSIONS = {4: ("method", "gateway"), 6: ("method6", "gateway6")}
+_ADDED_ROUTE = re.compile(r"\b(?:r|ro|route)\s+(?:a|add|replace|append)\s+(?:(?:to|-net|-host)\s+)?([\da-fA-F.:/]+)")
 
 
 def addresses(item: Mapping[str, Any], version: int | None = None) -> list[Interface]:
     """The valid addresses of an interface, in their order."""
     found = [parsed for text in terms.name_list(item.get("addresses")) if (parsed := _interface(text))]
     return [address for address in found if version in (None, address.version)]
+
+
+def stands_alone(address: Interface) -> bool:
+    """Whether it has no network around it, as on rented servers. ifupdown2 adds gateways with C(onlink)."""
+    return address.network.prefixlen == address.max_prefixlen
+
+
+def destinations(item: Mapping[str, Any]) -> list[Interface]:
+    """Where the routes of an interface lead, including those that its commands add."""
+    texts = [str(route.get("to")) for route in item.get("routes") or () if isinstance(route, Mapping)]
+    texts += _ADDED_ROUTE.findall(str(item.get("post_up")))
+    return [parsed for text in texts if (parsed := _interface(text))]
 
 
 def _interface(text: str) -> Interface | None:
@@ -84,7 +98,7 @@ def _gateway(item: Mapping[str, Any], version: int, field: str) -> Iterator[Find
         # an invalid address has its own finding
         if all(_interface(text) for text in terms.name_list(item.get("addresses"))):
             yield Finding(field, f"requires an IPv{version} address on the same interface")
-    elif not gateway.is_link_local and not any(gateway in address.network for address in assigned):
+    elif not gateway.is_link_local and not any(gateway in one.network or stands_alone(one) for one in assigned):
         networks = " or ".join(dict.fromkeys(str(address.network) for address in assigned))
         yield Finding(field, f"{gateway} is not in {networks}")
     elif any(gateway == address.ip for address in assigned):
@@ -112,13 +126,19 @@ def _routes(item: Mapping[str, Any]) -> Iterator[Finding]:
 
 
 def across(by_name: Mapping[str, Any]) -> Iterator[Finding]:
-    """What is wrong between interfaces: an address twice, two default gateways of one family."""
+    """What is wrong between interfaces: an address twice, two default gateways of one family.
+
+    Interfaces can share an address if routes tell them apart, as in a full mesh or with routed guests.
+    """
     seen: dict[Any, str] = {}
     for name, item in by_name.items():
         for address in addresses(item):
-            if address.ip in seen:
-                yield Finding(f"[{name}].addresses", f"{address.ip} is already assigned to {seen[address.ip]}")
-            seen.setdefault(address.ip, name)
+            shared = stands_alone(address) or address.is_link_local or destinations(item)
+            for key in [(address.ip, name), *([] if shared else [address.ip])]:
+                if key in seen:
+                    yield Finding(f"[{name}].addresses", f"{address.ip} is already assigned to {seen[key]}")
+                    break
+                seen[key] = name
     for _method_name, field in VERSIONS.values():
         owners = [name for name, item in by_name.items() if terms.given(item, field)]
         for name in owners[1:]:

@@ -146,13 +146,14 @@ def in_networks(inventory: Inventory) -> Iterator[Finding]:
         # addresses in an invalid network have no home
         complete = len(host.networks) == len(host.get(VARIABLE, ()))
         management = [one for one in host.networks.values() if "management" in one.purposes]
+        alone = {use.ip for use in interface_uses(host) if _has_full_prefix(use)}
         for use in uses(host):
             main = not use.place.path.startswith((INTERFACES, LINKS))
             candidates = [one for one in host.networks.values() if one.net.version == use.ip.version]
             if main and any(one.net.version == use.ip.version for one in management):
                 candidates = [one for one in management if one.net.version == use.ip.version]
             known = any(use.ip in one.net for one in candidates)
-            private = unreachable(use.ip) or _has_full_prefix(use) or _isolated(host, use)
+            private = unreachable(use.ip) or use.ip in alone or _isolated(host, use)
             if candidates and (complete or known) and not private:
                 yield from _in_network(use, candidates)
 
@@ -164,9 +165,12 @@ def _has_full_prefix(use: Use) -> bool:
 
 def _isolated(host: Host, use: Use) -> bool:
     """On a bridge without ports, as for guests behind NAT, and in no declared network: every host may have it."""
-    if use.interface is None or any(use.ip in one.net for one in host.networks.values()):
-        return False
-    return terms.isolated(use.interface, {str(one["name"]): one for one in interfaces(host)})
+    return _without_ports(host, use) and not any(use.ip in one.net for one in host.networks.values())
+
+
+def _without_ports(host: Host, use: Use) -> bool:
+    by_name = {str(one["name"]): one for one in interfaces(host)}
+    return use.interface is not None and terms.isolated(use.interface, by_name)
 
 
 def _in_network(use: Use, candidates: list[Network]) -> Iterator[Finding]:
@@ -182,8 +186,11 @@ def _in_network(use: Use, candidates: list[Network]) -> Iterator[Finding]:
 
 
 def gateways(inventory: Inventory) -> Iterator[Finding]:
-    """A gateway is a router, not one of the hosts; an interface has the gateway of its network."""
-    owners = {use.ip: use for host in inventory for use in uses(host)}
+    """A gateway is a router, not one of the hosts; an interface has the gateway of its network.
+
+    On a bridge without ports, the host is the router of its guests.
+    """
+    owners = {use.ip: use for host in inventory for use in uses(host) if not _without_ports(host, use)}
     for host in inventory:
         for name, home in host.networks.items():
             if home.gateway in owners and not home.gateway.is_link_local():

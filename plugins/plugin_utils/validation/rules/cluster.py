@@ -86,6 +86,18 @@ def cluster_name(inventory: Inventory) -> Iterator[Finding]:
                 yield host.place(variable).wrong(f"'{name}' as in pve_cluster_name", host.get(variable))
 
 
+def standalone(inventory: Inventory) -> Iterator[Finding]:
+    """Without a name, there is no cluster. Storages, users and guests would reach only one of several nodes."""
+    for host in inventory if "pve_cluster" not in inventory.skipped else ():
+        if host.get("pve_cluster_name") is not None or "pve_cluster_name" in host.broken:
+            continue
+        place = host.place("pve_cluster_name")
+        if len(inventory) > 1:
+            yield place.finding("required for more than one node", "Give each standalone node its own inventory")
+        elif given := [variable for variable in (LINKS, "pve_cluster_qdevice") if host.get(variable)]:
+            yield place.finding(f"required with {listed(given)}")
+
+
 def common(inventory: Inventory) -> Iterator[Finding]:
     """Variables of the cluster have the same value on all hosts."""
     for variable in COMMON:
@@ -202,7 +214,9 @@ def link_networks(inventory: Inventory) -> Iterator[Finding]:
         usual = by_host[like][1]
         for use, home in by_host.values():
             if home != usual and None not in (home, usual):
-                yield use.place.finding(f"{use.ip} is not in {usual}, the network of link {number} on {like}")
+                problem = f"{use.ip} is not in {usual}, the network of link {number} on {like}"
+                # corosync also works through routers
+                yield use.place.finding(problem, warning=not inventory.hosts[like].networks)
 
 
 def _readable(host: Host) -> Iterator[tuple[Place, Mapping[str, Any]]]:
@@ -217,7 +231,7 @@ def _home(host: Host, use: Use) -> Any:
     if host.networks:
         return None
     for other in addresses.interface_uses(host):
-        if other.ip == use.ip:
+        if other.ip == use.ip and other.net.size > 1:
             return other.net.cidr
     return None
 
@@ -286,5 +300,5 @@ def qdevice(inventory: Inventory) -> Iterator[Finding]:
 
 RULES = (
     names, unique, cluster_name, common, members, password, links, link_numbers, link_networks, assigned_addresses,
-    qdevice, votes,
+    qdevice, votes, standalone,
 )  # fmt: skip

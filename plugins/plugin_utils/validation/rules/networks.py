@@ -92,7 +92,7 @@ def _gateway(place: Place, net: Any, text: Any) -> Iterator[Finding]:
     gateway = ip.address(text)
     if gateway is None or gateway.version != net.version:
         yield place.wrong(f"an IPv{net.version} address", text)
-    elif gateway.is_link_local() and net.version == 6:
+    elif (gateway.is_link_local() and net.version == 6) or net.size == 1:
         return
     elif gateway not in net:
         yield place.finding(f"{gateway} is not in {net.cidr}")

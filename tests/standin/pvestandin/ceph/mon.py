@@ -48,7 +48,7 @@ def addresses(conf: ceph_conf.Conf, mon: rados.Rados | None, name: str, wanted: 
             if address not in allowed:
                 raise Failure(f"Specified monitor IP '{address}' not configured or up on {name}!")
         return given
-    return [_only(cidr, network.local_addresses(cidr), name) for cidr in public]
+    return [_only(cidr, list(dict.fromkeys(network.local_addresses(cidr))), name) for cidr in public]
 
 
 def _only(cidr: str, found: list[str], name: str) -> str:
