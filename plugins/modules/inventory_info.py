@@ -125,7 +125,7 @@ def own(machine: Machine, ceph: Ceph | None, found: Found) -> dict[str, Any]:
         gather_host.certificate(machine, found)
         if session.HttpSession.missing_library():
             found.notes.append(
-                "pve_host: python3-proxmoxer or python3-requests is missing, so the role will install it"
+                "pve_host: python3-proxmoxer or python3-requests is missing, and comes with the first change"
             )
     if any(map(os.path.exists, BACKUP_SERVER.installed)):
         gather_host.backup_repository(machine, about, found)

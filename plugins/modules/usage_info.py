@@ -208,7 +208,12 @@ def _backups(client: Client, rows: list[Row]) -> tuple[dict[int, Row], list[str]
     return latest, problems
 
 
-def run(connect: Callable[[AnsibleModule], Client] = Client.from_module) -> None:
+def _reader(module: AnsibleModule) -> Client:
+    """Also works without the HTTP library."""
+    return Client.from_options(module.params, check_mode=True)
+
+
+def run(connect: Callable[[AnsibleModule], Client] = _reader) -> None:
     module = Module(argument_spec=CONNECTION_SPEC, supports_check_mode=True)
 
     def gather(module: AnsibleModule) -> dict[str, Any]:

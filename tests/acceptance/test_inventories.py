@@ -115,6 +115,7 @@ def replaced(name: str, rack: Rack) -> dict[str, Any]:
         ceph = DataLoader().load_from_file(str(ROOT / "inventories/rack/group_vars/ceph.yml"))
         return {
             "nics": {"lan": "ens18", "next": "ens19", "previous": "ens20"},
+            "mesh_mtu": 1500,
             "first_disks": {node.name: disks.by_id(node, 0) for node in rack.spec.nodes},
             "pve_ceph_osds": [{"device": "{{ first_disks[inventory_hostname_short] }}"}],
             **{variable: ceph[variable] for variable in ("pve_ceph_repository_url", "pve_ceph_settings")},

@@ -147,7 +147,7 @@
   unset: [pve.pve_cluster_name]
   errors:
     - >-
-      pve1, pve2, pve3: pve_cluster_name: required. Name of the cluster, at most 15 letters, digits and hyphens
+      pve1, pve2, pve3: pve_cluster_name: required for more than one node. Give each standalone node its own inventory
 - name: an option of a storage of the wrong type
   set: {pve.pve_storage_definitions.0.disable: perhaps}
   errors:

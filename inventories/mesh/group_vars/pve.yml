@@ -3,10 +3,11 @@ ansible_user: root
 
 # playbooks/preflight.yml lists the network cards of your servers
 nics: {lan: eno1, next: ens1f0, previous: ens1f1}
+mesh_mtu: 9000
 
 pve_networks:
   lan: {cidr: 192.0.2.0/24, gateway: 192.0.2.1, purposes: [management, cluster]}
-  mesh: {cidr: 198.51.100.0/24, mtu: 9000, purposes: [ceph_public, ceph_cluster]}
+  mesh: {cidr: 198.51.100.0/24, mtu: "{{ mesh_mtu }}", purposes: [ceph_public, ceph_cluster]}
 
 # Both mesh ports have the same address, and a route to the node at the other end. Use `replace`, because every reload runs
 # the commands again. If a cable fails, its two nodes cannot reach each other: the third one does not forward their traffic.
@@ -15,12 +16,12 @@ pve_network_interfaces:
   - {name: vmbr0, type: bridge, bridge_ports: ["{{ nics.lan }}"], addresses: ["{{ ansible_host }}/24"], gateway: 192.0.2.1}
   - name: "{{ nics.next }}"
     type: eth
-    mtu: 9000
+    mtu: "{{ mesh_mtu }}"
     addresses: ["{{ mesh.own }}/24"]
     post_up: ["ip route replace {{ mesh.next }}/32 dev {{ nics.next }}"]
   - name: "{{ nics.previous }}"
     type: eth
-    mtu: 9000
+    mtu: "{{ mesh_mtu }}"
     addresses: ["{{ mesh.own }}/24"]
     post_up: ["ip route replace {{ mesh.previous }}/32 dev {{ nics.previous }}"]
 

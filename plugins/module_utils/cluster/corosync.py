@@ -14,6 +14,11 @@ from typing import Any
 
 from ..core.errors import ProxmoxError
 
+_SECTIONS = re.compile(r"totem|nodelist|node|interface|quorum|device|net")
+_VALUES = re.compile(
+    r"(cluster_)?name|nodeid|quorum_votes|(ring|link)(\d+_addr|number)|knet_link_priority|(config|ip)_version|transport|host"
+)
+
 
 class ParseError(ProxmoxError):
     """The text is not a valid corosync.conf."""
@@ -58,6 +63,9 @@ def _sections(text: str) -> dict[str, list[Any]]:
         line = raw.split("#", 1)[0].strip()
         if not line:
             continue
+        name = re.split(r"\s*[:{]", line)[0]
+        if (_VALUES if line.endswith("{") else _SECTIONS).fullmatch(name):
+            raise ParseError(f"corosync.conf line {number}: {name} must {'not ' * line.endswith('{')}be a section.")
         if line == "}":
             if len(stack) == 1:
                 raise ParseError(f"corosync.conf line {number}: unexpected '}}'.")

@@ -9,20 +9,22 @@ Each is tried before it is told: what would change the machine that it was read 
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..cluster.membership import Membership
+from ..cluster.running import resolve
 from ..core.errors import ProxmoxError
-from ..network.interfaces.plan import gather_interfaces, plan_interfaces
 from ..network.nics import devices
-from ..network.node import NodeNetwork
+from ..network.node import PENDING, NodeNetwork
 from ..node import apt_sources, kernel_settings
 from ..node import settings as _settings
 from ..node.boot import boot_loader, name_of
 from ..node.configuration import Configuration, Symlink, read_content
 from ..node.machine import Machine
+from .interfaces import adoptable
 from .resources import Found
 
 # pve-docs, pve-package-repos.adoc: by component, what the role calls the repository, and where it is
@@ -47,26 +49,24 @@ Entry = tuple[str, str, frozenset[str]]
 MICROCODE = {"GenuineIntel": "intel-microcode", "AuthenticAMD": "amd64-microcode"}
 # what the installer or the boot loader puts there
 _OF_THE_LOADER = frozenset({"root", "boot", "BOOT_IMAGE", "initrd", "rootflags", "resume", "ro", "rw", "quiet"})
+# Where administrators keep settings for which the role has files of its own, and how their lines start
+_BY_HAND = {
+    "ntp_servers": (("chrony/chrony.conf", "chrony/*.d/*"), r"(server|pool|peer)\s+(?!\S*debian\.pool\.ntp\.org)\S"),
+    "sysctl": (("sysctl.conf", "sysctl.d/*.conf"), r"[\w-]"),
+    "modules": (("modules", "modules-load.d/*.conf"), r"\w"),
+    "module_options": (("modprobe.d/*.conf",), r"options\s(?!zfs(\s+zfs_arc_m(in|ax)=\d+)+$)"),
+    "module_blacklist": (("modprobe.d/*.conf",), r"blacklist\s"),
+}
+_NOT_BY_HAND = re.compile(r"baremetal-proxmox|^(pve|qemu-server|30-ceph-osd|intel-microcode|amd64-microcode)\b")
 
 
 def network(node: NodeNetwork, found: Found) -> None:
     text, links = node.interfaces(), devices(node.machine)
     physical = [link.name for link in links.values() if link.physical]
-    config, kept = gather_interfaces(text, physical)
-
-    def changes(some: Sequence[Mapping[str, Any]]) -> bool:
-        made = plan_interfaces(text, some, overridden=False, physical=physical, known=list(links))
-        return bool(made.text != text or made.findings)
-
-    if changes(config):
-        for item in [item for item in config if changes([item])]:
-            config.remove(item)
-            found.notes.append(f"pve_network_interfaces: {item['name']} would be written anew, so it is left out")
-    if config and changes(config):
-        found.notes.append("pve_network_interfaces: the file would be written anew, so all are left out")
-        config = []
-    for name, lines in sorted(kept.items()):
-        found.notes.append(f"pve_network_interfaces: {name}: no option for: {'; '.join(lines)}. The lines stay")
+    config, notes = adoptable(text, physical, list(links), node.sourced())
+    if node.machine.lstat(PENDING):
+        notes.append(f"the changes in {PENDING} have not been applied, so they are left out")
+    found.notes += [f"pve_network_interfaces: {note}" for note in notes]
     found.add("pve_network_interfaces", config)
 
 
@@ -75,17 +75,31 @@ def settings(machine: Machine, found: Found) -> None:
     known = _read_settings(machine)
     for names in _settings.OPTION_GROUPS:
         values = {name: known[name] for name in names if name in known}
+        reason = "is not in force, or its file was edited by hand"
         try:
             parts = _settings.build_settings(values, _settings.Context(machine, check=True))
             result = Configuration(machine, parts).result(check=True)
             differs = result["changed"] or result["not_in_force"] or any(part.pending for part in parts)
-        except ProxmoxError:
-            differs = True
+        except ProxmoxError as error:
+            differs, reason = True, f"would be refused ({error})"
         for name, value in values.items():
             if differs:
-                found.notes.append(f"pve_host_{name}: {value} is not what is in force, so it is left out")
+                found.notes.append(f"pve_host_{name}: {value} {reason}, so it is left out")
             else:
                 found.add(f"pve_host_{name}", value)
+    for name, (patterns, start) in _BY_HAND.items():
+        if files := _files_with(machine, patterns, start):
+            found.notes.append(f"pve_host_{name}: the role has its own file, so {', '.join(files)} is not gathered")
+
+
+def _files_with(machine: Machine, patterns: Sequence[str], start: str) -> list[str]:
+    return [
+        f"/{path.relative_to(machine.root)}"
+        for pattern in patterns
+        for path in sorted(machine.path("/etc").glob(pattern))
+        if path.is_file() and not path.is_symlink() and not _NOT_BY_HAND.search(path.name)
+        if any(re.match(start, line.strip()) for line in path.read_text(errors="replace").splitlines())
+    ]
 
 
 def _read_settings(machine: Machine) -> dict[str, Any]:
@@ -99,8 +113,10 @@ def _read_settings(machine: Machine) -> dict[str, Any]:
             options[rest.partition(" ")[0]] = rest.partition(" ")[2]
         elif word == "blacklist":
             blacklist.append(rest)
-    kernel = dict(re.split(r"\s*=\s*", line, maxsplit=1) for line in _lines(machine, kernel_settings.SYSCTL))
-    swappiness = kernel.pop("vm.swappiness", None)
+    kernel = dict(
+        re.split(r"\s*=\s*", line, maxsplit=1) for line in _lines(machine, kernel_settings.SYSCTL) if "=" in line
+    )
+    swappiness = kernel.pop("vm.swappiness") if kernel.get("vm.swappiness", "").isdecimal() else None
     arc = dict(re.findall(r"\b(zfs_arc_(?:min|max))=(\d+)", machine.read(kernel_settings.ZFS) or ""))
     watchdog = re.findall(r"^\s*WATCHDOG_MODULE=(\S+)", machine.read(_settings.HA_DEFAULTS) or "", re.MULTILINE)
     swap = read_content(machine, kernel_settings.SWAP)
@@ -152,6 +168,8 @@ def repositories(machine: Machine, about: Mapping[str, Any], found: Found) -> No
     packages = machine.packages(["ceph-base", *MICROCODE.values()])
     strange = [entry for entry in ceph if entry[0].startswith("https://enterprise.") and not packages["ceph-base"]]
     name = _repository("pve_host", REPOSITORIES, entries, strange, release, found)
+    if packages["ceph-base"] and (name is None or not ceph):
+        found.add("pve_ceph_repository", "manual")
     if name is None:
         return
     package = MICROCODE.get(str(about["cpu"]["vendor"]))
@@ -201,7 +219,7 @@ def _ceph_repository(entries: Sequence[Entry], host: str, release: str | None, f
     if not entries:
         return
     uri, suite, components = entries[0]
-    name = next(iter(components))
+    name = next(iter(components), "")
     line = re.search(r"/debian/ceph-([a-z]+)$", uri)
     if len(entries) > 1 or len(components) > 1 or name not in CEPH_REPOSITORIES or suite != release or line is None:
         found.notes.append("pve_ceph_repository: expected one repository of Ceph, found others; they are left alone")
@@ -217,17 +235,40 @@ def _ceph_repository(entries: Sequence[Entry], host: str, release: str | None, f
 def membership(local: Membership, found: Found) -> None:
     """Links and votes of this machine; the cluster's name."""
     conf = local.known_conf
-    own = conf.nodes.get(local.hostname) if conf else None
-    if conf is None or own is None:
+    if conf is None:
         return
-    links = []
-    for number, address in sorted(own.links.items()):
-        priority = conf.priorities.get(number, 0)
-        links.append({"number": number, "address": address, **({"priority": priority} if priority else {})})
     found.add("pve_cluster_name", conf.name)
-    found.add("pve_cluster_links", links)
-    if own.votes != 1:
+    own = conf.nodes.get(local.hostname)
+    if own is None:
+        found.notes.append(f"pve_cluster_links: corosync.conf has no node {local.hostname}")
+        return
+    # of all nodes, because either all of them list their links or none does
+    addresses = {one: resolve(one, conf.ip_version) for node in conf.nodes.values() for one in node.links.values()}
+    if unknown := [name for name, address in addresses.items() if not _reachable(address)]:
+        found.notes.append(f"pve_cluster_links: no usable address for {', '.join(unknown)}. The links stay as they are")
+    elif any(node.links.keys() != own.links.keys() for node in conf.nodes.values()):
+        found.notes.append("pve_cluster_links: the nodes have different links, which stay as they are")
+    else:
+        links = []
+        for number, name in sorted(own.links.items()):
+            priority = conf.priorities.get(number, 0)
+            links.append({"number": number, "address": addresses[name], **({"priority": priority} if priority else {})})
+        found.add("pve_cluster_links", links)
+    if own.votes < 1:
+        found.notes.append("pve_cluster_votes: expected 1 or more, so this node stays without a vote")
+    elif own.votes != 1:
         found.add("pve_cluster_votes", own.votes)
+    if conf.qdevice:
+        found.notes.append(
+            f"pve_cluster_qdevice: takes the inventory name of {conf.qdevice}. The QDevice stays as it is"
+        )
+
+
+def _reachable(address: str) -> bool:
+    try:
+        return not ipaddress.ip_address(address).is_loopback
+    except ValueError:
+        return False
 
 
 def certificate(machine: Machine, found: Found) -> None:

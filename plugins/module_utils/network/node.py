@@ -45,6 +45,9 @@ class NodeNetwork:
         required = {"ifupdown2": "/usr/share/ifupdown2"}
         if any(terms.type_of(item).startswith("OVS") for item in config):
             required["openvswitch-switch"] = "/usr/bin/ovs-vsctl"
+        # for NAT; a minimal Debian lacks it until Proxmox VE is installed
+        if any(re.search(r"\bip6?tables\s", str(item.get(hook))) for item in config for hook in terms.HOOKS):
+            required["iptables"] = "/usr/sbin/iptables"
         missing = [package for package, path in required.items() if not self.machine.path(path).exists()]
         if ifupdown.lacks_dhclient(self.machine, text) or ifupdown.lacks_dhclient(self.machine):
             missing.append(ifupdown.DHCP_CLIENT)
@@ -52,7 +55,7 @@ class NodeNetwork:
 
     def findings(self, config: Sequence[Mapping[str, Any]]) -> list[Finding]:
         """Everything that prevents a change."""
-        sourced = self._sourced()
+        sourced = self.sourced()
         found = [
             Finding("", f"{item['name']} is also configured in {sourced[item['name']]}", "Remove it there")
             for item in config
@@ -78,7 +81,7 @@ class NodeNetwork:
         root = self.machine.root
         return sorted(f"/{path.relative_to(root)}" for path in root.glob(pattern.lstrip("/")) if path.is_file())
 
-    def _sourced(self) -> dict[str, str]:
+    def sourced(self) -> dict[str, str]:
         """{interface: file} for all files that the main file includes, except Proxmox's own for SDN."""
         found: dict[str, str] = {}
         for line in file.parse(self.interfaces()).lines:

@@ -70,7 +70,7 @@ class Sources:
         names = sorted(os.listdir(parts_dir)) if os.path.isdir(parts_dir) else []
         for path in [os.path.join(etc_apt, "sources.list"), *(os.path.join(parts_dir, name) for name in names)]:
             if path.endswith((".sources", ".list")) and os.path.isfile(path):
-                with open(path, encoding="utf-8") as file:
+                with open(path, encoding="utf-8", errors="surrogateescape") as file:
                     self.before[path] = file.read()
                 self.parts[path] = self._split(path, self.before[path])
 
@@ -112,14 +112,12 @@ class Sources:
 
 
 def with_components(part: str, missing: list[str], deb822: bool) -> str:
-    """A stanza or line with additional components. Raises ValueError if they cannot be added."""
+    """A stanza or line with additional components."""
     if not deb822:
         line, hash_, comment = part.partition("#")
         return f"{line.rstrip()} {' '.join(missing)}" + (f" {hash_}{comment}" if hash_ else "")
-    text, count = re.subn(r"(?im)^(components[ \t]*:[ \t]*\S.*?)[ \t]*$", rf"\1 {' '.join(missing)}", part, count=1)
-    if not count:
-        raise ValueError("expected Components and their values in the same line")
-    return text
+    # the values may start in a continuation line
+    return re.sub(r"(?im)^(components[ \t]*:(?:\n#.*$|\s)*\S.*?)[ \t]*$", rf"\1 {' '.join(missing)}", part, count=1)
 
 
 def add_components(sources: Sources, release: str | None, components: list[str]) -> None:

@@ -17,6 +17,10 @@ _OWN_FILES = ("sources.list", "debian.sources", "debian.list")
 
 def offers(file: str, entry: str, uri: str, suite: str, components: Sequence[str]) -> bool:
     """Whether a repository is Debian's and has these components. C(entry) is its line or stanza in C(file)."""
+    try:
+        urlsplit(uri)
+    except ValueError:
+        return False
     usual = Path(file).name in _OWN_FILES
     if release := _release(uri, suite):
         # the security archive calls them updates/main and so on

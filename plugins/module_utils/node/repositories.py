@@ -49,8 +49,6 @@ def converge(module: Options) -> dict[str, Any]:
         apt_sources.converge(sources, ETC_APT, module.params["config"], module.params["disable"])
     except re.error as error:
         raise InputError(f"disable: {error.pattern!r} is not a valid regular expression: {error}.") from error
-    except ValueError as error:
-        raise InputError(f"debian: {error}.") from error
     written = sources.changed()
     own = [os.path.join(ETC_APT, "sources.list.d", f"{item['name']}.sources") for item in module.params["config"]]
     unreadable = [path for path in own if path not in written and _unreadable(path)]
@@ -61,8 +59,8 @@ def converge(module: Options) -> dict[str, Any]:
         {
             "before_header": path,
             "after_header": path,
-            "before": sources.before.get(path, ""),
-            "after": sources.text(path),
+            "before": _raw(sources.before.get(path, "")).decode(errors="replace"),
+            "after": _raw(sources.text(path)).decode(errors="replace"),
         }
         for path in written
     ]
@@ -71,7 +69,7 @@ def converge(module: Options) -> dict[str, Any]:
             os.makedirs(os.path.dirname(path), exist_ok=True)
             write(path, content, MODE)
         for path in written:
-            write(path, sources.text(path), MODE)
+            write(path, _raw(sources.text(path)), MODE)
         for path in unreadable:
             os.chmod(path, MODE)
     return {
@@ -79,6 +77,11 @@ def converge(module: Options) -> dict[str, Any]:
         "files": sorted([*written, *unreadable, *keyrings]),
         "diff": diff,
     }
+
+
+def _raw(text: str) -> bytes:
+    """Comments may be in any encoding."""
+    return text.encode(errors="surrogateescape")
 
 
 def _check(params: Mapping[str, Any]) -> None:

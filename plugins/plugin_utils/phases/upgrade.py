@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from ...module_utils.core.effects import INTERRUPTS, Change
-from . import gate
+from . import debian, gate
 from .context import LAST, Host
 from .model import Call, Note, Phase, Work
 
@@ -52,6 +52,13 @@ def gateways(host: Host) -> list[str]:
 def look(host: Host) -> Work:
     """In check mode."""
     return _packages(host, "pve_upgrade")
+
+
+@PHASE.step("packages")
+def libraries(host: Host) -> Work:
+    """A node that was taken over gets them with its first change."""
+    if _has_packages(host) or host.result(_FOUND)["reboot_required"]:
+        yield Call({"name": list(debian.PYTHON_PACKAGES)})
 
 
 @PHASE.step("node_maintenance", reads=True)

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
-from ..phases import guest, guest_system, registry, resources
+from ..phases import debian, guest, guest_system, registry, resources
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from . import approval
@@ -169,7 +169,15 @@ def collect(run: Run) -> list[Line]:
         lines += _of_host(run.host(name), next(iter(registry.STEPS.values())), "problem")
     if guests(run.own) and (first := _first(run)):
         lines += _of_guests(first, list(lines))
+    if all(_only_for_changes(run, one) for one in lines):
+        return []
     return list(_with_conversions(sorted(lines, key=lambda one: registry.POSITION[one["id"]])))
+
+
+def _only_for_changes(run: Run, one: Line) -> bool:
+    """Whether it installs a library that reading does not need. A node gets these with its first change."""
+    library = one["id"] in ("host.libraries", "host.packages") and one["subject"] in debian.PYTHON_PACKAGES
+    return library and one["subject"] not in run.host(one["host"]).values.get("pve_host_packages", ())
 
 
 def _with_conversions(lines: list[Line]) -> Iterator[Line]:

@@ -8,3 +8,6 @@
 - name: Finish an interrupted installation
   baremetal.proxmox.packages:
   when: __pve_upgrade_found.unfinished
+
+- name: Install the Python libraries for the API
+  baremetal.proxmox.step: {name: upgrade.libraries}

@@ -101,16 +101,21 @@ def _route(route: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _fold_routes(item: dict[str, Any]) -> None:
-    """Converts commands that add routes to routes."""
-    commands, item["post_up"] = item["post_up"], []
-    for command in commands:
-        route = ROUTE.fullmatch(command.strip())
-        device = (route.group("dev") or route.group("dev2")) if route else None
-        if route and device in (None, "$IFACE", item["name"], item["name"].partition(":")[0]):
-            found = _route({name: route.group(name) for name in ("to", "via", "metric")})
-            item["routes"] += [found] if found not in item["routes"] else []
-        else:
-            item["post_up"].append(command)
+    """Converts the leading commands that add routes to routes. Later ones may depend on a command before them."""
+    while item["post_up"] and (route := route_of(item["post_up"][0], item["name"])):
+        item["routes"] += [route] if route not in item["routes"] else []
+        item["post_up"] = item["post_up"][1:]
+
+
+def route_of(command: str, name: str) -> dict[str, Any] | None:
+    """The entry of C(routes) that does the same as a command of the interface C(name)."""
+    match = ROUTE.fullmatch(command.strip())
+    if not match or (match["dev"] or match["dev2"]) not in (None, "$IFACE", name, name.partition(":")[0]):
+        return None
+    try:
+        return None if match["to"].endswith("/0") else _route(match.groupdict())
+    except ValueError:
+        return None
 
 
 def of_family(item: Mapping[str, Any], version: int) -> list[str]:
@@ -170,12 +175,15 @@ def from_stanzas(interface: Interface, physical: Collection[str] = ()) -> dict[s
     found |= {field: [] for field in terms.HOOKS}
     for stanza in interface.stanzas:
         _stanza(stanza, found)
+    # ifupdown2 runs all of `up` before `post-up`
+    lines = [line for stanza in interface.stanzas for line in stanza.options]
+    found["post_up"] = [value for hook in ("up", "post-up") for key, value in lines if key == hook and value]
     if "bridge_vlan_aware" in found:
         # Proxmox only checks that the option exists, ifupdown2 its value
         found["bridge_vlan_aware"] = terms.boolean(options["bridge-vlan-aware"])
     _ovs_options(found)
     allowed = terms.COMMON | terms.OWN[kind] | {"options", "options6", "extra"}
-    for field in set(found) - allowed:
+    for field in sorted(set(found) - allowed):
         value = found.pop(field)
         value = " ".join(value) if isinstance(value, list) else value
         found["options"] += [f"{field.replace('_', '-')} {value}"] if value else []
@@ -213,16 +221,18 @@ def _stanza(stanza: Stanza, found: dict[str, Any]) -> None:
 
 
 def _addresses(stanza: Stanza, found: dict[str, Any]) -> None:
-    """A netmask belongs to the address before it. Invalid ones are ignored."""
-    last: str | None = None
+    """A netmask belongs to the address before it, or else to the first one. Invalid ones are ignored."""
+    texts: list[str] = []
+    masks: dict[int, str] = {}
     for key, value in stanza.options:
-        if key == "address":
-            last = value.split()[0]
-            found["addresses"].append(last)
-        elif key == "netmask" and last and "/" not in last:
-            with contextlib.suppress(ValueError):
-                found["addresses"][-1] = str(ipaddress.ip_interface(f"{last}/{value.split()[0]}"))
-                last = None
+        if key == "address" and value:
+            texts.append(value.split()[0])
+        elif key == "netmask" and value:
+            masks.setdefault(max(len(texts) - 1, 0), value.split()[0])
+    for index, mask in masks.items() if texts else ():
+        with contextlib.suppress(ValueError):
+            texts[index] = str(ipaddress.ip_interface(f"{texts[index]}/{mask}"))
+    found["addresses"] += texts
 
 
 def _ovs_options(found: dict[str, Any]) -> None:
@@ -237,7 +247,7 @@ def _ovs_options(found: dict[str, Any]) -> None:
         found["bond_mode"] = (
             f"lacp-{mode}" if mode == "balance-tcp" or (lacp == "active" and mode == "balance-slb") else mode
         )
-        if lacp and lacp != "active":
+        if lacp and (lacp != "active" or not found["bond_mode"].startswith("lacp-")):
             options["lacp"] = lacp
     found["ovs_options"] = " ".join(f"{key}={value}" for key, value in options.items())
 

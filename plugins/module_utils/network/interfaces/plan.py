@@ -13,9 +13,10 @@ from typing import Any
 
 from ...core.findings import Finding
 from ...node.interfaces import terms
-from ...node.interfaces.file import SOURCE, Document, Interface, Line, compose, has_source, parse
+from ...node.interfaces.file import SOURCE, Document, Line, compose, has_own_order, has_source, parse
 from .checks import check_interfaces
-from .interface import from_stanzas, normalize, of_family, public_item, same
+from .editor import edit_file, edit_interface
+from .interface import from_stanzas, normalize, of_family, public_item, route_of, same
 from .writer import unknown_lines, write_interface
 
 Item = dict[str, Any]
@@ -50,7 +51,7 @@ def gather_interfaces(text: str, physical: Collection[str] = ()) -> tuple[list[d
     folded, hidden = _folded(found)
     kept = {name: unknown_lines(item) for name, item in found.items()}
     for name, interface in document.interfaces.items():
-        if name not in found and name != "lo":
+        if name not in found and (name != "lo" or interface.options()):
             kept[name] = interface.text().strip().splitlines()
     config = [public_item(item) for name, item in folded.items() if name not in hidden]
     return config, {name: lines for name, lines in kept.items() if lines}
@@ -67,7 +68,7 @@ def _folded(found: Mapping[str, Item]) -> tuple[dict[str, Item], set[str]]:
         }
         own = [text for one in (item, *aliases.values()) for text in one["addresses"]]
         whole = item | {"addresses": [x for x in own if ":" not in x] + [x for x in own if ":" in x]}
-        again = _spread({parent: whole})
+        again = _spread({parent: whole}, {})
         again.pop(parent)
         if aliases and again.keys() == aliases.keys() and all(same(again[name], aliases[name]) for name in again):
             folded[parent] = whole
@@ -99,17 +100,22 @@ def plan_interfaces(
     document = parse(text)
     before = items(document, physical)
     wanted = {str(entry["name"]): dict(entry) for entry in config}
-    listed = {name: normalize(_kept(entry, before.get(name), overridden)) for name, entry in wanted.items()}
+    listed = {name: _kept(entry, before.get(name), overridden) for name, entry in wanted.items()}
     nics = {name: _nic(name) for name in document.interfaces if name in physical}
     after = nics if overridden else _moved(before, moved or {})
     after = {name: item for name, item in after.items() if not _drops(item, listed)}
-    after |= _spread(listed)
-    _complete(after, listed, {*physical, *known})
-    changed = _document(document, before, after, listed, overridden)
-    if not changed and (has_source(document) or not listed):
+    after |= _spread(listed, {} if overridden else before)
+    _complete(before, after, listed, {*physical, *known})
+    changed = _document(document, before, after, physical, overridden)
+    if not changed and (not overridden or has_source(document) or not listed):
         return InterfacesPlan(text, before, after, _findings(before, after, listed, known, document))
-    _as_proxmox(document, after, physical)
-    draft = _stable(compose(document, physical), physical)
+    draft = None if overridden else edit_file(text, document)
+    if draft is None:
+        _as_proxmox(document, after, physical)
+        if not overridden and has_own_order(parse(text), physical):
+            draft = compose(document, physical, keep_order=True)
+        else:
+            draft = _stable(compose(document, physical), physical)
     return InterfacesPlan(draft, before, after, _findings(before, after, listed, known, document))
 
 
@@ -123,11 +129,17 @@ def _moved(before: Mapping[str, Item], moved: Mapping[str, str]) -> dict[str, It
 
 
 def _kept(entry: dict[str, Any], old: Item | None, overridden: bool) -> dict[str, Any]:
-    if old is not None and not overridden:
-        entry |= {name: old[name] for name in ("options", "options6", "extra")}
-        if entry.get("comments") is None:
-            entry["comments"] = old["comments"]
-    return entry
+    """The item of an entry, with what it leaves to the file."""
+    if old is None or overridden:
+        return normalize(entry)
+    item = normalize(entry | {name: old[name] for name in ("options", "options6", "extra")})
+    if entry.get("comments") is None or item["comments"] == "\n".join(old["comments"]).strip("\n").splitlines():
+        item["comments"] = old["comments"]
+    # `routes` says nothing about order, so a route that follows a command stays there
+    late = {line: route for line in old["post_up"] if (route := route_of(line, old["name"])) in item["routes"]}
+    if late and item["post_up"] == [line for line in old["post_up"] if line not in late]:
+        item |= {"post_up": old["post_up"], "routes": [one for one in item["routes"] if one not in late.values()]}
+    return item
 
 
 def _drops(item: Item, listed: Mapping[str, Item]) -> bool:
@@ -135,11 +147,17 @@ def _drops(item: Item, listed: Mapping[str, Item]) -> bool:
     return item["type"] == "alias" and terms.parent_of(item) in listed and item["name"] not in listed and _plain(item)
 
 
-def _spread(listed: Mapping[str, Item]) -> dict[str, Item]:
-    """Moves additional addresses to aliases: Proxmox keeps only the last address of each family in a stanza."""
+def _spread(listed: Mapping[str, Item], before: Mapping[str, Item]) -> dict[str, Item]:
+    """Moves additional addresses to aliases: Proxmox keeps only the last address of each family in a stanza.
+
+    An interface that has exactly these addresses in C(before) keeps them.
+    """
     spread: dict[str, Item] = {}
     for name, item in listed.items():
         four, six = of_family(item, 4), of_family(item, 6)
+        if name in before and (four, six) == (of_family(before[name], 4), of_family(before[name], 6)):
+            spread[name] = item
+            continue
         spread[name] = item | {"addresses": four[:1] + six[:1]}
         number = 0
         for index in range(1, max(len(four), len(six))):
@@ -155,18 +173,33 @@ def _base(name: str) -> str:
     return name.partition(":")[0]
 
 
-def _complete(after: dict[str, Item], listed: Collection[str], known: Collection[str]) -> None:
-    """Like Proxmox's writer, links OVS bridges and their ports in both directions, and starts slaves at boot."""
+def _complete(
+    before: Mapping[str, Item], after: dict[str, Item], listed: Collection[str], known: Collection[str]
+) -> None:
+    """Like Proxmox's writer, links OVS bridges and their ports in both directions, and starts slaves at boot.
+
+    Ports that already belong to their bond or bridge stay as they are.
+    """
+
+    def settled(port: str, owner: str) -> bool:
+        old, new = before.get(port, {}), after.get(port, {})
+        member = any(port in before.get(owner, {}).get(field, ()) for field in terms.PORT_FIELDS)
+        return member and all(old.get(field) == new.get(field) for field in ("type", "autostart", "ovs_bridge"))
+
     for name, item in list(after.items()):
         bridge = after.get(item.get("ovs_bridge") or "") or {}
+        ports = before.get(bridge.get("name", ""), {}).get("ovs_ports", [name])
+        if name not in ports and before.get(name, {}).get("ovs_bridge") == bridge["name"]:
+            continue
         if item["type"] in _PORTS and bridge.get("type") == "OVSBridge" and name not in bridge["ovs_ports"]:
             after[bridge["name"]] = bridge | {"ovs_ports": [*bridge["ovs_ports"], name]}
     touched = {name for name in listed for name in (name, after[name].get("ovs_bridge"))}
     for item in [after[name] for name in after if name in touched]:
         for port in item.get("ovs_ports", ()):
-            after[port] = _ovs_port(after.get(port), port, item["name"])
+            if not settled(port, item["name"]):
+                after[port] = _ovs_port(after.get(port), port, item["name"])
         for port in (*item.get("slaves", ()), *item.get("ovs_bonds", ())):
-            if port in after or port in known:
+            if (port in after or port in known) and not settled(port, item["name"]):
                 after[port] = normalize(after.get(port) or {"name": port, "type": "eth"}) | {"autostart": True}
 
 
@@ -181,7 +214,7 @@ def _document(
     document: Document,
     before: Mapping[str, Item],
     after: Mapping[str, Item],
-    listed: Collection[str],
+    physical: Collection[str],
     overridden: bool,
 ) -> bool:
     """Updates the document, and returns whether it changed."""
@@ -193,28 +226,20 @@ def _document(
         del document.interfaces[name]
     for name, item in after.items():
         old = document.interfaces.get(name)
-        lossy = old is not None and name in listed and _lossy(old)
-        if old is None or name not in before or lossy:
+        if old is None or name not in before:
             document.interfaces[name] = write_interface(item, old)
         elif same(before[name], item):
             continue
         elif same(before[name] | {"autostart": item["autostart"]}, item):
             old.auto = "auto" if item["autostart"] else None
-        else:
+        elif overridden:
             document.interfaces[name] = write_interface(item, old)
+        else:
+            document.interfaces[name] = edit_interface(old, before[name], item, physical)
         changed = True
     lines = [line for line in document.lines if not overridden or line.text.split()[0].startswith(("source", "#"))]
     changed, document.lines = changed or lines != document.lines, lines
     return changed
-
-
-def _lossy(interface: Interface) -> bool:
-    """Whether Proxmox would drop addresses, because a stanza has several of one family."""
-    for stanza in interface.stanzas:
-        found = [":" in value for key, value in stanza.options if key == "address"]
-        if len(found) > len(set(found)):
-            return True
-    return False
 
 
 def _as_proxmox(document: Document, after: dict[str, Item], physical: Collection[str]) -> None:

@@ -28,6 +28,7 @@ def write_interface(item: Item, old: Interface | None = None) -> Interface:
     name = item["name"]
     interface = Interface(name, old.priority if old else None, "auto" if item["autostart"] else None)
     interface.lead = list(old.lead) if old else []
+    interface.hotplug = bool(old and old.hotplug)
     for family in families:
         lines = _addresses(item, family)
         if family == families[0]:
@@ -46,7 +47,7 @@ def write_interface(item: Item, old: Interface | None = None) -> Interface:
 
 
 def _addresses(item: Item, family: str) -> list[str]:
-    found = of_family(item, 6 if family == "inet6" else 4)[:1]
+    found = of_family(item, 6 if family == "inet6" else 4)
     gateway = item["gateway6" if family == "inet6" else "gateway"]
     return [f"address {text}" for text in found] + ([f"gateway {gateway}"] if gateway else [])
 

@@ -19,7 +19,7 @@ from . import terms
 
 SOURCE = "source /etc/network/interfaces.d/*"
 KEYWORD = re.compile(r"\s*(iface|auto|source|source-directory|mapping|vlan)\s|\s*allow-")
-IFACE = re.compile(r"\s*iface\s+(\S+)(?:\s+(inet6?)\s+(\S+))?\s*$")
+IFACE = re.compile(r"\s*iface\s+(\S+)(?:\s+(inet6?)(?:\s+([^\s#]+))?)?(?:\s+#.*)?\s*$")
 # sort weight by type; each '.' or ':' in the name adds one (__write_etc_network_interfaces)
 WEIGHTS = {
     "loopback": 100000,
@@ -39,31 +39,36 @@ LAST = 50000
 
 @dataclasses.dataclass
 class Stanza:
-    """One C(iface) block, with its lines as (key, value) in C(options), and the original C(text)."""
+    """One C(iface) block, with its lines as (key, value) in C(options), and the original C(text) from line C(start) on."""
 
     family: str | None
     method: str | None
     options: list[tuple[str, str]] = dataclasses.field(default_factory=list)
     comments: list[str] = dataclasses.field(default_factory=list)
     text: str = ""
+    start: int | None = None
 
 
 @dataclasses.dataclass
 class Interface:
-    """All stanzas of an interface. C(auto) is the keyword that starts it at boot, C(lead) are the comments before it."""
+    """All stanzas of an interface. C(auto) is the keyword that starts it at boot, C(lead) are the comments before it.
+
+    C(hotplug): it has C(allow-hotplug), alone or besides C(auto).
+    """
 
     name: str
     priority: int | None = None
     auto: str | None = None
     stanzas: list[Stanza] = dataclasses.field(default_factory=list)
     lead: list[str] = dataclasses.field(default_factory=list)
+    hotplug: bool = False
 
     def text(self) -> str:
         body = "".join(stanza.text.rstrip("\n") + "\n\n" for stanza in self.stanzas)
         lead = "".join(f"{line}\n" for line in self.lead)
-        return (
-            lead + (f"{self.auto} {self.name}\n" if self.auto else "") + (body or f"iface {self.name} inet manual\n\n")
-        )
+        keywords = dict.fromkeys([self.auto, *(["allow-hotplug"] if self.hotplug else [])]) if self.auto else {}
+        # without a stanza, it may have one in an included file
+        return lead + "".join(f"{keyword} {self.name}\n" for keyword in keywords) + (body or "\n")
 
     def options(self) -> dict[str, str]:
         return {key: value for stanza in self.stanzas for key, value in stanza.options}
@@ -99,11 +104,13 @@ class _Reader:
         lines = text.splitlines()
         while lines and lines[0].lstrip().startswith("#"):
             self.document.header.append(lines.pop(0).rstrip())
+        self._number = len(self.document.header)
         # comments directly above the first stanza belong to it
         if lines and lines[0].strip():
             self._loose, self.document.header = self.document.header, []
-        for raw, line in _joined(lines):
+        for raw, line in logical_lines(lines):
             self._read(raw, line)
+            self._number += raw.count("\n") + 1
 
     def _read(self, raw: str, line: str) -> None:
         if KEYWORD.match(line + " "):
@@ -140,11 +147,11 @@ class _Reader:
 
     def _keyword(self, raw: str, line: str) -> None:
         self._close()
-        words = line.split()
+        words = line.partition("#")[0].split()
         iface = IFACE.match(line)
         if iface:
             name, family, method = iface.groups()
-            self._stanza = Stanza(family, method, text=f"{raw.rstrip()}\n")
+            self._stanza = Stanza(family, method, text=f"{raw.rstrip()}\n", start=self._number)
             interface = self.document.interface(name)
             interface.stanzas.append(self._stanza)
             if interface.priority is None:
@@ -154,7 +161,10 @@ class _Reader:
         elif words[0] in ("auto", "allow-auto", "allow-ovs", "allow-hotplug"):
             for name in words[1:]:
                 interface = self.document.interface(name)
-                interface.auto = "allow-hotplug" if words[0] == "allow-hotplug" else "auto"
+                interface.hotplug |= words[0] == "allow-hotplug"
+                interface.auto = (interface.auto or words[0]) if words[0] == "allow-hotplug" else "auto"
+            if "#" in line:
+                self._loose.append(line[line.index("#") :])
             if len(words) > 1:
                 self._take_lead(self.document.interface(words[1]))
         else:
@@ -188,7 +198,7 @@ class _Reader:
         return document
 
 
-def _joined(lines: list[str]) -> Iterator[tuple[str, str]]:
+def logical_lines(lines: list[str]) -> Iterator[tuple[str, str]]:
     """Each logical line as written, and joined to one line."""
     raw: list[str] = []
     for line in lines:
@@ -266,11 +276,24 @@ def _ordered(document: Document, physical: Collection[str]) -> list[Interface]:
     return sorted(sorted(document.interfaces.values(), key=lambda item: item.name), key=functools.cmp_to_key(compare))
 
 
-def compose(document: Document, physical: Collection[str] = ()) -> str:
-    """The whole file in Proxmox's order: header, interfaces by type, and other lines in their place."""
+def has_own_order(document: Document, physical: Collection[str]) -> bool:
+    """Whether Proxmox's order would move interfaces, although commands may rely on those above them."""
+    commands = any({"pre-up", "up", "post-up"} & one.options().keys() for one in document.interfaces.values())
+    return commands and _ordered(document, physical) != _as_read(document)
+
+
+def _as_read(document: Document) -> list[Interface]:
+    return sorted(document.interfaces.values(), key=lambda one: one.priority or LAST)
+
+
+def compose(document: Document, physical: Collection[str] = (), *, keep_order: bool = False) -> str:
+    """The whole file in Proxmox's order: header, interfaces by type, and other lines in their place.
+
+    With C(keep_order), interfaces stay where they are, and new ones come last.
+    """
     text = "".join(f"{line}\n" for line in document.header) + ("\n" if document.header else "")
     rest = sorted(document.lines, key=lambda line: line.priority)
-    for interface in _ordered(document, physical):
+    for interface in _as_read(document) if keep_order else _ordered(document, physical):
         early = []
         while rest and rest[0].priority < (interface.priority or 0):
             early.append(rest.pop(0))

@@ -168,11 +168,15 @@ def test_components_of_debian(tmp_path, before, after):
         after = {}
 
 
-def test_components_of_debian_in_a_form_that_is_not_known(tmp_path):
+def test_components_of_debian_in_a_continuation_line(tmp_path):
     (tmp_path / "sources.list.d").mkdir()
     (tmp_path / "sources.list.d/debian.sources").write_text(DEBIAN.replace("Components: main", "Components:\n main"))
-    with pytest.raises(ValueError, match="expected Components and their values in the same line"):
-        apt_sources.add_components(apt_sources.Sources(str(tmp_path)), "trixie", ["non-free-firmware"])
+    (tmp_path / "sources.list").write_bytes(b"# M\xfcnchen, in Latin-1\n")
+    sources = apt_sources.Sources(str(tmp_path))
+    apt_sources.add_components(sources, "trixie", ["non-free-firmware"])
+    (path,) = sources.changed()
+    assert "Components:\n main" in sources.text(path)
+    assert "non-free-firmware" in apt_sources.stanza_fields(sources.parts[path][0])["components"].split()
 
 
 def _play(capsys, **arguments):

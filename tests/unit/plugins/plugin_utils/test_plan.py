@@ -80,6 +80,13 @@ def test_installation_covers_the_repository_that_its_packages_add():
     assert approval.unapproved(now, approved) == now[1:]
 
 
+@pytest.mark.parametrize(("others", "packages"), [([], []), ([NEW], []), ([], ["python3-proxmoxer"])])
+def test_libraries_wait_for_the_first_change(others, packages):
+    lines = [line(STEPS["host.packages"], "pve1", Change("install", "python3-proxmoxer")), *others]
+    variables = {"__pve_compared": {"planned": [], "declared": lines}, "ansible_play_hosts_all": ["pve1"]}
+    assert comparison.collect(run(pve_host_packages=packages, **variables)) == (lines if others or packages else [])
+
+
 def test_new_template_is_created_once_and_then_converted():
     lines = comparison._with_conversions([NEW, {**NEW, "id": "templates.finish"}])
     assert [one["change"] for one in lines] == ["create vm 200", "update vm 200: running, template"]

@@ -51,7 +51,7 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     monkeypatch.setattr("platform.release", lambda: KERNEL)
     made = Host(tmp_path)
     made.put("/usr/share/zoneinfo/Europe/Vienna")
-    made.put("/etc/chrony/chrony.conf", CHRONY)
+    made.put("/etc/chrony/chrony.conf", CHRONY.replace("server 192.0.2.9\n", ""))
     made.put("/sys/module/nbd/x")
     made.put("/sys/module/softdog/x")
     made.put("/proc/sys/net/ipv4/tcp_keepalive_time", "600\n")
@@ -164,7 +164,9 @@ def test_microcode_that_is_not_there_is_not_wanted(host: Host, monkeypatch: pyte
     host.put("/etc/apt/sources.list.d/proxmox.sources", PVE.format(OFFICIAL, "pve-no-subscription"))
     about = {"debian": {"release": "trixie"}, "cpu": {"vendor": "GenuineIntel", "virtual": False}, "container": False}
     for version, expected in ((None, {"pve_host_microcode": False}), ("3.20250812", {})):
-        monkeypatch.setattr(host.machine, "packages", lambda names, version=version: dict.fromkeys(names, version))
+        monkeypatch.setattr(
+            host.machine, "packages", lambda names, version=version: dict.fromkeys(names) | {"intel-microcode": version}
+        )
         found = Found()
         gather_host.repositories(host.machine, about, found)
         assert found.variables == expected
@@ -215,10 +217,39 @@ def test_the_network_as_proxmox_writes_it(tmp_path: Path) -> None:
     assert "bridge-mcsnoop 0" in note
 
 
-def test_a_network_that_would_be_written_anew_is_left_out(tmp_path: Path) -> None:
+def test_a_file_without_a_source_line_is_gathered(tmp_path: Path) -> None:
     found = network(tmp_path, f"auto lo\niface lo inet loopback\n\niface ens18 inet manual\n\n{BRIDGE}")
+    assert [one["name"] for one in found.variables["pve_network_interfaces"]] == ["ens18", "vmbr0"]
+    assert found.notes == []
+
+
+@pytest.mark.parametrize("answer", ["192.0.2.11", "127.0.1.1", None])
+def test_host_names_in_links_become_addresses(monkeypatch: pytest.MonkeyPatch, answer: str | None) -> None:
+    monkeypatch.setattr("socket.getaddrinfo", lambda *_args, **_more: [(0, 0, 0, "", (answer, 0))] if answer else [])
+    parsed = corosync.parse_conf("nodelist {\nnode {\nring0_addr: oak\n}\n}\ntotem {\ncluster_name: wood\n}\n")
+    fields = dict.fromkeys(membership.Membership.__dataclass_fields__) | {"hostname": "oak", "conf": parsed}
+    found = Found()
+    gather_host.membership(membership.Membership(**fields), found)
+    links = {"pve_cluster_links": [{"number": 0, "address": answer}]} if answer == "192.0.2.11" else {}
+    assert found.variables == {"pve_cluster_name": "wood", **links}
+    assert len(found.notes) == (not links)
+
+
+@pytest.mark.parametrize("text", ["totem: on\n", "totem {\nconfig_version {\n}\n}\n"])
+def test_sections_and_values_of_corosync_cannot_swap_places(text: str) -> None:
+    with pytest.raises(corosync.ParseError, match="be a section"):
+        corosync.parse_conf(text)
+
+
+def test_settings_made_by_hand_are_named(host: Host) -> None:
+    host.put("/etc/chrony/chrony.conf", CHRONY)
+    host.put("/etc/modprobe.d/vfio.conf", "options vfio-pci ids=10de:1b80\n")
+    host.put("/etc/sysctl.d/zz-baremetal-proxmox.conf", "; a comment\nvm.swappiness = low\n")
+    found = Found()
+    gather_host.settings(host.machine, found)
     assert found.variables == {}
-    assert found.notes
+    assert any("/etc/chrony/chrony.conf" in note for note in found.notes)
+    assert any("/etc/modprobe.d/vfio.conf" in note for note in found.notes)
 
 
 def test_ha_of_proxmox_8_and_what_has_no_word() -> None:

@@ -242,8 +242,8 @@ def test_what_is_already_so_stays_in_its_form() -> None:
 def test_a_listed_interface_keeps_what_there_is_no_word_for() -> None:
     text = plan(HAND_WRITTEN, [{"name": "eno1", "addresses": ["192.0.2.7/24"]}]).text
     assert (
-        "# uplink, do not touch\nauto eno1\niface eno1 inet static\n\taddress 192.0.2.7/24\n"
-        "\thwaddress 52:54:00:00:00:01\n\tdns-nameservers 192.0.2.53\n# a comment in the middle\n\n"
+        "# uplink, do not touch\nallow-hotplug eno1\nauto eno1\niface eno1 inet static\n    address 192.0.2.7/24\n"
+        "    hwaddress 52:54:00:00:00:01\n\n    dns-nameservers 192.0.2.53\n    # a comment in the middle\n\n"
     ) in text
 
 
@@ -254,10 +254,10 @@ def test_overridden_forgets_the_rest() -> None:
     assert "auto lo" in made.text and file.SOURCE in made.text
 
 
-def test_several_addresses_in_one_stanza_are_spread_when_it_is_listed() -> None:
-    text = plan(HAND_WRITTEN, [{"name": "eno2", "addresses": ["198.51.100.5/24", "198.51.100.6/24"]}]).text
-    assert "iface eno2 inet static\n\taddress 198.51.100.5/24\n\tethernet-wol g\n\n" in text
-    assert "auto eno2:1\niface eno2:1 inet static\n\taddress 198.51.100.6/24\n" in text
+def test_several_addresses_in_one_stanza_are_spread_when_they_change() -> None:
+    text = plan(HAND_WRITTEN, [{"name": "eno2", "addresses": ["198.51.100.5/24", "198.51.100.7/24"]}]).text
+    assert "iface eno2 inet static\n  address 198.51.100.5/24\n  ethernet-wol g\n\n" in text
+    assert "auto eno2:1\niface eno2:1 inet static\n\taddress 198.51.100.7/24\n" in text
 
 
 def test_an_address_less_is_an_alias_less() -> None:
