@@ -121,7 +121,7 @@
   set: {pve.pve_cluster_name: null}
   errors:
     - >-
-      pve1, pve2, pve3: pve_cluster_name: expected a string, found null
+      pve1, pve2, pve3: pve_cluster_name: required for more than one node. Give each standalone node its own inventory
 - name: a network that is only a text
   set: {pve.pve_networks.cluster: 198.51.100.0/24}
   errors:

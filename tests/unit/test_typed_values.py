@@ -198,8 +198,16 @@ def test_a_single_phase_needs_no_complete_inventory(validated, tmp_path):
     assert (verdict.errors, len(verdict.warnings)) == ([], 2)
     (tmp_path / "backup.ini").write_text("[pbs]\nbackup1 ansible_host=192.0.2.31 pbs_server_packages=mc,vim\n")
     assert judge(tmp_path / "backup.ini", partial=True).errors == []
-    with pytest.raises(Refused, match="node1: pve_cluster_name: required"):
-        Values("node1", {}, DataLoader())["pve_cluster_name"]
+
+
+def test_only_a_single_node_can_be_standalone(tmp_path):
+    def errors(hosts):
+        (tmp_path / "hosts.ini").write_text(f"[pve]\nnode1 ansible_host=192.0.2.11{hosts}\n")
+        return " ".join(map(str, judge(tmp_path / "hosts.ini").errors))
+
+    assert errors("") == ""
+    assert "required for more than one node" in errors("\nnode2 ansible_host=192.0.2.12")
+    assert "required with pve_cluster_qdevice" in errors(" pve_cluster_qdevice=other")
 
 
 def test_an_encrypted_file_of_extra_variables_is_searched(tmp_path):

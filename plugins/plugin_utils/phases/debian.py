@@ -84,6 +84,8 @@ class Product:
     def naming(self, host: Host) -> Work:
         node, name, address = host.node, self.value(host, "name"), self.value(host, "address")
         loopback = any(one.startswith("127.") or one == "::1" for one in node["resolves_to"])
+        # Proxmox VE skips them (get_ip_from_hostname), so an existing node keeps such an entry
+        loopback = loopback and not node["proxmox"]["installed"]
         if node["hostname"] != name or address not in node["resolves_to"] or loopback or not node["localhost"]:
             config = {"fqdn": ".".join(filter(None, [name, self.value(host, "domain")])), "address": address}
             yield Call({"config": config}, [Change("set", "the host name and its address", new=config)])
