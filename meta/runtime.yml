@@ -23,6 +23,7 @@ action_groups:
     - guest_migrate
     - guest_rollback
     - guest_snapshot
+    - guest_snippet
     - ha_group
     - ha_resource
     - ha_rule
@@ -145,6 +146,8 @@ plugin_routing:
     guest_rollback:
       action_plugin: baremetal.proxmox.node_module
     guest_snapshot:
+      action_plugin: baremetal.proxmox.node_module
+    guest_snippet:
       action_plugin: baremetal.proxmox.node_module
     guest_system:
       action_plugin: baremetal.proxmox.node_module

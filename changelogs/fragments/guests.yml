@@ -16,7 +16,15 @@ breaking_changes:
 minor_changes:
   - >-
     pve_guest - ``state: absent`` removes a single guest that is also in ``pve_guest_remove``.
+  - >-
+    vm, container - add the remaining settings, such as ``args``, ``virtiofs``, ``env`` and ``lxc``, which no state resets, and
+    ``move_volumes``. They warn if cloud-init will regenerate host keys.
+  - >-
+    pve_guest - adds snippets, OCI images, ``locale``, ``address6`` and shared IPv6 addresses.
 bugfixes:
+  - >-
+    vm, container - what Proxmox VE has accepted no longer blocks other changes, edits keep unknown keys, and a slot can change
+    to another sort of device. Gathering names what it leaves out.
   - >-
     pve_guest - ``iso`` and ``image`` no longer replace a disk or an address, clones keep the settings of their source, and
     ``replaced`` and ``overridden`` keep ``protection``. With ``vlan_octet``, a changed address no longer creates a second

@@ -175,6 +175,18 @@ options:
           - Write debug messages to the log at start.
           - Proxmox defaults to V(false).
         type: bool
+      env:
+        description:
+          - Environment variables as C(NAME=value). Other variables stay, a name alone removes one, and null removes all.
+          - Requires Proxmox VE 9.1 or later.
+        type: list
+        elements: str
+      lxc:
+        description: Raw LXC settings, such as C(lxc.cap.drop = sys_time). They replace the lines with the same keys, a
+          key alone removes its lines, and null removes all. They take effect at the next start, and cannot be changed with
+          O(api_host).
+        type: list
+        elements: str
       state:
         description: V(absent) removes this guest with its data, if it is also in O(allow_remove).
         type: str
@@ -196,6 +208,10 @@ options:
         type: bool
       restart:
         description: Restart a running guest if a change requires it, also a pending one of an earlier run.
+        type: bool
+      move_volumes:
+        description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused
+          disks. A container has to be stopped.
         type: bool
       rename:
         description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to
@@ -234,6 +250,12 @@ options:
       hookscript:
         description: Hook script as a volume, such as V(local:snippets/hook.pl).
         type: str
+      update_password:
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+          writes them on every run, which is always reported as a change.
+        type: str
+        choices: [on_create, always]
+        default: on_create
   keep:
     description: VMIDs that O(state=overridden) does not remove, because another task manages these guests.
     type: list

@@ -52,6 +52,11 @@ options:
           - Where to download the file. Without it, a container template comes from Proxmox, which C(pveam available) lists.
           - Required for types V(import) and V(iso).
         type: str
+      reference:
+        description:
+          - OCI image to pull, with its tag, such as V(docker.io/library/nginx:1.29). The name has to end in C(.tar).
+          - Only for type V(vztmpl). Requires Proxmox VE 9.1 or later.
+        type: str
       checksum:
         description: Checksum with its algorithm, as in C(sha512:CHECKSUM). Templates from Proxmox are always verified.
         type: str

@@ -21,6 +21,9 @@ options:
   timezone:
     description: Time zone, such as V(Europe/Vienna).
     type: str
+  locale:
+    description: Default locale, such as V(en_US.UTF-8). It is generated if necessary.
+    type: str
   pairs:
     description:
       - Addresses that the guest shares with others. keepalived gives each of them to one guest, and to another one if that fails.
@@ -30,11 +33,11 @@ options:
     default: []
     suboptions:
       address:
-        description: The shared IPv4 address. Its last octet is the VRRP router ID.
+        description: The shared IPv4 or IPv6 address. Its last byte is the VRRP router ID.
         type: str
         required: true
       guests:
-        description: IPv4 addresses of all guests that share it, in the order in which they take over.
+        description: Addresses of all guests that share it, of the same IP version and in the order in which they take over.
         type: list
         elements: str
         required: true

@@ -401,7 +401,7 @@ def _memory(machine: Machine, guests: Iterable[str]) -> dict[str, int]:
         # snapshots and pending changes follow
         config = next(filter(None, files), "").partition("\n[")[0]
         if not re.search(r"^template: 1$", config, re.MULTILINE):
-            memory = re.search(r"^memory: (\d+)$", config, re.MULTILINE)
+            memory = re.search(r"^memory:\s*(?:.*\bcurrent=)?(\d+)", config, re.MULTILINE)
             promised += int(memory[1]) if memory else DEFAULT_MEMORY
     return {"total": int(found[1]) // 1024 if found else 0, "promised": promised}
 

@@ -96,12 +96,12 @@ options:
       efidisk:
         description:
           - Disk for EFI variables. C(pre_enrolled_keys) enables Secure Boot.
-          - Keys are C(storage), C(size), C(efitype), C(pre_enrolled_keys) and C(ms_cert).
+          - Keys are C(storage), C(size), C(source), C(format), C(efitype), C(pre_enrolled_keys) and C(ms_cert).
         type: dict
       tpmstate:
         description:
           - Disk for the state of the TPM. Windows 11 requires C(version) V(v2.0).
-          - Keys are C(storage), C(size) and C(version).
+          - Keys are C(storage), C(size), C(source), C(format) and C(version).
         type: dict
       networks:
         description:
@@ -116,7 +116,8 @@ options:
       pci:
         description:
           - PCI devices by slot, C(hostpci0) to C(hostpci15). C(mapping) names a hardware mapping.
-          - Keys are C(host), C(mapping), C(mdev), C(romfile), C(pcie), C(rombar), C(x_vga) and C(legacy_igd).
+          - Keys are C(host), C(mapping), C(mdev), C(romfile), C(driver), C(vendor_id), C(device_id), C(sub_vendor_id),
+            C(sub_device_id), C(pcie), C(rombar), C(x_vga) and C(legacy_igd).
         type: dict
       usb:
         description:
@@ -243,6 +244,135 @@ options:
         description: 'Cloud-init: DNS search domains.'
         type: list
         elements: str
+      virtiofs:
+        description:
+          - Directories of the host by slot, C(virtiofs0) to C(virtiofs9). C(dirid) names a directory mapping.
+          - Keys are C(dirid), C(cache), C(direct_io), C(expose_acl) and C(expose_xattr).
+          - Requires Proxmox VE 8.4 or later.
+        type: dict
+      numa_nodes:
+        description:
+          - NUMA topology by slot, C(numa0) to C(numa7).
+          - Keys are C(cpus), C(hostnodes), C(memory) and C(policy).
+        type: dict
+      args:
+        description: Further arguments for QEMU. Only C(root@pam) may set them.
+        type: str
+      arch:
+        description: Architecture. That of the node if unset.
+        type: str
+        choices: [x86_64, aarch64]
+      vcpus:
+        description: Number of CPUs that are plugged in. All if unset.
+        type: int
+      smp:
+        description:
+          - Older form of O(config[].sockets), which takes precedence.
+          - Proxmox defaults to V(1).
+        type: int
+      shares:
+        description:
+          - Weight of the VM for automatic ballooning.
+          - Proxmox defaults to V(1000).
+        type: int
+      allow_ksm:
+        description:
+          - Let the node merge identical memory pages.
+          - Proxmox defaults to V(true). Requires Proxmox VE 9.0 or later.
+        type: bool
+      keephugepages:
+        description:
+          - Keep the hugepages reserved while the VM is off.
+          - Proxmox defaults to V(false).
+        type: bool
+      amd_sev:
+        description: Memory encryption with AMD SEV, such as V(type=snp).
+        type: str
+      intel_tdx:
+        description:
+          - Memory encryption with Intel TDX, such as V(type=tdx,attestation=0).
+          - Requires Proxmox VE 9.0 or later.
+        type: str
+      smbios1:
+        description:
+          - SMBIOS data. With C(base64), all texts but C(uuid) are given in Base64.
+          - Keys are C(uuid), C(family), C(manufacturer), C(product), C(serial), C(sku), C(version) and C(base64).
+        type: dict
+      vmgenid:
+        description: Generation ID. V(1) generates one if the VM has none, V(0) disables it.
+        type: str
+      audio0:
+        description:
+          - Sound card.
+          - Keys are C(device) and C(driver).
+        type: dict
+      spice_enhancements:
+        description:
+          - Folder sharing and video streaming for SPICE.
+          - Keys are C(foldersharing) and C(videostreaming).
+        type: dict
+      ivshmem:
+        description:
+          - Memory that is shared with the host or other VMs. C(size) is in MiB.
+          - Keys are C(size) and C(name).
+        type: dict
+      keyboard:
+        description: Keyboard layout for VNC, such as V(de).
+        type: str
+      serial1:
+        description: Further serial port, V(socket) or a device of the host.
+        type: str
+      serial2:
+        description: Further serial port, V(socket) or a device of the host.
+        type: str
+      serial3:
+        description: Further serial port, V(socket) or a device of the host.
+        type: str
+      parallel0:
+        description: Parallel port of the host, such as V(/dev/parport0).
+        type: str
+      parallel1:
+        description: Parallel port of the host, such as V(/dev/parport0).
+        type: str
+      parallel2:
+        description: Parallel port of the host, such as V(/dev/parport0).
+        type: str
+      autostart:
+        description:
+          - Stored, but without effect in Proxmox VE. See O(config[].onboot).
+          - Proxmox defaults to V(false).
+        type: bool
+      freeze:
+        description:
+          - Start the VM with its CPUs paused.
+          - Proxmox defaults to V(false).
+        type: bool
+      reboot:
+        description:
+          - Let the VM reboot. With V(false), a reboot turns it off.
+          - Proxmox defaults to V(true).
+        type: bool
+      startdate:
+        description:
+          - Time of the clock at each start, such as V(2020-01-31T12:00:00).
+          - Proxmox defaults to V(now).
+        type: str
+      tdf:
+        description: Compensate for the drift of the clock.
+        type: bool
+      migrate_downtime:
+        description:
+          - Longest pause during a live migration, in seconds.
+          - Proxmox defaults to V(0.1).
+        type: float
+      migrate_speed:
+        description:
+          - Bandwidth limit for migrations in MB/s. V(0) is no limit.
+          - Proxmox defaults to V(0).
+        type: int
+      vmstatestorage:
+        description: Storage for the memory of snapshots and hibernation.
+        type: str
       state:
         description: V(absent) removes this guest with its data, if it is also in O(allow_remove).
         type: str
@@ -264,6 +394,10 @@ options:
         type: bool
       restart:
         description: Restart a running guest if a change requires it, also a pending one of an earlier run.
+        type: bool
+      move_volumes:
+        description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused
+          disks. A container has to be stopped.
         type: bool
       rename:
         description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to

@@ -36,6 +36,7 @@ class Planner:
         self.version = version
         self.allow = frozenset(allow)
         self.keep = frozenset(keep)
+        self.warnings: list[Finding] = []
 
     def plan(self, items: Sequence[Wanted], present: Mapping[str, Present]) -> list[Change]:
         """All changes in the order in which they have to be made. Raises one C(Refused) with every finding."""
@@ -130,7 +131,7 @@ class Planner:
             self._check_versions(item, to_set, present.label)
         gone = {self.resource.field(name).option for name in to_unset}
         result = {option: value for option, value in present.values.items() if option not in gone}
-        self._check_item(item, present.label, {**result, **_set(item.values)})
+        self._check_item(item, present.label, {**result, **_set(item.values)}, present)
         if not to_set and not to_unset and not (to_set := self.resource.outstanding(item.values, present.raw)):
             return None
         return Change("update", item.key, item, present, to_set, tuple(to_unset))
@@ -304,12 +305,23 @@ class Planner:
                 break
         refuse(findings)
 
-    def _check_item(self, item: Wanted, label: str | None, values: Item) -> None:
+    def _check_item(self, item: Wanted, label: str | None, values: Item, present: Present | None = None) -> None:
+        """What Proxmox has accepted is valid, as long as it stays as it is."""
+        findings = self._faults(item, label, values)
+        if findings and present:
+            old = self._faults(item, label, present.values)
+            findings = [
+                one for one in findings if one not in old or _at(values, one.path) != _at(present.values, one.path)
+            ]
+        self.warnings += [one.inside(item.where) for one in findings if one.warning]
+        refuse([one.inside(item.where) for one in findings if not one.warning])
+
+    def _faults(self, item: Wanted, label: str | None, values: Item) -> list[Finding]:
         findings = list(self.resource.check({**self.resource.head(item.key, label), **values}))
         for one in map(self.resource.field, values):
             if one.along and self.resource.field(one.along).option not in values:
                 findings.append(Finding(one.option, f"only valid with {self.resource.field(one.along).option}"))
-        refuse([one.inside(item.where) for one in findings])
+        return findings
 
     def _orphans(self, changes: Sequence[Change], present: Mapping[str, Present]) -> Iterable[Finding]:
         gone = {change.key: change for change in changes if change.action in ("delete", "recreate")}
@@ -343,6 +355,13 @@ class Planner:
 
 def _refused(item: Wanted, option: str, problem: str, hint: str = "") -> Refused:
     return Refused([item.finding(option, problem, hint)])
+
+
+def _at(value: object, path: str) -> object:
+    """What the path of a finding leads to, up to the first list."""
+    for key in filter(None, path.partition("[")[0].split(".")):
+        value = value.get(key) if isinstance(value, Mapping) else value
+    return value
 
 
 def _set(values: Item) -> Item:

@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any
 
 from ..core.errors import InputError
-from . import keepalived
+from ..core.findings import Invalid
+from . import keepalived, locales
 from .configuration import Configuration, Context, Setting
 from .kernel_settings import DAEMON_RELOAD
 from .machine import Machine, require_root
@@ -24,6 +26,7 @@ if TYPE_CHECKING:
 ARGUMENTS: dict[str, Any] = {
     "packages": {"type": "list", "elements": "str", "default": []},
     "timezone": {"type": "str"},
+    "locale": {"type": "str"},
     "pairs": {
         "type": "list",
         "elements": "dict",
@@ -59,14 +62,21 @@ def converge(module: Options) -> dict[str, Any]:
     machine, params, check = Machine(), module.params, module.check_mode
     _require_debian(machine)
     addresses = _addresses(machine) if params["pairs"] else {}
-    text = _keepalived(params["pairs"], addresses)
+    pairs = [_canonical(one) for one in params["pairs"]]
+    try:
+        locale = params.get("locale") and locales.read_locale(params["locale"])
+    except Invalid as error:
+        raise InputError(f"{error.finding}.") from None
+    text = _keepalived(pairs, addresses)
     wanted = [*params["packages"], *(["tzdata"] if params["timezone"] else []), *(["keepalived"] if text else [])]
+    wanted += ["locales"] if locale and locale not in locales.BUILT_IN else []
     packages = ensure(machine, {"name": wanted}, check=check)
     settings = list(time_zone(params["timezone"], Context(machine, check))) if params["timezone"] else []
+    settings += locales.settings(machine, locale) if locale else []
     settings += keepalived.settings(machine, text) if text else []
     settings += _template() if params["template"] else []
     configured = Configuration(machine, settings).result(check=check)
-    shared = [pair["address"] for pair in params["pairs"]]
+    shared = [pair["address"] for pair in pairs]
     return {
         "changed": packages["changed"] or configured["changed"],
         "installed": packages["installed"],
@@ -74,6 +84,17 @@ def converge(module: Options) -> dict[str, Any]:
         "shared": [] if check else keepalived.shared(machine, shared, params["port"], changed=configured["changed"]),
         "diff": [packages["diff"], *configured["diff"]],
     }
+
+
+def _canonical(pair: Mapping[str, Any]) -> dict[str, Any]:
+    """With the addresses as the kernel shows them."""
+    try:
+        address, *guests = map(ip_address, [pair["address"], *pair["guests"]])
+    except ValueError as error:
+        raise InputError(f"pairs: {error}.") from None
+    if any(one.version != address.version for one in guests):
+        raise InputError(f"pairs: {address} requires the IPv{address.version} addresses of its guests.")
+    return {"address": str(address), "guests": list(map(str, guests))}
 
 
 def _require_debian(machine: Machine) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Iterator, Sequence
+from ipaddress import ip_address
 
 from ..core.wait import Deadline
 from .commands import Command
@@ -40,11 +41,11 @@ vrrp_instance {address} {{
 
 
 def instance(address: str, interface: str, priority: int, more: Sequence[str]) -> str:
-    """The part of the configuration for one IPv4 address. Its last octet is the VRRP router ID."""
+    """The part of the configuration for one address. Its last byte is the VRRP router ID."""
     return _INSTANCE.format(
         address=address,
         interface=interface,
-        router=address.rpartition(".")[2],
+        router=ip_address(address).packed[-1],
         priority=priority,
         more="\n".join(f"    {line}" for line in more),
     )

@@ -29,6 +29,7 @@ from .firewall.rule_lists import ClusterRules, NodeRules
 from .guests.container import Container
 from .guests.images import GuestImage
 from .guests.snapshot import Snapshot
+from .guests.snippets import GuestSnippet
 from .guests.vm import VirtualMachine
 from .ha.objects import HaGroup, HaResource, HaRule
 from .jobs import BackupJob, ReplicationJob
@@ -55,6 +56,7 @@ RESOURCES: tuple[type[Resource], ...] = (
     AcmePlugin,
     Storage,
     GuestImage,
+    GuestSnippet,
     HardwareMapping,
     Controller,
     Zone,

@@ -207,6 +207,7 @@ class Run:
             self.resource, state, self.version, params.get("allow_remove") or (), params.get("keep") or ()
         )
         changes = self.planner.plan(wanted, present)
+        judge(self.module, self.planner.warnings)
         left: list[Change] = []
         if unlisted is not None:
             left = [one for one in changes if (one.action == "delete" and not one.wanted) is not unlisted]

@@ -15,7 +15,7 @@ from ...module_utils.resources.guests.hardware import free_drive
 
 Item = dict[str, Any]
 # The keys of an entry that describe its first network interface
-NETWORK = {"network", "vlan", "address", "gateway", "bridge"}
+NETWORK = {"network", "vlan", "address", "gateway", "address6", "gateway6", "bridge"}
 # Windows lacks VirtIO drivers. Its setup finds them on a second drive.
 DRIVERS = {"windows-11": "virtio-win"}
 
@@ -128,7 +128,7 @@ class Devices:
             self.create_only.add(f"disks.{slot}")
         # any other VM may have cloud-init, which only the module can see
         expected = self._from_image or "clone" in self.values
-        if self._from_image or (addressing and (expected or "address" in self.entry)):
+        if self._from_image or (addressing and (expected or "address" in self.entry or "address6" in self.entry)):
             self._first("ipconfig", "ipconfig0", {}, addressing, fallback={"ip": "dhcp"})
             self.adapt |= set() if expected or "ipconfig" in self.values else {"ipconfig"}
         if self.values.get("ssh_keys") and (expected or "ssh_keys" in self.entry):

@@ -15,6 +15,7 @@ from typing import Any
 from ...module_utils.core.findings import Finding, Invalid, did_you_mean, expected, listed, missing
 from ...module_utils.core.kinds import BOOL, LIST, TAGS, option_name
 from ...module_utils.core.parsers import read_mebibytes, tidied
+from ...module_utils.node.locales import read_locale
 from ...module_utils.resources.guests.common import ManagedGuest
 from ...module_utils.resources.guests.container import Container
 from ...module_utils.resources.guests.fields import ADDRESSING
@@ -22,6 +23,7 @@ from ...module_utils.resources.guests.images import content_type
 from ...module_utils.resources.guests.vm import VirtualMachine
 from ..common import ip
 from ..common.switches import read_switch
+from . import dual_stack
 from .devices import NETWORK, Devices
 from .systems import System, join
 from .templates import Templates
@@ -134,7 +136,7 @@ class Described:
 
     def hosts(self, created: Collection[int] | None = None) -> list[Item]:
         """The guests that have something to configure inside them. C(created): the new ones, None for all."""
-        return [one.host(created) for one in self.systems if one.packages or one.pairs]
+        return [one.host(created) for one in self.systems if one.packages or one.pairs or one.locale]
 
     def templates(self) -> Templates:
         return Templates(self.items, [int(one.item["vmid"]) for one in self.systems if one.template])
@@ -159,7 +161,12 @@ def describe(guests: Sequence[Any], site: Site) -> Described:
             known = {key: value for key, value in guest.items() if key not in {one.path for one in strange}}
             kind, system, address = _item(_with_booleans(known), site, index)
             vmid = str(system.item["vmid"])
-            for others, value, what in ((result.names, vmid, "vmid"), (addresses, address, "address")):
+            second = system.net6.ip if system.net6 else None
+            for others, value, what in (
+                (result.names, vmid, "vmid"),
+                (addresses, address, "address"),
+                (addresses, second, "address6"),
+            ):
                 if value is not None and value in others:
                     raise Invalid(f"{value} is also used by {others[value]}", path=what)
         except Invalid as error:
@@ -168,8 +175,7 @@ def describe(guests: Sequence[Any], site: Site) -> Described:
         result.items[kind].append(system.item)
         result.systems += [] if absent(system.item) else [system]
         result.names[vmid] = name
-        if address is not None:
-            addresses[address] = name
+        addresses |= {one: name for one in (address, second) if one is not None}
     result.pairs, findings = join(site.pairs, result.systems, addresses)
     result.findings += findings
     _find_sources(result)
@@ -273,7 +279,10 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
     options = own | _OPTIONS[kind]
     if kind == "vm" and (as_it_is or preset != "linux"):
         # it may be Windows
-        options -= {"packages"}
+        options -= {"packages", "locale"}
+    if (site.defaults.get("arch") in VirtualMachine.field("arch").choices) != (kind == "vm"):
+        # VMs and containers have different names for an architecture
+        options -= {"arch"}
     common = {key: value for key, value in site.defaults.items() if key in options}
     chosen = {} if as_it_is else PRESETS[kind][preset]
     idle = {"onboot": False, "running": False} if guest.get("template", common.get("template")) else {}
@@ -293,6 +302,12 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
             raise Invalid("`netbox` requires a connection to NetBox", "Set pve_guest_netbox", "address")
         values["address"] = known[str(guest["name"])]
     net, interface, addressing = _network(values, site)
+    if "ip6" in addressing and guest.get("address6"):
+        raise Invalid("address is an IPv6 address already", "Put the IPv4 address there", "address6")
+    if guest.get("gateway6") and not values.get("address6"):
+        raise Invalid("only valid with address6", path="gateway6")
+    second = {} if "ip6" in addressing else dual_stack.addressing(values, site.networks)
+    addressing |= second
     if "memory" in values:
         values["memory"] = _memory(values["memory"])
     if "vmid" not in values:
@@ -328,9 +343,19 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
     if not isinstance(packages, list) or not all(isinstance(one, str) for one in packages):
         raise expected("a list of packages", packages).inside("packages")
     timezone = values.get("timezone") if kind == "vm" else None
-    golden = bool(packages and values.get("template"))
+    locale = read_locale(values["locale"]) if values.get("locale") else None
+    golden = bool((packages or locale) and values.get("template"))
     system = System(
-        str(guest["name"]), item, net, _user(kind, values), packages, timezone, golden, "timezone" in implied
+        str(guest["name"]),
+        item,
+        net,
+        _user(kind, values),
+        packages,
+        timezone,
+        golden,
+        "timezone" in implied,
+        locale=locale,
+        net6=ip.network(second.get("ip6")),
     )
     return kind, system, net.ip if net else pool and f"the reservation for {guest['name']}"
 
@@ -365,7 +390,7 @@ _TABLES = {
     "tpmstate": "a dictionary",
 }
 # What the role guest_system configures inside the guest. Proxmox VE sets the time zone of containers itself.
-_SYSTEM = {"container": {"packages"}, "vm": {"packages", "timezone"}}
+_SYSTEM = {"container": {"packages", "locale"}, "vm": {"packages", "locale", "timezone"}}
 
 
 def _memory(value: Any) -> int:

@@ -31,13 +31,21 @@ class System:
     template: bool = False
     implied_timezone: bool = False
     pairs: list[dict[str, Any]] = field(default_factory=list)
+    locale: str | None = None
+    net6: Any = None
+
+    def network(self, version: int) -> Any:
+        """Its fixed address of this IP version, with the network."""
+        return next((one for one in (self.net, self.net6) if one is not None and one.version == version), None)
 
     def host(self, created: Collection[int] | None) -> dict[str, Any]:
         """Without a fixed address, its name has to resolve."""
         values = {name: getattr(self, name) for name in ("name", "user", "packages", "timezone", "template", "pairs")}
         if self.implied_timezone and created is not None and int(self.item["vmid"]) not in created:
             values["timezone"] = None
-        return {"vmid": int(self.item["vmid"]), "address": str(self.net.ip) if self.net else self.name, **values}
+        values |= {"locale": self.locale} if self.locale else {}
+        net = self.net or self.net6
+        return {"vmid": int(self.item["vmid"]), "address": str(net.ip) if net else self.name, **values}
 
 
 def join(
@@ -51,7 +59,7 @@ def join(
         try:
             members = _members(pair, systems)
             address = _shared(pair, members)
-            router = (members[0].net.cidr, int(address) % 256)
+            router = (members[0].network(address.version).cidr, int(address) % 256)
             if address in taken:
                 raise Invalid(f"{address} is also used by {taken[address]}", path="address")
             if router in routers:
@@ -77,8 +85,6 @@ def _members(pair: Mapping[str, Any], systems: Sequence[System]) -> list[System]
             raise Invalid(missing("guest", name, [one.name for one in systems]), "List it in pve_guests", "guests")
         if len(found) > 1:
             raise Invalid(f"{len(found)} guests have the name {name}", path="guests")
-        if found[0].net is None or found[0].net.version != 4:
-            raise Invalid(f"{name} has no fixed IPv4 address", path="guests")
         members += found
     return members
 
@@ -86,20 +92,23 @@ def _members(pair: Mapping[str, Any], systems: Sequence[System]) -> list[System]
 def _shared(pair: Mapping[str, Any], members: Sequence[System]) -> Any:
     """Its last octet is the VRRP router ID."""
     address = ip.address(pair["address"])
-    if address is None or address.version != 4:
-        raise expected("an IPv4 address without a prefix", pair["address"]).inside("address")
+    if address is None:
+        raise expected("an IP address without a prefix", pair["address"]).inside("address")
     for one in members:
-        if address not in one.net:
-            raise Invalid(f"{address} is not in {one.net.cidr}, the network of {one.name}", path="address")
-        if why := ip.reserved(address, one.net):
-            raise Invalid(f"{address} is {why} of {one.net.cidr}", path="address")
+        net = one.network(address.version)
+        if net is None:
+            raise Invalid(f"{one.name} has no fixed IPv{address.version} address", path="guests")
+        if address not in net:
+            raise Invalid(f"{address} is not in {net.cidr}, the network of {one.name}", path="address")
+        if why := ip.reserved(address, net):
+            raise Invalid(f"{address} is {why} of {net.cidr}", path="address")
     if int(address) % 256 == 0:
         raise Invalid("the last octet is the VRRP router ID, which cannot be 0", path="address")
     return address
 
 
 def _share(name: str, address: Any, members: Sequence[System]) -> Iterator[Finding]:
-    shared = {"address": str(address), "guests": [str(one.net.ip) for one in members]}
+    shared = {"address": str(address), "guests": [str(one.network(address.version).ip) for one in members]}
     for one in members:
         one.pairs.append(shared)
         others = {int(other.item["vmid"]) for other in members if other is not one}

@@ -55,7 +55,11 @@ def modules(host: Host) -> Data:
         for kind in KINDS
     }
     # without the state: it says what happens to guests, and the list of images is never complete
-    return {"guest_image": {"config": values["pve_guest_images"]}, **guests}
+    return {
+        "guest_image": {"config": values["pve_guest_images"]},
+        "guest_snippet": {"config": values["pve_guest_snippets"]},
+        **guests,
+    }
 
 
 def _netbox(host: Host) -> Data:

@@ -18,7 +18,7 @@ _FOUND = "__pve_guest_found"
 
 
 def content(system: Data) -> dict[str, object]:
-    return {key: system[key] for key in ("packages", "pairs") if system[key]}
+    return {key: system[key] for key in ("packages", "pairs", "locale") if system.get(key)}
 
 
 def vmids(host: Host) -> list[int]:
@@ -78,7 +78,8 @@ def system(host: Host) -> Work:
     options = values.pick(
         **{name: f"guest_system_{name}" for name in ("packages", "pairs", "template")}, port="ansible_port"
     )
-    yield Call(options | (values.pick(timezone="guest_system_timezone") if values["guest_system_timezone"] else {}))
+    stated = {name: values[f"guest_system_{name}"] for name in ("timezone", "locale")}
+    yield Call(options | {name: value for name, value in stated.items() if value})
 
 
 @PHASE.step(reads=True)

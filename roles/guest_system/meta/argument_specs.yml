@@ -14,6 +14,10 @@ argument_specs:
         type: str
         default: ''
         description: Time zone, such as V(Europe/Vienna). If empty, the current one is kept.
+      guest_system_locale:
+        type: str
+        default: ''
+        description: Default locale, such as V(en_US.UTF-8). If empty, the current one is kept.
       guest_system_pairs:
         type: list
         elements: dict
@@ -23,12 +27,12 @@ argument_specs:
           address:
             type: str
             required: true
-            description: The shared IPv4 address. Its last octet is the VRRP router ID.
+            description: The shared IPv4 or IPv6 address. Its last byte is the VRRP router ID.
           guests:
             type: list
             elements: str
             required: true
-            description: IPv4 addresses of all guests that share it, in the order in which they take over.
+            description: Addresses of all guests that share it, of the same IP version and in the order in which they take over.
       guest_system_template:
         type: bool
         default: false

@@ -5,6 +5,7 @@ pve_guest_defaults: {}
 pve_guest_storages: {}
 pve_guest_pairs: []
 pve_guest_images: []
+pve_guest_snippets: []
 pve_guest_vms: []
 pve_guest_containers: []
 pve_guest_state: merged

@@ -66,7 +66,7 @@ argument_specs:
           address:
             type: str
             required: true
-            description: The shared IPv4 address. Its last octet is the VRRP router ID.
+            description: The shared IPv4 or IPv6 address. Its last byte is the VRRP router ID.
           guests:
             type: list
             elements: str
@@ -90,6 +90,11 @@ argument_specs:
         elements: dict
         default: []
         description: Images, in the format of C(config) of the module M(baremetal.proxmox.guest_image).
+      pve_guest_snippets:
+        type: list
+        elements: dict
+        default: []
+        description: Snippets, in the format of C(config) of the module M(baremetal.proxmox.guest_snippet).
       pve_guest_containers:
         type: list
         elements: dict

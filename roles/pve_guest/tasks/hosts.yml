@@ -10,6 +10,7 @@
     ansible_ssh_args: "{{ item.ssh_args }}"
     guest_system_packages: "{{ item.packages }}"
     guest_system_timezone: "{{ item.timezone or omit }}"
+    guest_system_locale: "{{ item.locale | default(omit) }}"
     guest_system_pairs: "{{ item.pairs }}"
     guest_system_template: "{{ item.template }}"
   loop: "{{ query('baremetal.proxmox.decided', 'guests.running') }}"

@@ -62,6 +62,8 @@ def written(kind: str, vmid: str, settings: Config, taken: set[str]) -> Config:
             taken.add(value.partition(",")[0])
         elif re.fullmatch(r"net\d+", key):
             value = _network(kind, str(value))
+        elif key == "vmgenid" and str(value) == "1":
+            value = identity()
         elif key == "tags":
             value = _tags(str(value))
         elif key in ("nameserver", "searchdomain"):
@@ -111,7 +113,7 @@ def _volume(kind: str, vmid: str, key: str, value: str, taken: set[str]) -> str:
         return join(volid, {**given, **_size_of_file(name, what)})
     new = NEW.fullmatch(volid)
     if new is None:
-        return join(volid, given)
+        return join(volid, {**given, **({"format": form} if form else {})})
     gib = 4 / 1024 if key in ("efidisk0", "tpmstate0") else float(new[2])
     form = form or (kind == "lxc" and not gib and "subvol") or None
     made = allocated(kind, name, vmid, taken, form=form)

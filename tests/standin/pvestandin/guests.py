@@ -21,6 +21,9 @@ RUNNING = "/run/pve-standin-guests"
 """Which of them run: a file of each node, or for containers with processes a directory."""
 _DIRECTORIES = {"qemu": "qemu-server", "lxc": "lxc"}
 _PENDING = {"qemu": "PENDING", "lxc": "pve:pending"}
+_VARIABLE = "lxc.environment.runtime"
+# Proxmox also ignores keys that it does not know
+_REFUSED = ("lxc.rootfs.path", "lxc.rootfs.options")
 _DISK = re.compile(r"(?:ide|sata|scsi|virtio)\d+")
 
 
@@ -62,6 +65,11 @@ def _settings(kind: str, text: str) -> Config:
     for line in text.splitlines():
         if line.startswith("#"):
             notes += f"{decode_text(line[1:])}\n"
+        elif match := re.fullmatch(r"(lxc\.[a-z0-9_.-]+)(?::|\s*=)\s*(.*?)\s*", line):
+            if match[1] == _VARIABLE:
+                values["env"] = "\0".join(filter(None, [values.get("env"), match[2]]))
+            elif match[1] not in _REFUSED:
+                values.setdefault("lxc", []).append([match[1], match[2]])
         elif match := re.fullmatch(r"([a-z][\w-]*):\s*(.+?)\s*", line):
             values[match[1]] = devices.typed(kind, match[1], match[2])
     # only those of containers end in a line feed
@@ -80,8 +88,9 @@ def write(node: str, vmid: int | str, guest: Guest, kind: str = "qemu") -> None:
 
 def text(values: Config) -> str:
     notes = "".join(f"#{encode_text(line)}\n" for line in str(values.get("description", "")).splitlines())
-    keys = sorted(key for key in values if key not in ("description", "digest"))
-    return notes + "".join(f"{key}: {values[key]}\n" for key in keys)
+    pairs = [(key, values[key]) for key in sorted(values) if key not in ("description", "digest", "env", "lxc")]
+    pairs += [(_VARIABLE, one) for one in values.get("env", "").split("\0") if one]
+    return notes + "".join(f"{key}: {value}\n" for key, value in (*pairs, *values.get("lxc", ())))
 
 
 def given(node: str) -> dict[str, str]:
@@ -180,12 +189,17 @@ def summary(vmid: str, known: Config) -> Config:
         **({"memhost": 0} if paths.release()[0] >= 9 else {}),
         "maxcpu": cores(values),
         "maxdisk": disk_size(kind, values),
-        "maxmem": int(values.get("memory", 512)) << 20,
+        "maxmem": memory(values),
         "name": name(vmid, kind, values),
         "status": "running" if known["node"] == paths.node_name() and running(vmid) else "stopped",
         "template": int(values.get("template", 0)),
         **({"tags": values["tags"]} if values.get("tags") else {}),
     }
+
+
+def memory(values: Config) -> int:
+    first, named = devices.parse(str(values.get("memory", 512)))
+    return int(first or named["current"]) << 20
 
 
 def cores(values: Config) -> int:

@@ -21,7 +21,7 @@ def vmstatus(kind: str, vmid: str, values: Config) -> Config:
         "status": "running" if guests.running(vmid) else "stopped",
         "cpus": guests.cores(values),
         "maxdisk": guests.disk_size(kind, values),
-        "maxmem": int(values.get("memory", 512)) << 20,
+        "maxmem": guests.memory(values),
         **{key: values[key] for key in ("tags", "lock") if key in values},
         **({"template": 1} if truth(values.get("template")) else {}),
     }

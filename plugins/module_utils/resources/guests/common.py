@@ -16,7 +16,6 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import replace
-from functools import partial
 from typing import Any, ClassVar
 
 from ...core.changes import read_present
@@ -31,14 +30,14 @@ from ..mappings import HardwareMapping
 from ..run import ResourceModule
 from ..sdn.objects import Vnet
 from ..storage import Storage
-from . import addresses, creation, hardware, impact
+from . import addresses, creation, hardware, impact, moving, newcomers, rewriting
 from .drained import DrainedNodes, own_tags
 from .fields import CREATION, Part
 from .images import GuestImage, volume_id
-from .located import offline
 from .placement import Files, Placement
-from .reading import ExistingGuests, on_offline_node
+from .reading import ExistingGuests
 from .slots import Entry, given, merged, number_of_bytes
+from .snippets import GuestSnippet
 from .startup import Startup, in_startup_order
 
 # of a file system, ZFS and LVM
@@ -50,6 +49,7 @@ class GuestModule(ResourceModule):
 
     def result(self, module: Any, api: Any, wanted: Any, **limits: Any) -> dict[str, Any]:
         self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
+        self.resource.reads_raw = module.params["state"] == "gathered" or any("lxc" in one.values for one in wanted)
         found = super().result(module, api, wanted, **limits)
         for text in self.resource.not_started if module.params["state"] != "gathered" else ():
             module.warn(f"{self.resource.name} {text}.")
@@ -65,7 +65,6 @@ class ManagedGuest(ExistingGuests):
     """
 
     runner = "resources.guests.common.GuestModule"
-    title: ClassVar[str]
     asynchronous: ClassVar[bool] = False
     # of a new volume, as in Proxmox's own dialog
     new_size: ClassVar[str]
@@ -99,12 +98,14 @@ class ManagedGuest(ExistingGuests):
     }
 
     def __init__(self) -> None:
+        super().__init__()
         self.resets_omitted = False
+        # the raw lines of a container take a call of their own
+        self.reads_raw = True
         self.not_started: list[str] = []
         # the items of this run as they were given, and the guests that it removes
         self._given: dict[str, Any] = {}
         self._removed: set[str] = set()
-        self._rows: dict[str, Mapping[str, Any]] = {}
 
     # -- what the subclasses know
 
@@ -119,6 +120,10 @@ class ManagedGuest(ExistingGuests):
     def advice(self, item: Item) -> Iterator[Finding]:
         """Warnings about a whole item."""
         yield from ()
+
+    def write_raw(self, api: Any, change: Any) -> bool:
+        """Writes what the API cannot. Returns whether that needs a restart."""
+        return False
 
     # -- planning
 
@@ -142,8 +147,7 @@ class ManagedGuest(ExistingGuests):
         self._given = {item.key: item for item in self._with_stored_tags(api, items)}
         return list(self._given.values())
 
-    @staticmethod
-    def _with_stored_tags(api: Any, items: Sequence[Any]) -> Sequence[Any]:
+    def _with_stored_tags(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         """Proxmox stores tags in lower case, unless the datacenter options say otherwise."""
         if not any(tag != tag.lower() for item in items for tag in item.values.get("tags") or ()):
             return items
@@ -152,7 +156,10 @@ class ManagedGuest(ExistingGuests):
             return items
         lower = ({"tags": TAGS.read([tag.lower() for tag in item.values.get("tags") or ()])} for item in items)
         return [
-            replace(item, values={**item.values, **tags}) if tags["tags"] else item
+            replace(item, values={**item.values, **tags})
+            if tags["tags"]
+            and item.values["tags"] != own_tags(TAGS.read(self._rows.get(item.key, {}).get("tags", "")) or [])
+            else item
             for item, tags in zip(items, lower, strict=True)
         ]
 
@@ -222,23 +229,22 @@ class ManagedGuest(ExistingGuests):
         if present is None and self.copied(values):
             # what its source has is only known when it is there, see complete
             return values
-        for name in (one for one in ("agent", "features", "startup") if values.get(one) is not None):
-            keys = {} if self.resets_omitted and not self.copied(values) else (present or {}).get(name) or {}
-            if isinstance(keys, str):
-                raise Invalid(
-                    f"'{keys}' has a key that this collection does not know, and that would be lost", path=name
-                )
-            values[name] = merged(values[name], keys)
+        for name in (one for one in self.compound if values.get(one) is not None):
+            resets = self.resets_omitted and not self.copied(values) and not self.field(name).generated
+            values[name] = merged(values[name], {} if resets else (present or {}).get(name) or {})
         for part in (one for one in self.parts if values.get(one.option) is not None):
-            values[part.option] = merged(values[part.option], (present or {}).get(part.option) or {})
-            if part.volume:
-                now = part.by_slot((present or {}).get(part.option))
-                for slot, entry in part.by_slot(values[part.option]).items():
-                    self.prepare_volume(part.place(slot), entry, now.get(slot))
+            stated, now = part.by_slot(values[part.option]), part.by_slot((present or {}).get(part.option))
+            kept = {slot: rewriting.inherited(part, slot, stated.get(slot), old) for slot, old in now.items()}
+            values[part.option] = merged(values[part.option], kept.get(part.slot, {}) if part.single else kept)
+            for slot, entry in part.by_slot(values[part.option]).items() if part.volume else ():
+                old = now[slot] if slot in now and kept[slot] == now[slot] else None
+                if old and "storage" in old and not (values.get("move_volumes") and "storage" in entry):
+                    entry["storage"] = old["storage"]
+                self.prepare_volume(part.place(slot), entry, old)
         return values
 
     def prepare_volume(self, place: str, entry: Entry, old: Entry | None) -> None:
-        """Its storage only counts when it is created. Raises C(Invalid)."""
+        """Raises C(Invalid)."""
         if old is None:
             if "source" not in entry:
                 if "storage" not in entry:
@@ -246,8 +252,6 @@ class ManagedGuest(ExistingGuests):
                 if self.has_size(place, entry):
                     entry.setdefault("size", self.new_size)
             return
-        if "storage" in old:
-            entry["storage"] = old["storage"]
         if "size" in old:
             # null is the size that it has
             entry.setdefault("size", old["size"])
@@ -287,12 +291,20 @@ class ManagedGuest(ExistingGuests):
     @classmethod
     def built_on(cls) -> set[type[Resource]]:
         """Without its VNet or hardware mapping, a guest does not start."""
-        return {Node, Storage, GuestImage, Vnet, HardwareMapping}
+        return {Node, Storage, GuestImage, GuestSnippet, Vnet, HardwareMapping}
 
     def references(self, item: Item) -> Iterator[Reference]:
         if item.get("node"):
             yield Reference("node", Node, str(item["node"]))
         yield from (Reference(place, Storage, storage) for place, storage in self.storages(item))
+
+    def named_anew(self, change: Any) -> Item:
+        """Without the volumes that stay as they are, whose storage may no longer exist."""
+        item = super().named_anew(change)
+        for part in (one for one in self.parts if change.present and one.option in item and not one.single):
+            now = change.present.values.get(part.option, {})
+            item[part.option] = {slot: one for slot, one in item[part.option].items() if one != now.get(slot)}
+        return item
 
     def depends(self, item: Item) -> set[str]:
         return {str(item["clone"])} if item.get("clone") else set()
@@ -343,6 +355,8 @@ class ManagedGuest(ExistingGuests):
         for change in (one for one in changes if one.action != "delete"):
             item = {**(change.present.values if change.present else {}), **change.to_set}
             yield from (one.inside(change.where) for one in self.advice(item))
+            yield from moving.obstacles(change, self.type, self.parts)
+            yield from rewriting.unreadable(change, self.parts)
             # the start that completes an interrupted creation cannot be left out
             starts = change.present and change.to_set.get("running")
             if starts and (reason := drained.reasons.get(change.present.raw["location"])):
@@ -352,10 +366,13 @@ class ManagedGuest(ExistingGuests):
             return
         rows = api.get("/cluster/resources")
         guests = {str(row["vmid"]): row for row in rows if row["type"] in KINDS}
-        yield from self._namesakes(api, [one for one in new if one.goal.values.get("unique_name")], guests)
+        known = {*self._given, *self._removed, *(api.options.get("keep") or ())}
+        yield from newcomers.namesakes(
+            self, api, [one for one in new if one.goal.values.get("unique_name")], guests, known
+        )
         files = Files(api, {volume_id(one) for one in api.expected(GuestImage)})
         yield from drained.divert_clones(new, rows)
-        yield from self._place(api, new, Placement(rows, drained.reasons), files)
+        yield from newcomers.place(self, api, new, Placement(rows, drained.reasons), files)
         own = {vmid for vmid, row in guests.items() if row["type"] == self.type} | {change.key for change in new}
         for change in new:
             if change.key in guests:
@@ -372,50 +389,6 @@ class ManagedGuest(ExistingGuests):
                 volumes = files.beside(node, volume)
                 if volume not in volumes:
                     yield change.finding(place, f"{missing('volume', volume, volumes)} on {node}", pending=True)
-
-    def _namesakes(self, api: Any, new: Sequence[Any], guests: Mapping[str, Any]) -> Iterator[Finding]:
-        """Guests that were probably meant by an item whose VMID has changed."""
-        known = {*self._given, *self._removed, *(api.options.get("keep") or ())}
-        others = [row for vmid, row in guests.items() if new and row["type"] == self.type and vmid not in known]
-        away = offline(api, others)
-        for row in others:
-            name = row.get("name")
-            if name is None and row in away:
-                yield Finding("", f"{on_offline_node(self, row)}, so a new one may have the same name", warning=True)
-                continue
-            # the list has the name of a new guest only after some seconds
-            name = name or api.get(f"/nodes/{row['node']}/{self.type}/{row['vmid']}/config").get(self.title)
-            for change in (one for one in new if name and one.goal.values.get(self.title) == name):
-                problem = f"the {self.name} {name} already exists with the VMID {row['vmid']}"
-                hint = f"Set vmid: {row['vmid']} to change it, or unique_name: false to create a second one"
-                yield change.finding("vmid", problem, hint)
-
-    def _place(self, api: Any, new: Sequence[Any], placement: Placement, files: Files) -> Iterator[Finding]:
-        """Fills in the nodes that the user has left open. Finds guests that are not apart, or for which no memory is left."""
-        # those that have a node come first, so that others can avoid it
-        for change in sorted(new, key=lambda one: not one.goal.values.get("node")):
-            values = change.goal.values
-            memory = int(values.get("memory") or self.field("memory").default) * 2**20
-            partners = [vmid for vmid in values.get("apart_from") or () if vmid in placement.nodes]
-            if not values.get("node"):
-                if values.get("clone"):
-                    # it belongs to the node of its source
-                    continue
-                volumes = [volume for _place, volume in self.files(values)]
-                storages = {storage for _place, storage in self.storages(values)}
-                avoided = {placement.nodes[vmid] for vmid in partners}
-                chosen = placement.choose(memory, storages, partial(files.all_on, volumes), avoided)
-                # without one, the node of this connection has the problems to name
-                values["node"] = chosen or api.client.node
-            node = self._node(api, change)
-            placement.promise(node, memory)
-            placement.nodes[int(change.key)] = node
-            for vmid in (one for one in partners if placement.nodes[one] == node):
-                yield change.finding("apart_from", f"guest {vmid} is on the same node, {node}", warning=True)
-            percent = placement.percent(node)
-            if percent > values.get("overcommit", percent):
-                problem = f"{percent} % of the memory of {node} would be promised to guests, {values['overcommit']} % are allowed"
-                yield change.finding("overcommit", problem)
 
     @staticmethod
     def _node(api: Any, change: Any) -> str:
@@ -440,6 +413,8 @@ class ManagedGuest(ExistingGuests):
             "state",
             "adapt",
             "rename",
+            "move_volumes",
+            "lxc",
             "restart",
             "template",
             "source",
@@ -516,10 +491,19 @@ class ManagedGuest(ExistingGuests):
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         path = self._path(change)
-        devices, gone, grown = self._differences(change)
+        if storages := moving.targets(change, self.parts):
+            if change.to_set.get("running") is False:
+                self.switch(api, path, False, Startup.after(change).down)
+            moving.move(api, path, self.type, storages)
+            rest = replace(change.goal, values={**change.goal.values, "move_volumes": False})
+            self.complete(api, replace(change, wanted=rest))
+            return
+        devices, gone, grown = rewriting.differences(change, self.parts, self.written)
         # the mark of an unfinished guest goes last
         last = ["description"] if self._unfinished(change.goal.values, change.present.values) else []
         plain = {name: form[name] for name in self.plain(form) if name not in last}
+        unknown = change.present.raw["unknown"]
+        plain |= {name: rewriting.with_unknown(plain[name], unknown[name]) for name in plain.keys() & unknown.keys()}
         gone += [name for name in self.plain(change.to_unset) if name not in last]
         digest = change.digest
         # first, because a change that waits for a restart has the size that the volume has now
@@ -529,10 +513,13 @@ class ManagedGuest(ExistingGuests):
         if plain or devices or gone:
             write = api.post if self.asynchronous else api.put
             write(f"{path}/config", **plain, **devices, **self.unset(gone), **digest)
+        outdated = self.write_raw(api, change)
         running, down = change.to_set.get("running"), Startup.after(change).down
         if running is not None:
             self.switch(api, path, running, down)
-        elif change.present.raw["running"] and change.goal.values.get("restart") and self._waits(api, path):
+        elif (
+            change.present.raw["running"] and change.goal.values.get("restart") and (outdated or self._waits(api, path))
+        ):
             api.post(f"{path}/status/reboot", timeout=down)
             # the task of a VM ends when it is off, before qmeventd starts it again
             self._await(api, path, True)
@@ -569,29 +556,3 @@ class ManagedGuest(ExistingGuests):
     @staticmethod
     def _waits(api: Any, path: str) -> bool:
         return any("pending" in row or row.get("delete") for row in api.get(f"{path}/pending"))
-
-    def _differences(self, change: Any) -> tuple[dict[str, str], list[str], dict[str, str]]:
-        """(texts of slots to write, slots to take away, new sizes of volumes)."""
-        texts, gone, grown = {}, [], {}
-        for part in self.parts:
-            if part.option not in change.to_set and part.option not in change.to_unset:
-                continue
-            now = part.by_slot(change.present.values.get(part.option))
-            goal = part.by_slot(change.to_set.get(part.option))
-            gone += [slot for slot in now if slot not in goal]
-            for slot, entry in goal.items():
-                old = now.get(slot) or {}
-                volume = self.volume_of(change.present.raw["texts"][slot]) if part.volume and old else ""
-                if "storage" in old and entry.get("size") != old.get("size"):
-                    grown[slot] = entry["size"]
-                    old = {**old, "size": entry["size"]}
-                if entry != old:
-                    text = self.written(part, entry, volume if "storage" in old else "")
-                    texts[slot] = ",".join([text, *change.present.raw["unknown"].get(slot, ())])
-        return texts, gone, grown
-
-    @staticmethod
-    def volume_of(text: str) -> str:
-        """The volume ID in a disk or mount point, which comes first unless somebody has written the file."""
-        named = re.search(r"(?:^|,)(?:volume|file)=([^,]+)", text)
-        return named[1] if named else text.partition(",")[0]

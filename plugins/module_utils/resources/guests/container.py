@@ -32,9 +32,11 @@ from ...core.kinds import (
 )
 from ...core.parsers import read_keys, read_mac
 from ...core.resource import Field, Item
+from . import raw_lines
 from .common import ManagedGuest
 from .fields import ADDRESSING, CREATION, FIELDS, Part
-from .slots import GIB, Entry, device, given, keyed, number_of_bytes, read_size, slots
+from .node_files import NEEDS_NODE
+from .slots import GIB, Entry, device, given, keyed, number_of_bytes, origin, read_size, slots
 
 _OPTIONS = ("discard", "lazytime", "noatime", "nodev", "noexec", "nosuid")
 _VLAN = within(1, 4094)
@@ -58,13 +60,6 @@ def _settle_volume(values: Entry) -> Entry:
     if new is None:
         raise Invalid("existing volumes cannot be attached", "Set storage and size for a new one", "volume")
     return {**values, "storage": new[1], "size": read_size(f"{new[2]}G")}
-
-
-def _placed(text: Any) -> Item:
-    """A mount point of a configuration, with the storage in place of the volume's whole name."""
-    values: Item = parse_property_string(str(text), "volume")
-    volume = values.pop("volume", "")
-    return {**values, **({"source": volume} if volume.startswith("/") else {"storage": volume.partition(":")[0]})}
 
 
 _VOLUME = {
@@ -202,7 +197,7 @@ class Container(ManagedGuest):
     title = "hostname"
     parts = PARTS
     workers = frozenset(
-        {"vzcreate", "vzclone", "vztemplate", "vzstart", "vzshutdown", "vzreboot", "vzdestroy", "resize"}
+        {"vzcreate", "vzclone", "vztemplate", "vzstart", "vzshutdown", "vzreboot", "vzdestroy", "resize", "move_volume"}
     )
     key = Field("vmid", "VMID of the container.", pattern=r"[1-9][0-9]{2,8}", meaning="a number from 100 to 999999999")
     fields = (
@@ -277,8 +272,72 @@ class Container(ManagedGuest):
         Field("cmode", "Console mode.", default="tty", choices=["console", "shell", "tty"]),
         Field("entrypoint", "Command to run as init.", generated=True, since=(9, 1)),
         Field("debug", "Write debug messages to the log at start.", BOOL, default=False),
+        Field(
+            "env",
+            "Environment variables as C(NAME=value). Other variables stay, a name alone removes one, and null removes all.",
+            raw_lines.VARIABLES,
+            pattern=r"\w+(=.*)?",
+            meaning="a list of NAME=value",
+            secret=True,
+            marker=True,
+            since=(9, 1),
+        ),
+        Field(
+            "lxc",
+            "Raw LXC settings, such as C(lxc.cap.drop = sys_time). They replace the lines with the same keys, a key alone removes"
+            " its lines, and null removes all. They take effect at the next start, and cannot be changed with O(api_host).",
+            raw_lines.LINES,
+            generated=True,
+        ),
         *FIELDS,
     )
+    compound = {"features": None, "startup": "order"}
+
+    def amend(self, api: Any, row: Item) -> None:
+        for line in raw_lines.read(api, row["location"], row["vmid"]) if self.reads_raw else ():
+            if line.startswith(raw_lines.PRIVATE):
+                row["omitted"][line.partition(":")[0]] = "it may hold secrets"
+            else:
+                row.setdefault("lxc", []).append(line)
+
+    def same_secret(self, one: Field, secret: Any, marker: Any) -> bool | None:
+        return raw_lines.environment(secret, marker) == marker
+
+    def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        """A container without variables has none to remove."""
+        found = []
+        for item in items:
+            values, row = dict(item.values), self._rows.get(item.key)
+            if values.get("env") is not None and row and not raw_lines.environment(values["env"], row.get("env")):
+                values["env"] = None
+            found.append(replace(item, values=values))
+        return super().settle(api, found)
+
+    def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        """An OCI image overwrites some settings of the first call (PVE/LXC/Create.pm), so they follow before the start."""
+        values = change.goal.values
+        image = str(values.get("ostemplate")).endswith(".tar")
+        if self.copied(values) or not (image or values.get("lxc") or "env" in form):
+            super().create(api, change, form)
+            return
+        first = {name: value for name, value in change.to_set.items() if name not in ("running", "template", "env")}
+        super().create(api, replace(change, to_set=first), {name: form[name] for name in first})
+        self.complete(api, change)
+
+    def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        if "env" in form:
+            form["env"] = raw_lines.environment(change.to_set["env"], change.present.raw.get("env"))
+            if not form["env"]:
+                del form["env"]
+                change = replace(change, to_unset=(*change.to_unset, "env"))
+        super().update(api, change, form)
+
+    def write_raw(self, api: Any, change: Any) -> bool:
+        if "lxc" not in (*change.to_set, *change.to_unset):
+            return False
+        row = change.present.raw
+        raw_lines.write(api, row["location"], change.key, row.get("lxc", ()), change.to_set.get("lxc", ()))
+        return True
 
     def canonical(self, item: Mapping[Any, Any]) -> Item:
         return super().canonical(
@@ -295,7 +354,7 @@ class Container(ManagedGuest):
             return super().described(part, text)
         values: Item = parse_property_string(text, "volume")
         volume = str(values.pop("volume", ""))
-        return {**values, **({"source": volume} if volume.startswith("/") else {"storage": volume.partition(":")[0]})}
+        return {**values, **origin(volume)}
 
     def written(self, part: Part, entry: Entry, volume: str = "") -> str:
         if not part.volume:
@@ -309,10 +368,18 @@ class Container(ManagedGuest):
         """Before Proxmox VE 9, new containers are privileged by default."""
         if present is None and not self.copied(values) and values.get("unprivileged") is None:
             values["unprivileged"] = True
+        if present is not None and values.get("lxc") is not None:
+            values["lxc"] = raw_lines.merged(values["lxc"], present.get("lxc", ()), ":") or None
         return super().combine(values, present)
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
+        for change in (one for one in changes if one.to_set.get("lxc") or "lxc" in one.to_unset):
+            runs = change.present and change.present.raw["running"] and "running" not in change.to_set
+            if api.host:
+                yield change.finding("lxc", NEEDS_NODE)
+            elif runs and not change.goal.values.get("restart"):
+                yield change.finding("lxc", "will only take effect after a restart", warning=True)
         for change in (one for one in changes if one.action == "create" and not self.copied(one.goal.values)):
             for name in ("ostemplate", "rootfs"):
                 if not change.goal.values.get(name):

@@ -119,6 +119,13 @@ FIELDS = (
         transient=True,
     ),
     Field(
+        "move_volumes",
+        "Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused disks. A container"
+        " has to be stopped.",
+        BOOL,
+        transient=True,
+    ),
+    Field(
         "rename",
         "Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to another guest.",
         BOOL,

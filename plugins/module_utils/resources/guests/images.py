@@ -45,7 +45,7 @@ def volume_id(identity: str) -> str:
     return f"{storage}:{content_type(name)}/{name}"
 
 
-class _Storages:
+class Storages:
     """The storages of the cluster, and which nodes can use them now."""
 
     def __init__(self, api: Any) -> None:
@@ -126,7 +126,7 @@ class GuestImage(Resource):
     variants = {
         "import": Variant(required="url", optional="checksum verify-certificates nodes"),
         "iso": Variant(required="url", optional="checksum verify-certificates nodes compression"),
-        "vztmpl": Variant(optional="url checksum verify-certificates nodes"),
+        "vztmpl": Variant(optional="url reference checksum verify-certificates nodes"),
     }
     fields = (
         Field(
@@ -134,6 +134,14 @@ class GuestImage(Resource):
             "Where to download the file. Without it, a container template comes from Proxmox, which C(pveam available) lists.",
             pattern=r"https?://[^\s/@]+(?:/\S*)?",
             meaning="a URL that begins with https:// or http://, without credentials (Proxmox would log them)",
+            transient=True,
+        ),
+        Field(
+            "reference",
+            "OCI image to pull, with its tag, such as V(docker.io/library/nginx:1.29). The name has to end in C(.tar).",
+            pattern=r"(?:[A-Za-z0-9.-]+(?::[0-9]+)?/)?[a-z0-9][a-z0-9._/-]*:\w[\w.-]{0,127}",
+            meaning="an image with its tag, such as docker.io/library/nginx:1.29",
+            since=(9, 1),
             transient=True,
         ),
         Field(
@@ -185,7 +193,7 @@ class GuestImage(Resource):
         return self.named(api, None if identity is None else [identity])
 
     def named(self, api: Any, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:
-        storages = _Storages(api)
+        storages = Storages(api)
         wanted = None if identities is None else {volume_id(one).partition("/")[0] for one in identities}
         for storage, kind in ((storage, kind) for storage in sorted(storages.rows) for kind in _ENDINGS):
             if not storages.accepts(storage, kind) or (wanted is not None and f"{storage}:{kind}" not in wanted):
@@ -203,7 +211,7 @@ class GuestImage(Resource):
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         """The nodes of a local storage that are online now."""
-        storages, result = _Storages(api), []
+        storages, result = Storages(api), []
         for item in items:
             storage, values = item.key.split(" ")[0], dict(item.values)
             given = values.pop("nodes", None)
@@ -220,6 +228,10 @@ class GuestImage(Resource):
         return values
 
     def check(self, item: Item) -> Iterable[Finding]:
+        if item.get("reference") and item.get("url"):
+            yield Finding("reference", "cannot be combined with url")
+        if item.get("reference") and not item["name"].endswith(".tar"):
+            yield Finding("name", "has to end in .tar for an OCI image")
         if (kind := content_type(item["name"])) != item["type"]:
             yield Finding(
                 "type", f"files of type {item['type']} end in {listed(_ENDINGS[item['type']])}; this is type {kind}"
@@ -242,7 +254,7 @@ class GuestImage(Resource):
         removed = {change.key: change for change in changes if change.action == "delete" and change.wanted}
         for key, users in (self.users(api, list(removed)) if removed else {}).items():
             yield removed[key].finding("", f"cannot be removed: used by {listed(users)}")
-        storages, expected = _Storages(api), api.expected(Storage)
+        storages, expected = Storages(api), api.expected(Storage)
         templates: dict[str, set[str]] = {}
         for change in changes:
             storage, name = change.key.split(" ")
@@ -257,7 +269,7 @@ class GuestImage(Resource):
                 yield change.finding("nodes", f"storage `{storage}` is not available on {listed(away)}", pending=True)
             elif not nodes:
                 yield change.finding("storage", f"`{storage}` is disabled, or its nodes are offline", pending=True)
-            elif not change.goal.values.get("url"):
+            elif not (change.goal.values.get("url") or change.goal.values.get("reference")):
                 yield from self._without_url(api, change, name, nodes, templates)
 
     @staticmethod
@@ -294,8 +306,8 @@ class GuestImage(Resource):
         storage, name = change.key.split(" ")
         started: list[str] = []
         errors: list[ProxmoxError] = []
-        for node in _lacking(change, _Storages(api)):
-            _finish(api, node, name)
+        for node in _lacking(change, Storages(api)):
+            _finish(api, node, name, "ociregistrypull" if change.goal.values.get("reference") else "download")
             # a download of an earlier run may have ended since the plan was made, and Proxmox refuses to repeat it
             if name in _files(api, node, storage, change.label):
                 continue
@@ -316,6 +328,10 @@ class GuestImage(Resource):
     def _start(api: Any, node: str, change: Any) -> str:
         storage, name = change.key.split(" ")
         values = change.goal.values
+        if values.get("reference"):
+            # Proxmox appends the ending
+            pull = f"/nodes/{node}/storage/{storage}/oci-registry-pull"
+            return str(api.client.post(pull, reference=values["reference"], filename=name.removesuffix(".tar")))
         if not values.get("url"):
             return str(api.client.post(f"/nodes/{node}/aplinfo", storage=storage, template=name))
         algorithm, _colon, checksum = (values.get("checksum") or "").partition(":")
@@ -341,15 +357,15 @@ def _files(api: Any, node: str, storage: str, kind: str) -> set[str]:
     return {one for one in names if re.fullmatch(str(GuestImage.key.pattern), one) and content_type(one) == kind}
 
 
-def _lacking(change: Any, storages: _Storages) -> list[str]:
+def _lacking(change: Any, storages: Storages) -> list[str]:
     """The nodes that have to download the file."""
     nodes = change.to_set.get("nodes") or storages.nodes(change.key.split(" ")[0])
     return [node for node in nodes if not change.present or node not in change.present.raw["places"]]
 
 
-def _finish(api: Any, node: str, name: str) -> None:
+def _finish(api: Any, node: str, name: str, worker: str) -> None:
     """Waits for downloads of a file that an earlier run has started. Whether they succeed, its directory tells."""
-    for row in api.get(f"/nodes/{node}/tasks", source="active", typefilter="download"):
+    for row in api.get(f"/nodes/{node}/tasks", source="active", typefilter=worker):
         if row["id"] == name and not row.get("endtime"):
             with contextlib.suppress(TaskError):
                 api.client.task(row["upid"], api.patience)

@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ...core.changes import Change, Present
-from ...core.effects import DESTROYS, INTERRUPTS
+from ...core.effects import DESTROYS, INTERRUPTS, MOVES_DATA
+from . import moving
 from .fields import Part
 from .hardware import media
 from .slots import Entry
@@ -31,6 +32,8 @@ def of_change(change: Change, kind: str, parts: Sequence[Part]) -> Iterator[str]
         yield DESTROYS
     if present.raw["running"] and (_stops(change, present, kind) or any(_disconnects(*one) for one in devices)):
         yield INTERRUPTS
+    if moving.targets(change, parts):
+        yield MOVES_DATA
 
 
 def _changed_devices(change: Change, present: Present, parts: Sequence[Part]) -> Iterator[tuple[Part, Entry, Entry]]:
@@ -51,8 +54,8 @@ def _stops(change: Change, present: Present, kind: str) -> bool:
 
 def _disconnects(part: Part, old: Entry, new: Entry) -> bool:
     if part.volume:
-        return media(old) == "disk" and not new
+        return media(old) == "disk" and (not new or old.get("source") != new.get("source"))
     if part.option == "networks":
         return {**old, "rate": None} != {**new, "rate": None}
-    # cloud-init only reads its addresses at the next start
-    return part.option != "ipconfig"
+    # these only take effect at the next start
+    return part.option not in ("ipconfig", "virtiofs", "numa_nodes")

@@ -12,19 +12,32 @@ from typing import Any, ClassVar
 
 from ...api.connection import Api
 from ...core.errors import ApiError, ProxmoxError, TaskError
-from ...core.kinds import option_name, parse_property_string
+from ...core.findings import Invalid
+from ...core.kinds import parse_property_string
 from ...core.resource import Item
 from ..cluster import Guest
+from . import gathering
 from .drained import own_tags
 from .fields import Part
 from .located import offline
+from .rewriting import understood
 
 
 class ExistingGuests(Guest):
     """C(type) is that of the API, C(parts) are the devices."""
 
     type: ClassVar[str]
+    title: ClassVar[str]
     parts: ClassVar[Sequence[Part]]
+    # settings with several keys, each with the key that Proxmox may leave out
+    compound: ClassVar[Mapping[str, str | None]]
+
+    def __init__(self) -> None:
+        self._rows: dict[str, Mapping[str, Any]] = {}
+        self._notes: list[str] = []
+
+    def amend(self, api: Api, row: Item) -> None:
+        """Completes a guest that has been read with what is special about its type."""
 
     def described(self, part: Part, text: str) -> Item:
         """A device of a configuration, by Proxmox's names or those of its kind."""
@@ -37,7 +50,15 @@ class ExistingGuests(Guest):
             one["tags"] = own_tags(one["tags"])
             if not one["tags"]:
                 del one["tags"]
-        return found
+        self._notes = []
+        return [self._expressible(one) for one in found]
+
+    def _expressible(self, item: Item) -> Item:
+        item, dropped = gathering.valid(self, item)
+        row = self._rows.get(item["vmid"])
+        for what, why in (*dropped.items(), *(gathering.omissions(row) if row else ())):
+            self._notes.append(f"{self.name} {item['vmid']}: {what} is left out and stays as it is: {why}")
+        return item
 
     def names(self, api: Api) -> set[str]:
         return {str(row["vmid"]) for row in self._listed(api)}
@@ -46,7 +67,7 @@ class ExistingGuests(Guest):
         return [row for row in api.get("/cluster/resources", type="vm") if row["type"] == self.type]
 
     def unreadable(self, api: Api) -> Iterable[str]:
-        return [on_offline_node(self, row) for row in offline(api, self._listed(api))]
+        return [on_offline_node(self, row) for row in offline(api, self._listed(api))] + self._notes
 
     def rows(self, api: Api, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         return self.named(api, None if identity is None else [identity])
@@ -68,7 +89,9 @@ class ExistingGuests(Guest):
                 running[node] = {str(one["vmid"]) for one in states if one["status"] == "running"}
             settings = self._settings(api, vmid, node)
             if settings is not None:
-                yield {**settings, "vmid": vmid, "location": node, "running": vmid in running[node]}
+                settings |= {"vmid": vmid, "location": node, "running": vmid in running[node]}
+                self.amend(api, settings)
+                yield settings
 
     def _settings(self, api: Api, vmid: str, node: str) -> Item | None:
         """The configuration with pending changes. None if the guest has been removed in the meantime."""
@@ -87,24 +110,40 @@ class ExistingGuests(Guest):
                 settings[row["key"]] = row.get("pending", row.get("value"))
         if waiting:
             api.results.setdefault("pending", {})[vmid] = sorted(waiting)
-        result = {**settings, "texts": {}, "unknown": {}, "waiting": waiting}
-        for part in self.parts:
-            known = {option_name(key) for key in part.entry.keys}
-            entries = {}
-            for slot in (slot for slot in settings if re.fullmatch(part.slot, slot)):
-                result["texts"][slot] = text = str(settings[slot])
-                entry = self.described(part, text)
-                if part.volume and "source" in entry:
-                    # Proxmox notes the size of a physical disk
-                    entry.pop("size", None)
-                if str(entry.get("size", "")).isdigit():
-                    # bytes, where they are no whole number of KiB (format_size in PVE/JSONSchema.pm)
-                    entry["size"] = f"{int(entry['size']) // 1024}K"
-                entries[slot] = {key: value for key, value in entry.items() if option_name(key) in known}
-                # keys of a later version stay as they are
-                result["unknown"][slot] = [f"{key}={value}" for key, value in entry.items() if key not in entries[slot]]
-            result[part.option] = entries.get(part.slot) if part.single else entries or None
+        result: Item = {"texts": {}, "unknown": {}, "omitted": {}, "waiting": waiting}
+        plain = {one.name for one in self.fields if not one.transient} - {one.option for one in self.parts}
+        for key, value in settings.items():
+            part = next((one for one in self.parts if re.fullmatch(one.slot, key)), None)
+            try:
+                if part:
+                    result[key] = result["texts"][key] = str(value)
+                    entry, result["unknown"][key] = self._device(part, str(value))
+                    if entry:
+                        result[part.option] = entry if part.single else {**result.get(part.option, {}), key: entry}
+                elif key in self.compound:
+                    pairs = parse_property_string(str(value), self.compound[key])
+                    entry, result["unknown"][key] = understood(self.field(key).kind, pairs)
+                    result[key] = entry or None
+                elif key in plain or key in gathering.RECORDS:
+                    result[key] = value
+                else:
+                    result["omitted"][key] = gathering.reason(key)
+            except Invalid as error:
+                result["omitted"][key] = str(error)
         return result
+
+    def _device(self, part: Part, text: str) -> tuple[Item, list[str]]:
+        """Its keys, and those of a later version, which stay as they are."""
+        entry = self.described(part, text)
+        if part.volume and "source" in entry:
+            if not entry["source"]:
+                raise Invalid("it names no volume")
+            # Proxmox notes the size of a physical disk
+            entry.pop("size", None)
+        if str(entry.get("size", "")).isdecimal():
+            # bytes, where they are no whole number of KiB (format_size in PVE/JSONSchema.pm)
+            entry["size"] = f"{int(entry['size']) // 1024}K"
+        return understood(part.entry, entry)
 
     def _created(self, api: Api, vmid: str, node: str) -> list[Item]:
         """Waits for a creation that an earlier run has started."""

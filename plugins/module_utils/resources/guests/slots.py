@@ -89,3 +89,8 @@ def merged(given: Mapping[str, Any], present: Mapping[str, Any]) -> dict[str, An
         else:
             result[name] = value
     return dict(sorted(result.items())) or None
+
+
+def origin(volume: str) -> Entry:
+    """The storage of a volume, or the path of anything else."""
+    return {"storage": volume.partition(":")[0]} if re.match(r"[^/:]+:", volume) else {"source": volume}

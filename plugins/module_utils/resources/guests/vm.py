@@ -16,7 +16,7 @@ from dataclasses import replace
 from typing import Any
 from urllib.parse import quote, unquote
 
-from ...core.findings import Finding, Invalid
+from ...core.findings import Finding
 from ...core.identifiers import GUEST, GUEST_MEANING
 from ...core.kinds import (
     BOOL,
@@ -33,12 +33,11 @@ from ...core.kinds import (
 )
 from ...core.parsers import read_keys, read_mac
 from ...core.resource import Field, Item
-from . import foreign
+from . import cloud_init, foreign, vm_fields
 from .common import ManagedGuest
 from .container import SERVERS
 from .fields import ADDRESSING, CREATION, FIELDS, Part
-from .hardware import media
-from .slots import GIB, Entry, device, given, keyed, number_of_bytes, read_size, slots
+from .slots import GIB, Entry, device, given, keyed, number_of_bytes, origin, read_size, slots
 
 MODELS = (
     "e1000", "e1000-82540em", "e1000-82544gc", "e1000-82545em", "e1000e", "i82551", "i82557b", "i82559er", "ne2k_isa",
@@ -58,6 +57,11 @@ def _read_discard(value: Any) -> str:
     return "on" if value != "ignore" and read_bool(value) else "ignore"
 
 
+def _read_pci_id(value: Any) -> str:
+    """YAML takes C(0x10de) for a number."""
+    return f"{value:#06x}" if isinstance(value, int) else str(STR.read(value))
+
+
 DRIVE = properties(
     "disk",
     {
@@ -75,9 +79,19 @@ DRIVE = properties(
 )
 EFI = properties(
     "EFI disk",
-    {"storage": STR.read, "size": read_size, "efitype": STR.read, "pre-enrolled-keys": read_bool, "ms-cert": STR.read},
+    {
+        "storage": STR.read,
+        "size": read_size,
+        "source": STR.read,
+        "format": STR.read,
+        "efitype": STR.read,
+        "pre-enrolled-keys": read_bool,
+        "ms-cert": STR.read,
+    },
 )
-TPM = properties("TPM state", {"storage": STR.read, "size": read_size, "version": STR.read})
+TPM = properties(
+    "TPM state", {"storage": STR.read, "size": read_size, "source": STR.read, "format": STR.read, "version": STR.read}
+)
 # Not in Proxmox's text for a disk, but in front of it
 _PLACE = ("storage", "size", "source", "file", "media", "import_from", "format")
 NETWORK = properties(
@@ -98,7 +112,8 @@ ADDRESS = properties("addresses", ADDRESSING)
 PCI = properties(
     "PCI device",
     {
-        **dict.fromkeys(("host", "mapping", "mdev", "romfile"), STR.read),
+        **dict.fromkeys(("host", "mapping", "mdev", "romfile", "driver"), STR.read),
+        **dict.fromkeys(("vendor-id", "device-id", "sub-vendor-id", "sub-device-id"), _read_pci_id),
         **dict.fromkeys(("pcie", "rombar", "x-vga", "legacy-igd"), read_bool),
     },
     short="host",
@@ -137,6 +152,7 @@ PARTS = (
     Part("ipconfig", r"ipconfig[0-9]+", ADDRESS),
     Part("pci", r"hostpci[0-9]+", PCI, short="host"),
     Part("usb", r"usb[0-9]+", USB, short="host"),
+    *vm_fields.PARTS,
 )
 _SLOTS = {part.option: part.slot for part in PARTS}
 # What a VM is created with, unless the user says otherwise
@@ -255,7 +271,18 @@ class VirtualMachine(ManagedGuest):
     parts = PARTS
     asynchronous = True
     workers = frozenset(
-        {"qmcreate", "qmconfig", "qmclone", "qmtemplate", "qmstart", "qmshutdown", "qmreboot", "qmdestroy", "resize"}
+        {
+            "qmcreate",
+            "qmconfig",
+            "qmclone",
+            "qmtemplate",
+            "qmstart",
+            "qmshutdown",
+            "qmreboot",
+            "qmdestroy",
+            "resize",
+            "qmmove",
+        }
     )
     key = Field("vmid", "VMID of the VM.", pattern=r"[1-9][0-9]{2,8}", meaning="a number from 100 to 999999999")
     fields = (
@@ -350,8 +377,41 @@ class VirtualMachine(ManagedGuest):
         Field("cicustom", "Cloud-init: own files, such as V(vendor=local:snippets/vendor.yml)."),
         Field("nameserver", "Cloud-init: DNS servers.", SERVERS),
         Field("searchdomain", "Cloud-init: DNS search domains.", SERVERS),
+        *vm_fields.FIELDS,
         *FIELDS,
     )
+    compound = {
+        "agent": "enabled",
+        "startup": "order",
+        **dict.fromkeys(("smbios1", "audio0", "ivshmem", "spice_enhancements")),
+    }
+
+    def amend(self, api: Any, row: Item) -> None:
+        pairs = str(row.get("memory", "")).split(",")
+        if current := next((one for one in pairs if re.fullmatch(r"(current=)?\d+", one)), None):
+            row["memory"] = current.removeprefix("current=")
+            row["unknown"]["memory"] = [one for one in pairs if one and one != current]
+        row["stored_boot"] = boot = str(row.pop("boot", "")).strip()
+        if order := re.search(r"(?:^|,)(order=[^,]*)", boot):
+            row["boot"] = order[1]
+        elif boot:
+            row["omitted"]["boot"] = f"'{boot}' is the old form of the boot order"
+
+    def inventory_value(self, items: Sequence[Item]) -> Any:
+        """A rollback or a restore changes the generation ID, and no run may undo that."""
+        return super().inventory_value(
+            [{**one, "vmgenid": "1"} if one.get("vmgenid", "0") != "0" else one for one in items]
+        )
+
+    def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        """A boot order in the old form is no change for a VM that has it."""
+        found = []
+        for item in items:
+            row, values = self._rows.get(item.key, {}), dict(item.values)
+            if row and row["stored_boot"] != row.get("boot") and values.get("boot") == BOOT.read(row["stored_boot"]):
+                values.pop("boot", None)
+            found.append(replace(item, values=values))
+        return super().settle(api, found)
 
     # -- devices
 
@@ -366,24 +426,26 @@ class VirtualMachine(ManagedGuest):
         volume = str(values.pop("file", "") or values.pop("volume", ""))
         storage = volume.partition(":")[0]
         if values.get("media") == "cdrom":
-            return (
+            values.pop("size", None)
+            return values | (
                 {"media": "cloudinit", "storage": storage}
                 if _CLOUD_INIT.search(volume)
                 else {"media": "cdrom", "file": volume or "none"}
             )
-        return {**values, **({"source": volume} if volume.startswith("/") else {"storage": storage})}
+        return {**values, **origin(volume)}
 
     def written(self, part: Part, entry: Entry, volume: str = "") -> str:
         if not part.volume:
             return super().written(part, entry)
         rest = super().written(part, {key: value for key, value in entry.items() if key not in _PLACE})
-        if entry.get("media") == "cloudinit":
-            return f"{entry['storage']}:cloudinit"
-        if entry.get("media") == "cdrom":
-            return f"{entry.get('file', 'none')},media=cdrom"
+        if entry.get("media") in ("cloudinit", "cdrom"):
+            drive = f"{volume or entry.get('file', 'none')},media=cdrom"
+            if entry["media"] == "cloudinit" and not volume:
+                drive = f"{entry['storage']}:cloudinit"
+            return ",".join(filter(None, [drive, entry.get("format") and f"format={entry['format']}", rest]))
         size = number_of_bytes(entry["size"]) / GIB if entry.get("size") and part.option == "disks" else 1
         new = f"{entry.get('storage')}:{0 if entry.get('import_from') else size:.17g}"
-        once = [f"{key.replace('_', '-')}={entry[key]}" for key in ("import_from", "format") if key in entry]
+        once = [f"{key.replace('_', '-')}={entry[key]}" for key in ("import_from", "format", "media") if key in entry]
         size_now = f"size={entry['size']}" if volume and entry.get("size") else ""
         return ",".join(filter(None, [volume or entry.get("source") or new, *once, rest, size_now]))
 
@@ -398,14 +460,14 @@ class VirtualMachine(ManagedGuest):
         now = str((present or {}).get("machine"))
         if str((present or {}).get("ostype")).startswith("w") and values.get("machine") == _VERSION.sub(r"\1", now):
             values["machine"] = now
+        if present and values.get("vmgenid") == "1" and present.get("vmgenid", "0") != "0":
+            values["vmgenid"] = present["vmgenid"]
         if _FREEZE.intersection(values.get("agent") or ()):
             values["agent"] = {**dict.fromkeys(_FREEZE), **values["agent"]}
         return super().combine(values, present)
 
     def prepare_volume(self, place: str, entry: Entry, old: Entry | None) -> None:
         if old is not None:
-            if media(old) == "disk" != media(entry):
-                raise Invalid("the VM has a disk in this slot", "Choose a free slot, or remove the disk first", place)
             for name in ("import_from", "format"):
                 entry.pop(name, None)
             entry.update({"format": old["format"]} if "format" in old else {})
@@ -434,6 +496,10 @@ class VirtualMachine(ManagedGuest):
         for slot, network in given(item.get("networks")).items():
             if network.get("model", "virtio") not in MODELS:
                 yield Finding(f"networks.{slot}.model", f"expected one of {', '.join(MODELS)}")
+        for option, name in (("virtiofs", "dirid"), ("numa_nodes", "cpus")):
+            for slot, entry in given(item.get(option)).items():
+                if name not in entry and not self.copied(item):
+                    yield Finding(f"{option}.{slot}.{name}", "required")
         cpu = str(item.get("cpu", ""))
         # which is a type
         if cpu.isdecimal() and cpu != "486":
@@ -459,6 +525,9 @@ class VirtualMachine(ManagedGuest):
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
+        for change in (one for one in changes if one.action == "update"):
+            if not self._unfinished(change.goal.values, change.present.values):
+                yield from cloud_init.warnings(change)
         for change in (one for one in changes if one.action == "create" and one.goal.values.get("source")):
             yield from foreign.findings(api, self._node(api, change), change)
 

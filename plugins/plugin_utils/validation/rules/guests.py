@@ -173,7 +173,8 @@ def _are_vlans(text: str) -> bool:
 def _as_written(path: str, described: Described, entries: Mapping[str, Collection[str]]) -> str:
     """C(pve_guests[dns].memory) for C(pve_guest_containers[120].memory)."""
     vmid, _bracket, option = path.partition("[")[2].partition("]")
-    option = _KEYS.get(option, option)
+    second = option in _KEYS and option.endswith("6") and "address6" in entries.get(described.names.get(vmid, ""), ())
+    option = _KEYS.get(option, option) + ("6" if second else "")
     for key, pattern in _SHORT.items():
         if key in entries.get(described.names.get(vmid, ""), ()):
             option = re.sub(pattern, f".{key}", option)

@@ -74,6 +74,7 @@ def _register(sort: Sort) -> None:
         guest = guests.read(ctx.node, params["vmid"], kind)
         gone = split_list(guest.pending.pop("delete", ""))
         current, waiting = _shown(guest.current), _shown(guest.pending)
+        current.pop("lxc", None)
         rows = []
         for key in hash_order({**current, **waiting}):
             row = {"key": key, **({"value": current[key]} if key in current else {})}

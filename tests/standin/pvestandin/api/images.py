@@ -88,6 +88,26 @@ def download(ctx: Context, params: dict[str, Any]) -> str:
     )
 
 
+@endpoint("POST", "/nodes/{node}/storage/{storage}/oci-registry-pull")
+def pull(ctx: Context, params: dict[str, Any]) -> str:
+    section = _enabled(params["storage"], ctx.node)
+    if "vztmpl" not in section["content"]:
+        raise Failure(f"storage '{params['storage']}' is not configured for content-type 'vztmpl'")
+    name = re.sub(r"[^a-zA-Z0-9_.-]", "_", params.get("filename", params["reference"]).rpartition("/")[2]) + ".tar"
+    target = _target(section, "vztmpl", name)
+    if paths.at(target).exists():
+        raise Failure(f"refusing to override existing file '{name}'")
+    return tasks.start(
+        ctx, "ociregistrypull", encode_text(name), pull_work, target=target, reference=params["reference"]
+    )
+
+
+def pull_work(target: str, reference: str) -> None:
+    """The rack has no registry, so the file only names the image."""
+    paths.at(target).parent.mkdir(parents=True, exist_ok=True)
+    paths.at(target).write_text(reference)
+
+
 def download_work(content: str, compression: str | None, **arguments: Any) -> None:
     if compression and content != "iso":
         raise Failure(f"decompression not supported for {content}")
@@ -102,7 +122,7 @@ def remove(ctx: Context, params: dict[str, Any]) -> str:
     kind, _slash, file = name.partition("/")
     if kind == "backup":
         raise not_implemented("DELETE", f"/nodes/{params['node']}/storage/{storage}/content/{params['volume']}")
-    if kind not in ("iso", "vztmpl", "import") or "/" in file:
+    if kind not in files.LISTED or "/" in file:
         raise Failure(f"unable to parse directory volume name '{name}'")
     Permissions().check(ctx.user, f"/storage/{storage}", ["Datastore.Allocate"])
     volume = f"{storage}:{name}"

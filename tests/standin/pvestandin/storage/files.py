@@ -14,8 +14,9 @@ from ..errors import Failure
 from ..section import Section
 from . import probe
 
-_FOLDERS = {"vztmpl": "template/cache", "iso": "template/iso", "import": "import"}
+_FOLDERS = {"vztmpl": "template/cache", "iso": "template/iso", "import": "import", "snippets": "snippets"}
 LISTED = {
+    "snippets": re.compile(r"[^/.][^/]*"),
     "iso": re.compile(r"[^/]+\.(?:iso|img)", re.IGNORECASE),
     "vztmpl": re.compile(r"[^/]+\.tar(?:\.(?:gz|xz|zst|bz2))?", re.IGNORECASE),
     "import": re.compile(r"[a-zA-Z0-9.+=_-]+\.(?:ova|ovf|qcow2|raw|vmdk)"),
@@ -50,7 +51,7 @@ def listed(storage: str, section: Section, kind: str) -> list[dict[str, Any]]:
         {
             "content": kind,
             "ctime": int(one.stat().st_mtime),
-            "format": _format(kind, one.name),
+            "format": "snippet" if kind == "snippets" else _format(kind, one.name),
             "size": one.stat().st_size,
             "volid": f"{storage}:{kind}/{one.name}",
         }

@@ -128,3 +128,28 @@ def test_nothing_is_changed_after_an_error(
 ) -> None:
     machine.path("/etc/os-release").write_text(f"ID={system}\n")
     assert run(machine, monkeypatch, packages=["jq"], **given)["msg"] == message
+
+
+def test_locale_is_generated_once(machine: Machine, monkeypatch: Any) -> None:
+    files = {
+        "/usr/share/i18n/SUPPORTED": "de_AT.UTF-8 UTF-8\n",
+        "/etc/locale.gen": "fr_FR ISO-8859-1\n",
+        "/etc/default/locale": "LANG=C\nLC_TIME=C\n",
+    }
+    for path, text in files.items():
+        machine.path(path).parent.mkdir(exist_ok=True)
+        machine.path(path).write_text(text)
+    monkeypatch.setattr(
+        guest_system,
+        "ensure",
+        lambda _machine, given, check: {"changed": False, "installed": given["name"], "diff": {}},
+    )
+    assert run(machine, monkeypatch, Call("locale-gen"), locale="de_AT.UTF-8")["installed"] == ["locales"]
+    assert machine.read("/etc/locale.gen") == "fr_FR ISO-8859-1\nde_AT.UTF-8 UTF-8\n"
+    assert machine.read("/etc/default/locale") == "LANG=de_AT.UTF-8\nLC_TIME=C\n"
+    assert not run(machine, monkeypatch, locale="de_AT.UTF-8")["changed"]
+    assert "no locale 'xx_XX'" in run(machine, monkeypatch, locale="xx_XX")["msg"]
+
+
+def test_router_id_of_an_ipv6_address() -> None:
+    assert "virtual_router_id 83\n" in keepalived.instance("2001:db8::153", "eth0", 200, [])

@@ -92,6 +92,7 @@ DASH_IS_VALID |= {"ceph_pool", "ceph_fs", "ceph_crush_rule"}
 HEADS = {
     "ceph_config": {"who": "osd", "name": "osd_memory_target"},
     "ceph_flags": {"name": "noout"},
+    "guest_snippet": {"storage": "local", "name": "vendor.yml"},
     "guest_image": {"storage": "local", "name": "debian.iso"},
     "pbs_namespace": {"store": "store1", "ns": "site"},
 }

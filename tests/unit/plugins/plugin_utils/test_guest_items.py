@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.items import Site, describe
 
 NETWORKS = {
     "ops": {"cidr": "192.168.30.0/24", "gateway": "192.168.30.1", "vlan": 30},
@@ -330,7 +331,7 @@ def test_guests_of_a_pair_may_have_the_same_node() -> None:
         ({"address": "192.168.31.50"}, "address: 192.168.31.50 is not in 192.168.30.0/24, the network of dns1"),
         (
             {"address": "192.168.30.50/24"},
-            "address: expected an IPv4 address without a prefix, found '192.168.30.50/24'",
+            "address: expected an IP address without a prefix, found '192.168.30.50/24'",
         ),
         ({"address": "192.168.30.255"}, "address: 192.168.30.255 is the broadcast address of 192.168.30.0/24"),
         ({"address": "192.168.30.52"}, "address: 192.168.30.52 is also used by dns2"),
@@ -385,3 +386,19 @@ def test_an_address_that_netbox_cannot_choose(change: dict[str, Any], message: s
 def test_guests_that_would_share_a_reservation() -> None:
     dns = {**DNS, "vlan": 30, "address": "netbox"}
     assert "pve_guests[dns].address: the reservation for dns is also used by dns" in refused(dns, dns, addresses=None)
+
+
+def test_default_architecture_of_containers_does_not_reach_vms() -> None:
+    guests = [{"name": "a", "kind": "vm", "vmid": 100}, {"name": "b", "kind": "container", "vmid": 101}]
+    found = describe(guests, Site(defaults={"arch": "amd64"})).items
+    assert (found["vm"][0].get("arch"), found["container"][0]["arch"]) == (None, "amd64")
+
+
+def test_locale_makes_a_guest_a_host() -> None:
+    guests = [
+        {"name": "a", "kind": "vm", "vmid": 100, "locale": "de_AT.utf8"},
+        {"name": "b", "kind": "vm", "vmid": 101, "locale": "German"},
+    ]
+    found = describe(guests, Site())
+    assert [one["locale"] for one in found.hosts()] == ["de_AT.UTF-8"]
+    assert [one.path for one in found.findings] == ["pve_guests[b].locale"]

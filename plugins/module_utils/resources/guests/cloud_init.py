@@ -1,0 +1,56 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Changes after which cloud-init takes a VM for a new one.
+
+The instance ID is a hash of the user data and the network data, unless a snippet has the metadata (PVE/QemuServer/Cloudinit.pm).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from ...core.changes import Change
+from ...core.findings import Finding
+from ...core.resource import Item
+from .hardware import media
+
+CONSEQUENCE = "cloud-init will regenerate the SSH host keys at the next start"
+_SOURCES = {
+    "user": {"name", "searchdomain", "ciuser", "cipassword", "sshkeys", "ciupgrade"},
+    "network": {"ipconfig", "nameserver", "searchdomain", "networks", "citype"},
+}
+
+
+def snippets(cicustom: object) -> dict[str, str]:
+    """The volumes that the instance ID depends on, by their purpose."""
+    found = dict(re.findall(r"\b(user|network|meta)=([^,]+)", str(cicustom)))
+    return {"meta": found["meta"]} if "meta" in found else found
+
+
+def _addressed(values: Item) -> dict[str, object]:
+    networks = values.get("networks") or {}
+    return {
+        slot: networks.get(slot.replace("ipconfig", "net"), {}).get("macaddr") for slot in values.get("ipconfig") or ()
+    }
+
+
+def warnings(change: Change) -> Iterator[Finding]:
+    old = change.present.values if change.present else {}
+    drives = map(media, (old.get("disks") or {}).values())
+    if "cloudinit" not in drives or old.get("template") or str(old.get("ostype")).startswith("w"):
+        return
+    changed = {**change.to_set, **dict.fromkeys(change.to_unset)}
+    new = {**old, **changed}
+    own = snippets(new.get("cicustom"))
+    causes = {
+        name for data, names in _SOURCES.items() if not {data, "meta"} & own.keys() for name in names & {*changed}
+    }
+    if _addressed(old) == _addressed(new):
+        causes.discard("networks")
+    if own != snippets(old.get("cicustom")):
+        causes.add("cicustom")
+    if causes:
+        yield change.finding("", f"{CONSEQUENCE}, because of the change to {', '.join(sorted(causes))}", warning=True)

@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Volumes that move to another storage (move_vm_disk in PVE/API2/Qemu.pm, move_volume in PVE/API2/LXC.pm)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from ...api.connection import Api
+from ...core.changes import Change
+from ...core.findings import Finding
+from .fields import Part
+from .rewriting import replaces
+
+
+def targets(change: Change, parts: Sequence[Part]) -> dict[str, str]:
+    """The new storages by slot."""
+    found = {}
+    for part in (one for one in parts if one.volume):
+        now = part.by_slot(change.present.values.get(part.option)) if change.present else {}
+        for slot, entry in part.by_slot(change.to_set.get(part.option)).items():
+            old = now.get(slot, {})
+            if "storage" in old and not replaces(part, entry, old) and entry["storage"] != old["storage"]:
+                found[slot] = entry["storage"]
+    return found
+
+
+def obstacles(change: Change, kind: str, parts: Sequence[Part]) -> Iterator[Finding]:
+    raw = change.present.raw if change.present else {}
+    for slot in targets(change, parts):
+        if kind == "lxc" and raw["running"] and change.to_set.get("running") is not False:
+            yield change.finding("move_volumes", f"{slot} cannot move while the container runs", "Set running: false")
+        if slot in raw["waiting"]:
+            yield change.finding("move_volumes", f"{slot} has a pending change", "Restart the guest first")
+
+
+def move(api: Api, path: str, kind: str, storages: Mapping[str, str]) -> None:
+    """The originals stay as unused disks."""
+    noun = "volume" if kind == "lxc" else "disk"
+    for slot, storage in storages.items():
+        api.post(f"{path}/move_{noun}", storage=storage, **{noun: slot})

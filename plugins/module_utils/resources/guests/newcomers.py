@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether new guests are really new, and on which nodes they are created."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from ...api.connection import Api
+from ...core.changes import Change
+from ...core.findings import Finding
+from .located import offline
+from .placement import Files, Placement
+from .reading import on_offline_node
+
+if TYPE_CHECKING:
+    from .common import ManagedGuest
+
+
+def namesakes(
+    guest: ManagedGuest, api: Api, new: Sequence[Change], guests: Mapping[str, Any], known: Collection[str]
+) -> Iterator[Finding]:
+    """Guests that were probably meant by an item whose VMID has changed."""
+    others = [row for vmid, row in guests.items() if new and row["type"] == guest.type and vmid not in known]
+    away = offline(api, others)
+    for row in others:
+        name = row.get("name")
+        if name is None and row in away:
+            yield Finding("", f"{on_offline_node(guest, row)}, so a new one may have the same name", warning=True)
+            continue
+        # the list has the name of a new guest only after some seconds
+        name = name or api.get(f"/nodes/{row['node']}/{guest.type}/{row['vmid']}/config").get(guest.title)
+        for change in (one for one in new if name and one.goal.values.get(guest.title) == name):
+            problem = f"the {guest.name} {name} already exists with the VMID {row['vmid']}"
+            hint = f"Set vmid: {row['vmid']} to change it, or unique_name: false to create a second one"
+            yield change.finding("vmid", problem, hint)
+
+
+def place(
+    guest: ManagedGuest, api: Api, new: Sequence[Change], placement: Placement, files: Files
+) -> Iterator[Finding]:
+    """Fills in the nodes that the user has left open. Finds guests that are not apart, or for which no memory is left."""
+    # those that have a node come first, so that others can avoid it
+    for change in sorted(new, key=lambda one: not one.goal.values.get("node")):
+        values = change.goal.values
+        memory = int(values.get("memory") or guest.field("memory").default) * 2**20
+        partners = [vmid for vmid in values.get("apart_from") or () if vmid in placement.nodes]
+        if not values.get("node"):
+            if values.get("clone"):
+                # it belongs to the node of its source
+                continue
+            volumes = [volume for _place, volume in guest.files(values)]
+            storages = {storage for _place, storage in guest.storages(values)}
+            avoided = {placement.nodes[vmid] for vmid in partners}
+            chosen = placement.choose(memory, storages, partial(files.all_on, volumes), avoided)
+            # without one, the node of this connection has the problems to name
+            values["node"] = chosen or api.client.node
+        node = str(values["node"])
+        placement.promise(node, memory)
+        placement.nodes[int(change.key)] = node
+        for vmid in (one for one in partners if placement.nodes[one] == node):
+            yield change.finding("apart_from", f"guest {vmid} is on the same node, {node}", warning=True)
+        percent = placement.percent(node)
+        if percent > values.get("overcommit", percent):
+            problem = (
+                f"{percent} % of the memory of {node} would be promised to guests, {values['overcommit']} % are allowed"
+            )
+            yield change.finding("overcommit", problem)
