@@ -110,7 +110,12 @@ def replaced(name: str, rack: Rack) -> dict[str, Any]:
         }
     if name == "rented":
         keys = [(rack.directory / "id_ed25519.pub").read_text().strip()]
-        return {"uplink": "ens18", "pve_guest_defaults": common["pve_guest_defaults"] | {"ssh_keys": keys}}
+        # /proc/sys is read-only in containers
+        return {
+            "uplink": "ens18",
+            "forwarding": "/bin/true",
+            "pve_guest_defaults": common["pve_guest_defaults"] | {"ssh_keys": keys},
+        }
     if name == "mesh":
         ceph = DataLoader().load_from_file(str(ROOT / "inventories/rack/group_vars/ceph.yml"))
         return {

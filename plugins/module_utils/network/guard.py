@@ -142,7 +142,12 @@ class Guard:
     def _judge(self, output: str) -> None:
         """ifreload reports failed commands only as warnings, and exits with 0."""
         new = self.transaction["new"]["interfaces"]
+        before = " ".join((self.directory / "before").read_text().replace("\\\n", " ").split())
         for line in output.splitlines():
+            # each reload runs the old commands again, and `ip route add` then finds its own route
+            again = re.search(r"warning: .* cmd '(.*)' failed: .*(?:File exists|already assigned)", line)
+            if again and " ".join(again[1].split()) in before:
+                continue
             found = re.match(r"(?:ifreload: )?(error|warning): (?:(\S+): )?(.*)", line)
             hook = re.match(r"(\S+): (pre-up|up|post-up) ", line.partition("warning: ")[2])
             if (found and found.group(1) == "error") or (hook and new.get(hook.group(1), {}).get("listed")):

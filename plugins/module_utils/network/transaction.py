@@ -20,6 +20,7 @@ from ..core.errors import ProxmoxError, Timeout
 from ..node.commands import Cli, Command, value
 from . import guard
 from .connectivity import Baseline
+from .interfaces.interface import route_of
 from .ping import Pinger, Target
 
 DIRECTORY = Path("/run/baremetal-proxmox-network")
@@ -69,7 +70,8 @@ def summary(items: Mapping[str, Mapping[str, Any]], listed: Iterable[str]) -> di
         device["addresses"] += item["addresses"]
         device["dhcp"] += [version for version, key in ((4, "method"), (6, "method6")) if item[key] == "dhcp"]
         device["gateways"] += [item[key] for key in ("gateway", "gateway6") if item[key]]
-        device["routes"] += [[route["to"], route["via"]] for route in item["routes"]]
+        routes = [*item["routes"], *filter(None, (route_of(command, name) for command in item["post_up"]))]
+        device["routes"] += [[route["to"], route["via"]] for route in routes]
     return {"interfaces": devices}
 
 

@@ -39,7 +39,7 @@ class Memory:
 class Host:
     """One host. C(values): checked and converted, including role defaults; C(given): variables that the inventory sets.
 
-    C(broken): variables with a finding. C(networks): the valid declared networks, by name.
+    C(broken): variables with a finding. C(networks): the valid declared networks, by name. C(skipped): roles that this run skips.
     """
 
     name: str
@@ -49,6 +49,7 @@ class Host:
     connection: Mapping[str, Any] = field(default_factory=dict)
     networks: dict[str, Any] = field(default_factory=dict)
     once: Memory = field(default_factory=Memory)
+    skipped: frozenset[str] = frozenset()
 
     def get(self, variable: str, default: Any = None) -> Any:
         value = self.values.get(variable)
@@ -123,6 +124,7 @@ class Reader:
             frozenset(variable for variable, one in readings.items() if one.findings) & {*given, *specs.defaults},
             {variable: values.read(variable).value for variable in ("ansible_host", "ansible_port")},
             once=self._once,
+            skipped=self.skipped,
         )
 
     def without_secrets(self, findings: Sequence[Finding]) -> list[Finding]:

@@ -88,8 +88,12 @@ def cluster_name(inventory: Inventory) -> Iterator[Finding]:
 
 def standalone(inventory: Inventory) -> Iterator[Finding]:
     """Without a name, there is no cluster. Storages, users and guests would reach only one of several nodes."""
-    for host in inventory if "pve_cluster" not in inventory.skipped else ():
-        if host.get("pve_cluster_name") is not None or "pve_cluster_name" in host.broken:
+    for host in inventory:
+        if (
+            host.get("pve_cluster_name") is not None
+            or "pve_cluster_name" in host.broken
+            or "pve_cluster" in host.skipped
+        ):
             continue
         place = host.place("pve_cluster_name")
         if len(inventory) > 1:

@@ -153,6 +153,15 @@ def test_what_fails_is_taken_back_at_once(world: World, output: str, rc: int, re
     assert world.etc.read_text() == OLD_TEXT
 
 
+@pytest.mark.parametrize(("hop", "state"), [("10.0.0.8", "applied"), ("10.0.0.9", "rolled_back")])
+def test_only_an_old_command_may_find_its_route_in_place(world: World, hop: str, state: str) -> None:
+    (world.guard().directory / "before").write_text("iface vmbr0\n  up ip route add 10.7.0.0/16 via 10.0.0.8\n")
+    failure = "failed: returned 2 (RTNETLINK answers: File exists\n)\n"
+    world.answers["unshare"] = (0, f"warning: vmbr0: up cmd 'ip route add 10.7.0.0/16 via {hop}' {failure}")
+    world.guard().apply()
+    assert world.now()["state"] == state
+
+
 def test_warnings_about_others_are_no_failure(world: World) -> None:
     world.answers["unshare"] = (0, "warning: eno7: post-up cmd 'x' failed: returned 1\nwarning: brctl: missing\n")
     world.guard().apply()
