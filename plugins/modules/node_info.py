@@ -18,7 +18,7 @@ options:
   gather:
     description:
       - Groups of facts to read.
-      - V(storage), V(disks), V(ha), V(sdn), V(replication), V(guest_keys) and V(api) use the node's API, which requires
+      - V(storage), V(disks), V(ha), V(sdn), V(replication), V(guest_keys) and V(api) use the node's API, through C(pvesh) without
         C(python3-proxmoxer) and C(python3-requests).
       - V(ceph) requires C(python3-rados) where Ceph is installed.
       - V(packages) requires O(packages), V(guest_keys) requires O(guests).

@@ -37,3 +37,6 @@ pve_guest_defaults:
 pve_guests:
   - {name: web, kind: container, vmid: 110, network: public, bridge: vmbr0, address: 203.0.113.18/28}
   - {name: database, kind: container, vmid: 111, network: private, bridge: vmbr1, address: 10.10.10.11/24}
+
+# There is no other node for the guests, so playbooks/upgrade.yml may stop them until the server is back
+pve_upgrade_guests: {'*': interrupt}

@@ -48,6 +48,14 @@ def test_a_bare_machine_needs_no_library(world: World, monkeypatch: pytest.Monke
     }
 
 
+def test_a_node_without_the_library_is_read_through_pvesh(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    paths = []
+    monkeypatch.setitem(sys.modules, "proxmoxer", None)
+    monkeypatch.setattr(status.PveshReader, "send", lambda _self, _method, path, *_more: paths.append(path) or [])
+    api = run(monkeypatch, node_info, world, {"gather": ["api"]})["node"]["api"]
+    assert (api["answers"], api["error"], paths[0]) == (True, None, "/version")
+
+
 def test_guests_are_not_known_without_the_cluster_file_system(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     """Else pve_host takes a node whose pve-cluster is stopped for a fresh one, and reboots it."""
     world.unmount()
