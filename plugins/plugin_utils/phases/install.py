@@ -100,7 +100,8 @@ def spared(host: Host) -> Work:
 @PHASE.step("bmc", reads=True)
 def machine(host: Host) -> Work:
     """In check mode. Reports a wrong address, password or serial number before anything is changed."""
-    yield Call(_bmc(host, media=image) if (image := _image(host)) else _bmc(host))
+    image = _image(host)
+    yield Call(_bmc(host, media=image) if image else _bmc(host))
 
 
 @PHASE.step(reads=True)
