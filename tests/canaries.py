@@ -229,7 +229,15 @@ CALLS = [
     ),
     Call(
         "container",
-        [{"vmid": "190", "ostemplate": "local:vztmpl/none.tar", "rootfs": "local:1", "password": canary("container")}],
+        [
+            {
+                "vmid": "190",
+                "ostemplate": "local:vztmpl/none.tar",
+                "rootfs": "local:1",
+                "password": canary("container"),
+                "env": [f"TOKEN={canary('environment')}"],
+            }
+        ],
         refused=True,
     ),
     Call("vm", [{"vmid": "191", "clone": 1, "cipassword": canary("cloud")}], refused=True),
@@ -282,6 +290,11 @@ CALLS = [
     Call(
         "storage_ceph_conf",
         extra={"storage": "away", "conf": f"[client.admin]\nkey = {canary('cephconf', '')}\n"},
+        where="node",
+    ),
+    Call(
+        "guest_snippet",
+        [{"name": "user.yml", "storage": "local", "content": f"#cloud-config\npassword: {canary('snippet')}\n"}],
         where="node",
     ),
     Call(

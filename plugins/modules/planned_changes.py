@@ -135,6 +135,7 @@ planned:
 """
 
 from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Set as AbstractSet
 from typing import Any, NamedTuple
 
 from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-import
@@ -222,8 +223,11 @@ def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, An
 class _Module(Module):
     """Remembers what the user wrote, by step and module."""
 
+    # The modules of NODE whose options are masked. A run imports only those that its steps name.
+    used: AbstractSet[str] = NODE.keys()
+
     def _load_params(self) -> None:
-        self.used: set[str] = set()
+        self.used = used = set[str]()
         super()._load_params()
         self.given = []
         steps = self.params.get("steps")
@@ -231,7 +235,7 @@ class _Module(Module):
             if isinstance(step, dict):
                 step["modules"], given = batch.written(step.get("modules") or {})
                 self.given.append(given)
-                self.used.update(step["modules"] if isinstance(step["modules"], Mapping) else ())
+                used.update(step["modules"] if isinstance(step["modules"], Mapping) else ())
         self.no_log_values.update(secrets(self.masked_spec, self.params))
 
     @property

@@ -39,6 +39,7 @@ NO_SECRETS = {
     "token config.tokenid": "the name of a token",
     "token config.secret_file": "where a secret is written",
     "update_password": "when a secret is written",
+    "vm config.keyboard": "a layout",
     "vm config.sshkeys": "public keys",
 }
 
