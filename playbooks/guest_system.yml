@@ -1,6 +1,6 @@
 ---
 # Packages and shared addresses inside the guests, over SSH. Without such guests, nothing is executed remotely.
-- name: Find the guests with packages and shared addresses
+- name: Read the host keys of the guests
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true
   gather_facts: false
@@ -8,6 +8,10 @@
   strategy: ansible.builtin.linear
   tags: [guest]
   tasks:
+    - name: Skip the phase if the comparison has read the keys
+      ansible.builtin.meta: end_play
+      when: __pve_site is defined and not lookup('baremetal.proxmox.due', 'guests.outdated')
+
     - name: Validate the inventory
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
@@ -22,6 +26,13 @@
       baremetal.proxmox.step: {name: guests.answered}
       run_once: true
 
+- name: Find the guests with packages and shared addresses
+  hosts: "{{ pve_hosts | default('pve') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [guest]
+  tasks:
     - name: Add the running guests as hosts
       ansible.builtin.import_role:
         name: baremetal.proxmox.pve_guest

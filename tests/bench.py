@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -70,6 +71,7 @@ THEIRS = {
         "netif": {"net0": "name=eth0,bridge=vmbr0,ip=dhcp"},
     }
 }
+ROUNDS = 5
 DRIFT = {
     "sysctl": "sed -i 's/= 600/= 601/' /etc/sysctl.d/zz-baremetal-proxmox.conf",
     "user": "pvesh set /access/users/alice@pve --comment other",
@@ -174,6 +176,18 @@ def many_guests(bench: Site) -> None:
     row("ratio run without changes, 500 guests / 50", f"{seconds[500] / seconds[50]:.2f}")
 
 
+def against_ping(bench: Site, what: str, drift: str = "") -> None:
+    """Pings and runs take turns, because the speed of a shared machine changes within minutes."""
+    pings, runs = [], []
+    for _time in range(ROUNDS):
+        if drift:
+            bench.run("pve1", ["sh", "-ec", drift])
+        pings.append(timed(lambda: ansible(bench, "all", "-m", "ping")))
+        runs.append(timed(bench.converge))
+    ping, seconds = statistics.median(pings), statistics.median(runs)
+    row(f"ratio run {what} / ping ({seconds:.1f} s / {ping:.2f} s)", f"{seconds / ping:.1f}")
+
+
 @contextlib.contextmanager
 def demo(name: str) -> Iterator[Site]:
     """The machines of `make demo`, still bare."""
@@ -195,7 +209,7 @@ def main() -> None:
     with demo("bench") as bench:
         ansible(bench, "all", "-m", "ping")
         ping = min(timed(lambda: ansible(bench, "all", "-m", "ping")) for _time in range(3))
-        row("ansible all -m ping (best of three)", f"{ping:.2f} s")
+        row("ansible all -m ping on the bare machines (best of three)", f"{ping:.2f} s")
         first = timed(bench.converge)
         row("first site.yml", f"{first:.1f} s")
         row("ratio first run / expert", f"{first / expert:.2f}")
@@ -203,16 +217,15 @@ def main() -> None:
         second = timed(bench.converge)
         calls = requests(bench) - before
         row("second site.yml, no change", f"{second:.1f} s")
-        row("ratio second run / ping", f"{second / ping:.1f}")
         row("API calls of the second run", str(calls))
         executions = bench.converge("-vvv").output.count("SSH: EXEC ssh ")
         row("remote executions of the second run", str(executions))
         for phase in ("plan", "validate", "preflight", "network"):
             seconds = min(timed(lambda: bench.play(playbook=f"{phase}.yml")) for _time in range(3))  # noqa: B023
             row(f"{phase}.yml alone, no change (best of three)", f"{seconds:.1f} s")
+        against_ping(bench, "without changes")
         for what, drift in DRIFT.items():
-            bench.run("pve1", ["sh", "-ec", drift])
-            row(f"ratio run with one changed {what} / ping", f"{timed(bench.converge) / ping:.1f}")
+            against_ping(bench, f"with one changed {what}", drift)
         row("storages, users, permissions, backup jobs", " + ".join(str(len(one["config"])) for one in TABLES.values()))
         arguments = ["pve1", "-m", "baremetal.proxmox.resources", "-a", json.dumps({"config": TABLES})]
         for what in ("    created in one remote execution", "    again, unchanged"):

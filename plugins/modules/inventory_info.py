@@ -99,9 +99,7 @@ from ..module_utils.node.machine import Machine, require_root
 
 def connect(module: AnsibleModule, product: Product) -> Client:
     """Read-only, so it also works without the HTTP library."""
-    if not module.params["api_host"] and session.HttpSession.missing_library():
-        return Client(session.PveshReader(product), local=True, product=product)
-    return Client.from_module(module, product)
+    return Client.from_options(module.params, product, check_mode=True)
 
 
 @contextmanager

@@ -134,6 +134,7 @@ planned:
   sample: [{step: storage, host: pve1, change: create storage backup, kind: change, effects: []}]
 """
 
+import re
 from collections.abc import Callable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, NamedTuple
@@ -223,8 +224,8 @@ def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, An
 class _Module(Module):
     """Remembers what the user wrote, by step and module."""
 
-    # The modules of NODE whose options are masked. A run imports only those that its steps name.
-    used: AbstractSet[str] = NODE.keys()
+    # The modules whose options are masked. A run imports only those that its steps name.
+    used: AbstractSet[str] = NODE.keys() | batch.DEFINITIONS.keys()
 
     def _load_params(self) -> None:
         self.used = used = set[str]()
@@ -240,7 +241,7 @@ class _Module(Module):
 
     @property
     def masked_spec(self) -> dict[str, Any]:
-        modules = batch.spec()
+        modules = batch.spec(self.used)
         for name in self.used & NODE.keys():
             modules["options"][name] = {"type": "dict", "options": node_module(name)[0]}
         return {**self.argument_spec, "steps": {"type": "list", "options": {**STEP, "modules": modules}}}
@@ -286,17 +287,24 @@ def _changes(
 ) -> Iterator[Line]:
     modules = step["modules"]
     failures: list[errors.ProxmoxError] = []
+    problems: list[str] = []
     own = [name for name in NODE if name in modules]
     for name in own:
         if NODE[name] or not module.params["stopped"]:
-            with errors.collected(failures):
+            refusals: list[errors.ProxmoxError] = []
+            with errors.collected(refusals):
                 yield from _on_node(module, name, modules[name], reboots=step["reboots"])
+            # a plan has many modules, so "config" would not say what the item is
+            problems += [re.sub(r"^config\[", f"{name.removeprefix('node_')}[", text) for text in _texts(refusals)]
     others = {name: options for name, options in modules.items() if name not in own}
     if others and not module.params["stopped"]:
         with errors.collected(failures):
             yield from map(Line, changes_in(batch.Batch(others, given, connections).survey(failures)))
-    texts = (text for error in failures for text in error.fields.get("problems") or [str(error)])
-    yield from (Line(Change("", text), "problem") for text in dict.fromkeys(texts))
+    yield from (Line(Change("", text), "problem") for text in dict.fromkeys([*problems, *_texts(failures)]))
+
+
+def _texts(failures: list[errors.ProxmoxError]) -> list[str]:
+    return [text for error in failures for text in error.fields.get("problems") or [str(error)]]
 
 
 def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots: bool) -> Iterator[Line]:

@@ -73,6 +73,7 @@ notes:
   elements: str
 """
 
+from collections.abc import Container
 from typing import Any
 
 from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-import
@@ -87,14 +88,19 @@ from ..module_utils.resources import batch
 class _Module(Module):
     """Remembers what the user wrote, by module."""
 
+    # The modules whose options are masked. A run imports only those that it names.
+    used: Container[str] = batch.DEFINITIONS
+
     def _load_params(self) -> None:
+        self.used = ()
         super()._load_params()
         self.params["config"], self.given = batch.written(self.params.get("config"))
+        self.used = self.params["config"] if isinstance(self.params["config"], dict) else batch.DEFINITIONS
         self.no_log_values.update(secrets(self.masked_spec, self.params))
 
     @property
     def masked_spec(self) -> dict[str, Any]:
-        return {**self.argument_spec, "config": batch.spec()}
+        return {**self.argument_spec, "config": batch.spec(self.used)}
 
 
 def _main(module: _Module) -> dict[str, Any]:

@@ -17,6 +17,7 @@ import time
 from ..core.errors import AuthError, CliError, NotInstalled, Timeout, writing
 from ..node import commands
 from ..node.certificates import file_fingerprint
+from .direct import DirectReader
 from .product import BACKUP_SERVER
 from .session import HttpSession, Identity, Ticket
 
@@ -43,7 +44,7 @@ def _connect(identity: Identity | None) -> HttpSession:
 
 def _login() -> tuple[str, str]:
     body = {"username": USER, "password": signed_ticket()}
-    answer = _connect(None).send("POST", "/access/ticket", body, _LOGIN_SECONDS)
+    answer = DirectReader(_connect(None)).send("POST", "/access/ticket", body, _LOGIN_SECONDS)
     return answer["ticket"], answer["CSRFPreventionToken"]
 
 

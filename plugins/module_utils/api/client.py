@@ -23,8 +23,9 @@ from ..core.kinds import Repeated
 from ..node.certificates import TrustError
 from ..node.machine import Machine
 from . import backup_server, session
+from .direct import DirectReader
 from .product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT, Product
-from .session import HttpSession, Identity, PveshReader, Ticket, Token
+from .session import HttpSession, Identity, Ticket, Token
 
 if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -104,11 +105,14 @@ class Client:
         timeout = float(params["api_timeout"])
         if not params["api_host"]:
             _refuse_orphans(params)
-            if check_mode and HttpSession.missing_library():
-                return cls(PveshReader(product), timeout=timeout, local=True, product=product)
-            connect = local_session if product is VIRTUAL_ENVIRONMENT else backup_server.local_session
-            return cls(connect(), timeout=timeout, local=True, product=product)
+            return cls.local(product, reads=check_mode, timeout=timeout)
         return cls(_remote_session(params, product), timeout=timeout, product=product)
+
+    @classmethod
+    def local(cls, product: Product = VIRTUAL_ENVIRONMENT, *, reads: bool = False, timeout: float = 60.0) -> Client:
+        """The API of this machine. C(reads): the run changes nothing, so it needs no HTTP library."""
+        own = local_session() if product is VIRTUAL_ENVIRONMENT else backup_server.local_session()
+        return cls(DirectReader(own) if reads else own, timeout=timeout, local=True, product=product)
 
     @classmethod
     def backup_server(cls, module: AnsibleModule) -> Client:

@@ -155,6 +155,7 @@ class HttpSession:
         use_environment: bool = False,
         product: Product = VIRTUAL_ENVIRONMENT,
     ) -> None:
+        self.host, self.port = host, port
         self._base = f"https://{host}:{port}/api2/json"
         self._identity = identity
         self._verify = verify
@@ -166,6 +167,18 @@ class HttpSession:
         self._drops = False
         self._session: Any = None
         self._timeout: tuple[float, float] = (10.0, 60.0)
+
+    @property
+    def identity(self) -> Identity | None:
+        return self._identity
+
+    @property
+    def fingerprint(self) -> Callable[[], str] | None:
+        return self._fingerprint
+
+    @property
+    def product(self) -> Product:
+        return self._product
 
     @staticmethod
     def missing_library() -> str | None:
@@ -192,13 +205,23 @@ class HttpSession:
 
     def loads(self, response: Any) -> Any:
         """proxmoxer's serializer interface."""
+        return self.data(response.request.method, self._path, response.status_code, response.content)
+
+    def data(self, method: str, path: str, status: int, content: bytes) -> Any:
+        """Of a successful answer."""
         try:
-            answer = json.loads(response.content)
+            answer = json.loads(content)
             data = answer["data"]
         except (ValueError, KeyError, TypeError) as error:
-            text = "this is not a Proxmox API"
-            raise ApiError(response.status_code, response.request.method, self._path, text) from error
+            raise ApiError(status, method, path, "this is not a Proxmox API") from error
         return _with_digest(data, answer.get("digest")) if self._product.digest_aside else data
+
+    def refusal(self, method: str, path: str, status: int, phrase: str, content: bytes) -> ProxmoxError:
+        """C(phrase): the text in the status line."""
+        reason, errors = _refusal(phrase, content, plain=self._product.plain_errors)
+        if status == 401:
+            return AuthError(f"{method} {path}: {reason} (HTTP 401)", method=method, path=path)
+        return ApiError(status, method, path, reason, errors)
 
     def request(self, method: str, url: str, data: Any = None, params: Any = None) -> Any:
         """proxmoxer's session interface: the answer, or one of our own errors."""
@@ -228,10 +251,7 @@ class HttpSession:
             return response
         # pveproxy closes the connection after every refusal
         self.close()
-        reason, errors = _refusal(response, plain=self._product.plain_errors)
-        if response.status_code == 401:
-            raise AuthError(f"{method} {self._path}: {reason} (HTTP 401)", method=method, path=self._path)
-        raise ApiError(response.status_code, method, self._path, reason, errors)
+        raise self.refusal(method, self._path, response.status_code, response.reason or "", response.content)
 
     def close(self) -> None:
         if self._session is not None:
@@ -310,20 +330,20 @@ def _with_digest(data: Any, digest: str | None) -> Any:
     return {**data, "digest": digest} if isinstance(data, dict) else data
 
 
-def _refusal(response: Any, *, plain: bool = False) -> tuple[str, dict[str, str]]:
+def _refusal(phrase: str, content: bytes, *, plain: bool = False) -> tuple[str, dict[str, str]]:
     """The reason is in the status line, in newer versions also in C(message); C(errors) has one for each parameter.
 
     C(plain): the body is the reason, unless a proxy answered with an HTML page.
     """
-    if plain and not response.text.lstrip().startswith("<"):
-        return response.text.strip() or str(response.reason or "").strip(), {}
+    if plain and not content.lstrip().startswith(b"<"):
+        return content.decode(errors="replace").strip() or phrase.strip(), {}
     try:
-        answer = json.loads(response.content)
+        answer = json.loads(content)
     except ValueError:
         answer = None
     answer = answer if isinstance(answer, dict) else {}
     errors = answer.get("errors")
-    reason = str(answer.get("message") or response.reason or "").strip()
+    reason = str(answer.get("message") or phrase).strip()
     return reason, errors if isinstance(errors, dict) else {}
 
 

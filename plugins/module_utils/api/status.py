@@ -17,7 +17,7 @@ from ..node.certificates import fingerprint
 from ..node.files import TimedCalls
 from ..node.machine import Machine
 from .client import Client, local_session
-from .session import HttpSession, PveshReader
+from .direct import DirectReader
 
 VERSION_SECONDS = 10.0
 # PVE/Storage.pm asks every enabled storage in turn, and a dead NFS server takes its time
@@ -44,7 +44,7 @@ def read_status(machine: Machine, readers: Mapping[str, Reader]) -> dict[str, An
     errors = []
     try:
         api["fingerprint"] = machine.certificate(machine.hostname)
-        session = PveshReader() if HttpSession.missing_library() else local_session()
+        session = DirectReader(local_session())
         Client(session, timeout=VERSION_SECONDS, local=True).get("/version")
     except ProxmoxError as error:
         return {"api": {**api, "error": str(error)}, **read}

@@ -59,6 +59,8 @@ def install() -> None:
     if build and not hasattr(build, "cache_info"):
         build = functools.partial(cached, CACHE, build) if private(CACHE) else build
         vars(zipimport)["_compile_source"] = functools.lru_cache(maxsize=1)(build)
+        if load := vars(zipimport).get("_get_module_code"):
+            vars(zipimport)["_get_module_code"] = functools.lru_cache(maxsize=1)(load)
         # imports allocate much and free little
         gc.set_threshold(50_000)
         atexit.register(gc.freeze)

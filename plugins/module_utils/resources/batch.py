@@ -6,8 +6,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
+import importlib
+from collections.abc import Container, Mapping
+from typing import TYPE_CHECKING, Any
 
 from ansible.module_utils.common.arg_spec import ModuleArgumentSpecValidator
 
@@ -15,30 +16,33 @@ from ..api.client import Client
 from ..core.changes import refuse
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, Refused, collected
 from ..core.findings import did_you_mean
-from .all import RESOURCES
-from .ceph.common import CephApiModule, CephModule
-from .guests.common import GuestModule
-from .ha import placement
-from .ha.objects import HaRule
-from .pbs.common import BackupServerModule
+from .index import DEFINITIONS
 from .run import ResourceModule, as_dict, version_of
-from .sdn.objects import TABLES
-from .sdn.run import SdnModule
+
+if TYPE_CHECKING:
+    # Ansible ships only files that an import statement names
+    from .all import RESOURCES  # noqa: F401  # pylint: disable=unused-import
+    from .sdn.run import SdnModule  # noqa: F401  # pylint: disable=unused-import
 
 HA = {
     "guests": {"type": "list", "elements": "dict"},
     "placement": {"type": "list", "elements": "dict"},
     "state": {"type": "str", "choices": ["merged", "replaced", "overridden"], "default": "merged"},
 }
-RUNNERS = {one.__name__: one for one in (ResourceModule, BackupServerModule, CephApiModule, CephModule, GuestModule)}
 
 
-def runners() -> dict[str, ResourceModule]:
-    """By name of the module, in the order in which resources are created."""
+def _imported(place: str) -> Any:
+    file, _dot, name = place.rpartition(".")
+    return getattr(importlib.import_module(f"..{file}", __name__.rpartition(".")[0]), name)
+
+
+def runners(names: Container[str] = DEFINITIONS) -> dict[str, ResourceModule]:
+    """By name of the module, in the order in which resources are created. Only these are imported."""
     found: dict[str, ResourceModule] = {}
-    for one in RESOURCES:
-        kind = one.runner.rpartition(".")[2]
-        found.setdefault(one.module, RUNNERS[kind](one) if kind in RUNNERS else SdnModule())
+    for name in (one for one in DEFINITIONS if one in names):
+        definition = _imported(DEFINITIONS[name])
+        runner = _imported(definition.runner)
+        found[name] = runner() if name == "sdn" else runner(definition)
     return found
 
 
@@ -48,15 +52,15 @@ def written(config: Any) -> tuple[Any, dict[str, Any]]:
     config, given = as_dict(config), {}
     if isinstance(config, Mapping):
         config = {name: as_dict(options) for name, options in config.items()}
-        for name, runner in runners().items():
+        for name, runner in runners(config).items():
             if isinstance(config.get(name), dict):
                 given[name] = runner.written(config[name])
     return config, given
 
 
-def spec() -> dict[str, Any]:
+def spec(names: Container[str] = DEFINITIONS) -> dict[str, Any]:
     """All options that can hold secrets."""
-    parts = {name: {"type": "dict", "options": one.options()} for name, one in runners().items()}
+    parts = {name: {"type": "dict", "options": one.options()} for name, one in runners(names).items()}
     return {"type": "dict", "options": parts}
 
 
@@ -131,17 +135,20 @@ class Part:
 def _idle(runner: ResourceModule, options: Mapping[str, Any]) -> bool:
     """Whether a module has nothing to do, because its items are not given or none is listed."""
     state = options.get("state", "merged")
-    if {"config", *TABLES} & set(options):
+    if "config" in options or _lists_sdn(options):
         return options.get("config") == [] and state in ("merged", "deleted")
     return state in [needing for _option, needing, *_rest in runner.required_if()]
 
 
+def _lists_sdn(options: Mapping[str, Any]) -> bool:
+    return bool(options) and not options.keys().isdisjoint(_imported("resources.sdn.objects.TABLES"))
+
+
 def _parts(connections: Connections, config: Mapping[str, Any], given: Mapping[str, Any]) -> list[Part]:
-    known = runners()
-    if unknown := sorted(set(config) - set(known)):
-        raise InputError(f"config: no resource module `{unknown[0]}`{did_you_mean(unknown[0], known)}.")
+    if unknown := sorted(set(config) - set(DEFINITIONS)):
+        raise InputError(f"config: no resource module `{unknown[0]}`{did_you_mean(unknown[0], DEFINITIONS)}.")
     parts, findings = [], []
-    for name, runner in known.items():
+    for name, runner in runners(config).items():
         options = config.get(name) or {}
         if not isinstance(options, Mapping):
             raise InputError(f"config.{name}: expected the options of this module.")
@@ -169,7 +176,7 @@ class Batch:
         if not isinstance(ha, Mapping):
             raise InputError("config.ha: expected guests, placement and state.")
         of_ha = self._ha(ha) if {"guests", "placement"} & set(ha) else {}
-        given_ha = {name: runners()[name].written(one) for name, one in of_ha.items()}
+        given_ha = {name: runner.written(of_ha[name]) for name, runner in runners(of_ha).items()}
         self.parts = _parts(connections, modules | of_ha, {**given, **given_ha})
 
     def result(self) -> dict[str, Any]:
@@ -199,8 +206,11 @@ class Batch:
         return {"modules": self.results}
 
     def _ha(self, options: Mapping[str, Any]) -> dict[str, Any]:
+        from .ha import placement
+        from .ha.objects import HaRule
+
         given = checked("ha", options, HA)
-        client = self.connections.client(runners()[HaRule.module])
+        client = self.connections.client(runners([HaRule.module])[HaRule.module])
         version = version_of(client)
         if version and not HaRule.known_in(version):
             rules = None

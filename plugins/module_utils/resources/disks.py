@@ -15,8 +15,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from ..api import backup_server
-from ..api.client import Client, local_session
+from ..api.client import Client
 from ..api.connection import Api
 from ..api.product import BACKUP_SERVER
 from ..ceph.osd.disks import Disks
@@ -194,15 +193,14 @@ def converge_storages(
     module: Options, connect: Callable[[], Client] | None = None, machine: Machine | None = None
 ) -> dict[str, Any]:
     """The module C(node_storage)."""
-    return _converge(module, connect or (lambda: Client(local_session(), local=True)), machine)
+    return _converge(module, connect or (lambda: Client.local(reads=module.check_mode)), machine)
 
 
 def converge_datastores(
     module: Options, connect: Callable[[], Client] | None = None, machine: Machine | None = None
 ) -> dict[str, Any]:
     """The module C(pbs_disk)."""
-    session = backup_server.local_session
-    return _converge(module, connect or (lambda: Client(session(), local=True, product=BACKUP_SERVER)), machine)
+    return _converge(module, connect or (lambda: Client.local(BACKUP_SERVER, reads=module.check_mode)), machine)
 
 
 def _converge(module: Options, connect: Callable[[], Client], machine: Machine | None) -> dict[str, Any]:

@@ -30,6 +30,11 @@ def _outdated(host: Host) -> bool:
     return not host.run.settled("guests.keys", "guests.keys") or bool(host.result(SEEN)["node"]["api"]["error"])
 
 
+@DISCOVERY.decision
+def outdated(host: Host) -> bool:
+    return any(_outdated(host.run.host(name)) for name in host.run.play)
+
+
 @DISCOVERY.step("node_info", reads=True, after=[*guest.CHANGED, "host.boot", "ha.resources"])
 def keys(host: Host) -> Work:
     if _outdated(host) and vmids(host):

@@ -1,10 +1,7 @@
 ---
-- name: Gather node information
-  ansible.builtin.import_tasks: read.yml
-
-- name: Gather what your own checks need
-  ansible.builtin.include_tasks: usage.yml
-  when: lookup('baremetal.proxmox.due', 'verify.own_checks')
+- name: Gather what the comparison has not read
+  ansible.builtin.include_tasks: gather.yml
+  when: lookup('baremetal.proxmox.due', 'verify.read', 'verify.own_checks')
 
 - name: Look for problems
   baremetal.proxmox.step: {name: verify.verdict}

@@ -11,8 +11,7 @@ import re
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
-from ...api import session
-from ...api.client import Client, local_session
+from ...api.client import Client
 from ...api.connection import Api
 from ...core.errors import InputError, ProxmoxError, TaskError
 from ...core.wait import Deadline
@@ -246,12 +245,10 @@ def _encrypted(disk: Disk, safety: DiskSafety) -> bool:
 
 
 def local(module: Options) -> OsdRun:
-    """This node. In check mode without the HTTP library, pvesh reads the API."""
+    """This node."""
     require_root()
     ceph = Ceph.from_module(module)
-    bare = module.check_mode and session.HttpSession.missing_library()
-    client = Client(session.PveshReader() if bare else local_session(), local=True)
-    return OsdRun(module, client, ceph, Machine())
+    return OsdRun(module, Client.local(reads=module.check_mode), ceph, Machine())
 
 
 def converge(module: Options, connect: Callable[[Any], OsdRun] = local) -> dict[str, Any]:

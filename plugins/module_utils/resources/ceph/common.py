@@ -11,8 +11,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ...api import session
-from ...api.client import Client, local_session
+from ...api.client import Client
 from ...ceph.connection import Ceph
 from ...core.findings import Finding
 from ...core.resource import Resource
@@ -21,9 +20,7 @@ from ..run import ResourceModule
 
 def _local(module: AnsibleModule) -> Client:
     """The API of this node; opens nothing yet. In check mode, reading works without the HTTP library as well."""
-    if module.check_mode and session.HttpSession.missing_library():
-        return Client(session.PveshReader(), local=True)
-    return Client(local_session(), local=True)
+    return Client.local(reads=module.check_mode)
 
 
 class CephApiModule(ResourceModule):

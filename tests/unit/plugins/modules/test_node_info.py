@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.api import status
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import direct, status
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import membership
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.modules import node_info
@@ -51,7 +51,7 @@ def test_a_bare_machine_needs_no_library(world: World, monkeypatch: pytest.Monke
 def test_a_node_without_the_library_is_read_through_pvesh(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     paths = []
     monkeypatch.setitem(sys.modules, "proxmoxer", None)
-    monkeypatch.setattr(status.PveshReader, "send", lambda _self, _method, path, *_more: paths.append(path) or [])
+    monkeypatch.setattr(direct.PveshReader, "send", lambda _self, _method, path, *_more: paths.append(path) or [])
     api = run(monkeypatch, node_info, world, {"gather": ["api"]})["node"]["api"]
     assert (api["answers"], api["error"], paths[0]) == (True, None, "/version")
 

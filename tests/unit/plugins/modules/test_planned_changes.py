@@ -42,8 +42,8 @@ def planned(api: StandIn, monkeypatch: Any, *steps: dict[str, Any], **arguments:
     real = batch.runners
 
     def start(connect: Any) -> None:
-        def connected() -> Any:
-            found = real()
+        def connected(*names: Any) -> Any:
+            found = real(*names)
             for one in found.values():
                 one.connect = connect
             return found
@@ -78,6 +78,15 @@ def test_all_steps_in_their_order(api: StandIn, monkeypatch: Any) -> None:
         ("backup", "change", "create group ops"),
     ]
     assert not os.path.exists(file)
+
+
+def test_a_problem_names_the_kind_of_its_item(api, monkeypatch):
+    def refuse(_module):
+        raise planned_changes.errors.InputError("config[scratch]: not mounted")
+
+    monkeypatch.setattr(planned_changes, "node_module", lambda _name: ({}, refuse))
+    step = {"step": "storage", "modules": {"node_storage": {}}}
+    assert planned(api, monkeypatch, step) == [("storage", "problem", "storage[scratch]: not mounted")]
 
 
 def test_what_destroys_is_marked(api: StandIn, monkeypatch: Any) -> None:

@@ -35,8 +35,8 @@ def run(api: StandIn, config: Any, monkeypatch: Any, *, check: bool = False, **a
     real = batch.runners
 
     def start(connect: Any) -> None:
-        def connected() -> Any:
-            found = real()
+        def connected(*names: Any) -> Any:
+            found = real(*names)
             for one in found.values():
                 one.connect = connect
             return found

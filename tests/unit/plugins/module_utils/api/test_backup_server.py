@@ -11,7 +11,6 @@ import re
 import shutil
 import subprocess
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -80,7 +79,7 @@ def test_a_second_factor(monkeypatch: Any) -> None:
 
 def test_in_check_mode_without_the_library(monkeypatch: Any) -> None:
     monkeypatch.setattr(api_session.HttpSession, "missing_library", staticmethod(lambda: "gone"))
-    reader = transport(check_mode=True)
+    reader = transport(check_mode=True).fallback
     argv = reader._command.argv({"path": "/config/prune", "format": "json", "options": {"store": "a"}})
     assert argv == ["proxmox-backup-debug", "api", "get", "/config/prune", "--output-format", "json", "--store", "a"]
 
@@ -94,21 +93,17 @@ def test_in_check_mode_without_the_library(monkeypatch: Any) -> None:
     ],
 )
 def test_a_refusal_is_its_body(body: str, reason: str) -> None:
-    response = SimpleNamespace(text=body, content=body.encode(), reason="Bad Request")
-    assert api_session._refusal(response, plain=True) == (reason, {})
+    assert api_session._refusal("Bad Request", body.encode(), plain=True) == (reason, {})
 
 
 def test_the_digest_is_in_every_item() -> None:
     session = api_session.HttpSession("pbs", 8007, None, product=BACKUP_SERVER)
-    response = SimpleNamespace(content=b'{"data": [{"id": "a"}], "digest": "d"}', status_code=200)
-    assert session.loads(response) == [{"id": "a", "digest": "d"}]
-    response.content = b'{"data": {"id": "a"}, "digest": "d"}'
-    assert session.loads(response) == {"id": "a", "digest": "d"}
-    response.content = b'{"data": null}'
-    assert session.loads(response) is None
-    response.content = b'{"data": [{"id": "a"}], "digest": "d"}'
+    listed = b'{"data": [{"id": "a"}], "digest": "d"}'
+    assert session.data("GET", "/x", 200, listed) == [{"id": "a", "digest": "d"}]
+    assert session.data("GET", "/x", 200, b'{"data": {"id": "a"}, "digest": "d"}') == {"id": "a", "digest": "d"}
+    assert session.data("GET", "/x", 200, b'{"data": null}') is None
     other = api_session.HttpSession("pve", 8006, None, product=VIRTUAL_ENVIRONMENT)
-    assert other.loads(response) == [{"id": "a"}]
+    assert other.data("GET", "/x", 200, listed) == [{"id": "a"}]
 
 
 # ---- on the server itself

@@ -224,7 +224,7 @@ def test_on_the_node() -> None:
 
 def test_in_check_mode_without_the_library(monkeypatch: Any) -> None:
     monkeypatch.setattr(api_session.HttpSession, "missing_library", staticmethod(lambda: "gone"))
-    assert isinstance(transport(check_mode=True), api_session.PveshReader)
+    assert isinstance(transport(check_mode=True).fallback, api_session.PveshReader)
     assert isinstance(transport(), api_session.HttpSession)
 
 
