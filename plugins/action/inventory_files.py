@@ -15,6 +15,7 @@ from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.node.files import write
 from ..plugin_utils.gather import inventory_files as inventory
 from ..plugin_utils.gather import new_inventory
+from ..plugin_utils.validation import gathered
 from ..plugin_utils.validation.raw import plain
 
 SPEC = {
@@ -44,14 +45,16 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail("pve_gather_directory: empty. Name the directory for the inventory.")
         directory = Path(arguments["directory"])
         if arguments["new"]:
-            groups = {}
+            groups, refused = {}, []
             made = self._new(hostvars, arguments)
         else:
             groups = {
                 str(group): [_machine(str(name), hostvars[name], arguments) for name in names]
                 for group, names in arguments["groups"].items()
             }
-            made = inventory.files(groups)
+            draft = inventory.Draft(groups)
+            refused = gathered.make_valid(draft, self._loader, (task_vars or {}).get("omit"))
+            made = draft.files()
         if outside := [name for name in made if has_dot_segment(name)]:
             raise AnsibleActionFail(f"The name of a host or group is not usable in a path: {', '.join(outside)}.")
         present = {name: _read(directory / name) for name in made}
@@ -77,7 +80,7 @@ class ActionModule(ActionBase):
             "changed": bool(changed),
             "files": changed,
             "others": others,
-            "notes": notes,
+            "notes": [*notes, *refused],
             "diff": [
                 {
                     "before_header": str(directory / name),

@@ -122,21 +122,39 @@ class Machine:
     kept: Mapping[str, Any] = field(default_factory=dict)
 
 
+class Draft:
+    """An inventory before it is written. C(groups): the hosts of each group. The first with a cluster provides its variables."""
+
+    def __init__(self, groups: Mapping[str, Sequence[Machine]]) -> None:
+        names = _VaultNames()
+        self._own: dict[str, _Host] = {}
+        self._groups = [_group(name, machines, names, self._own) for name, machines in groups.items() if machines]
+        self._hosts = _hosts({machine.name: machine for some in groups.values() for machine in some}, self._groups)
+
+    def owner(self, host: str, variable: str) -> _Host | _Group | None:
+        """Where a host gets a variable from."""
+        own = [self._own[host]] if host in self._own else []
+        places: list[_Host | _Group] = [*own, *(group for group in self._groups if host in group.hosts)]
+        return next((one for one in places if variable in one.values), None)
+
+    def files(self) -> dict[str, str]:
+        """The contents by path."""
+        made = {"hosts.yml": self._hosts}
+        for group in self._groups:
+            phases = _phases(group.values)
+            for phase in dict.fromkeys([*phases, *(_phase(note.partition(":")[0]) for note in group.notes)]):
+                about = [note for note in group.notes if _phase(note.partition(":")[0]) == phase]
+                made[f"group_vars/{group.name}/{phase}.yml"] = _file(phases.get(phase, {}), about)
+            if group.secrets:
+                made[f"group_vars/{group.name}/{VAULT}"] = _vault(group)
+        for host, one in sorted(self._own.items()):
+            if one.values or one.notes:
+                made[f"host_vars/{host}.yml"] = _file(one.values, one.notes)
+        return made
+
+
 def files(groups: Mapping[str, Sequence[Machine]]) -> dict[str, str]:
-    """The contents by path. C(groups): the hosts of each group. The first with a cluster provides the variables of it."""
-    names, own = _VaultNames(), {}
-    found = [_group(name, machines, names, own) for name, machines in groups.items() if machines]
-    made = {"hosts.yml": _hosts({machine.name: machine for some in groups.values() for machine in some}, found)}
-    for group in found:
-        for phase, values in _phases(group.values).items():
-            about = [note for note in group.notes if _phase(note.partition(":")[0]) == phase]
-            made[f"group_vars/{group.name}/{phase}.yml"] = _file(values, about)
-        if group.secrets:
-            made[f"group_vars/{group.name}/{VAULT}"] = _vault(group)
-    for host, one in sorted(own.items()):
-        if one.values or one.notes:
-            made[f"host_vars/{host}.yml"] = _file(one.values, one.notes)
-    return made
+    return Draft(groups).files()
 
 
 def unexpected(found: Mapping[str, Any]) -> list[str]:
@@ -238,7 +256,8 @@ class _VaultNames:
 
 
 def _phase(variable: str) -> str:
-    return variable.split("_")[1] if variable.startswith(("pve_", "pbs_")) else "main"
+    found = re.match(r"(?:pve|pbs)_([a-z0-9]+)", variable)
+    return found[1] if found else "main"
 
 
 def _phases(values: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
