@@ -59,7 +59,9 @@ BOND = "iface nic1 inet manual\niface nic2 inet manual\nauto bond1\niface bond1 
 @pytest.mark.parametrize(
     ("text", "names"),
     [
-        pytest.param(BOND + BRIDGE.format(24, "10.7.0.254", "bond1"), "nic1 nic2 bond1 vmbr0", id="slaves without auto"),
+        pytest.param(
+            BOND + BRIDGE.format(24, "10.7.0.254", "bond1"), "nic1 nic2 bond1 vmbr0", id="slaves without auto"
+        ),
         pytest.param(BRIDGE.format(32, "10.9.0.1", "nic0"), "vmbr0", id="gateway outside"),
     ],
 )
@@ -140,3 +142,7 @@ def test_text_of_a_host_is_no_template(gather, tmp_path):
     read, notes = gather(machine(1, {}, {"pve_access_groups": [{"groupid": "a", "comment": text}]}))
     assert (read("group_vars/pve/access.yml")["pve_access_groups"][0]["comment"], notes) == (text, [])
     assert not (tmp_path / "evaluated").exists()
+
+
+def test_key_with_an_absurd_number_is_no_link():
+    assert corosync.link_addresses({f"ring{'9' * 5000}_addr": "a", "ring1_addr": "b"}) == {1: "b"}

@@ -117,7 +117,7 @@ def parse_conf(text: str) -> Conf:
 
 def link_addresses(entry: Mapping[str, str]) -> dict[int, str]:
     """{link number: address} from the keys of a node."""
-    matches = {key: re.fullmatch(r"(?:ring|link)(\d+)_addr", key) for key in entry}
+    matches = {key: re.fullmatch(r"(?:ring|link)([0-9]{1,3})_addr", key) for key in entry}
     return {int(match[1]): entry[key] for key, match in sorted(matches.items()) if match}
 
 
