@@ -149,6 +149,8 @@ def _settings(directory: Path) -> dict[str, str]:
         "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
         "ANSIBLE_LOCAL_TEMP": str(directory / "local"),
         "ANSIBLE_NOCOLOR": "1",
+        # newer releases of ansible-core return the arguments only on request
+        "ANSIBLE_INJECT_INVOCATION": "1",
         "ANSIBLE_PIPELINING": "1",
         "ANSIBLE_LOG_PATH": str(directory / "log"),
         "ANSIBLE_CACHE_PLUGIN": "jsonfile",

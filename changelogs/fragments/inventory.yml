@@ -3,6 +3,8 @@ minor_changes:
   - >-
     ``new.yml`` writes a first inventory from the addresses of machines. Values accept more forms, such as ``2 GiB``, and
     the validation suggests the closest name for a wrong reference.
+  - >-
+    ``gather.yml`` validates its result. An item that the validation refuses is left out with a note, and stays as it is.
 breaking_changes:
   - >-
     The validation refuses what YAML misreads. Quote times, MAC addresses, port ranges and numbers with a leading zero, and

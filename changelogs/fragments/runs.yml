@@ -22,3 +22,4 @@ security_fixes:
     A compromised node can no longer override inventory variables, or add connection settings to a gathered inventory.
   - >-
     Local users can no longer block a run through its lock files, or read files with secrets while they are written.
+  - With ansible-core 2.22, secrets no longer reach registered results.

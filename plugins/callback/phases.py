@@ -145,6 +145,15 @@ class Running(threading.Thread):
         os.write(sys.stdout.fileno(), text.encode(errors="replace"))
 
 
+def _task(result: Any) -> Any:
+    """The public names exist since ansible-core 2.19."""
+    return result.task if hasattr(result, "task") else result._task
+
+
+def _result(result: Any) -> Any:
+    return result.result if hasattr(result, "result") else result._result
+
+
 class CallbackModule(Default):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
@@ -232,9 +241,9 @@ class CallbackModule(Default):
         if self.verbose:
             super().v2_runner_on_ok(result)
             return
-        told = result._result
+        told = _result(result)
         self._handle_warnings(told)
-        if result._task.loop and "results" in told:
+        if _task(result).loop and "results" in told:
             return
         self._ok(result, told)
 
@@ -242,10 +251,10 @@ class CallbackModule(Default):
         if self.verbose:
             super().v2_runner_item_on_ok(result)
         else:
-            self._ok(result, result._result)
+            self._ok(result, _result(result))
 
     def _ok(self, result: Any, told: Mapping[str, Any]) -> None:
-        task = result._task
+        task = _task(result)
         if task.action in DEBUG and "msg" in told:
             message = told["msg"]
             lines = [str(line) for line in (message if isinstance(message, list) else str(message).splitlines())]
@@ -279,7 +288,7 @@ class CallbackModule(Default):
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         if self.verbose:
             super().v2_runner_on_failed(result, ignore_errors)
-        elif not (result._task.loop and "results" in result._result):
+        elif not (_task(result).loop and "results" in _result(result)):
             self._failed(result, "ignored" if ignore_errors else "failed")
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
@@ -300,7 +309,7 @@ class CallbackModule(Default):
 
     def _failed(self, result: Any, state: str) -> None:
         """All that helps: the message, and the output of a command."""
-        told = result._result
+        told = _result(result)
         message = told.get("msg") or told.get("censored") or "no message"
         if "censored" in told and hasattr(self, "_handle_exception"):
             # since ansible-core 2.19, this has the message without the secrets
@@ -315,18 +324,18 @@ class CallbackModule(Default):
         self.state = "ended"
         self._flush()
         self._heading()
-        self._show(f"  {state}  {self.host_label(result)}: {title(result._task)}", C.COLOR_ERROR)
+        self._show(f"  {state}  {self.host_label(result)}: {title(_task(result))}", C.COLOR_ERROR)
         for line in lines:
             self._show(f"    {line}", C.COLOR_ERROR)
 
     def v2_on_file_diff(self, result: Any) -> None:
-        told = result._result
-        rows = told["results"] if result._task.loop and "results" in told else [told]
+        told = _result(result)
+        rows = told["results"] if _task(result).loop and "results" in told else [told]
         if not self.verbose and any(one.get("changed") and one.get("diff") for one in rows):
             self._flush()
             self._heading()
             # which would print it otherwise
-            self._last_task_banner = result._task._uuid
+            self._last_task_banner = _task(result)._uuid
         super().v2_on_file_diff(result)
 
     # -- output

@@ -19,7 +19,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -56,7 +56,25 @@ class Module(AnsibleModule):
         # Ansible would replace these inside other words as well
         words = {secret for secret in self.no_log_values if is_word(secret)}
         self.no_log_values -= words
-        super()._return_formatted(masked_inside(kwargs, words, HIDDEN))
+        # since ansible-core 2.22, it masks only what it prints, and a registered result would keep the others
+        super()._return_formatted(masked_inside(_replaced(kwargs, self.no_log_values), words, HIDDEN))
+
+    def warn(self, warning: str, **options: Any) -> None:
+        """Ansible adds warnings to the result after it is masked."""
+        super().warn(masked(warning, self.no_log_values, HIDDEN), **options)
+
+
+def _replaced(value: Any, secrets: Collection[str]) -> Any:
+    """As ansible-core did before 2.22."""
+    if isinstance(value, Mapping):
+        return {name: _replaced(item, secrets) for name, item in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [_replaced(item, secrets) for item in value]
+    if not isinstance(value, str):
+        return value
+    for secret in sorted((one for one in secrets if one in value), key=len, reverse=True):
+        value = HIDDEN if value == secret else value.replace(secret, "********")
+    return value
 
 
 def secrets(spec: Spec, values: Mapping[str, Any]) -> Iterator[str]:

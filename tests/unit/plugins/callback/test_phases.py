@@ -66,6 +66,8 @@ def environment(**more: str) -> dict[str, str]:
 
 
 def plain(text: str) -> str:
+    # the words of the module command in newer releases of ansible-core
+    text = text.replace("The command exited with a non-zero return code.", "non-zero return code")
     return re.sub(r"\d[\d.]*( min \d+)? s\b", "N", text)
 
 

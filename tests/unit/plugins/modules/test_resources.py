@@ -168,8 +168,8 @@ def test_undefined_variables_are_skipped(api: StandIn, monkeypatch: Any) -> None
 
 @pytest.mark.parametrize("user", [{"userid": "a@pve", "passwort": canary("one")}, canary("one"), [canary("one")]])
 def test_no_secret_is_shown_in_an_error(monkeypatch: Any, capfd: Any, user: Any) -> None:
-    monkeypatch.setattr(basic, "has_journal", False)
-    monkeypatch.setattr(basic.syslog, "syslog", print)
+    monkeypatch.setattr(basic, "has_journal", False, raising=False)
+    monkeypatch.setattr("syslog.syslog", print)
     with patch_module_args({"config": {"user": {"config": [user]}}}), pytest.raises(SystemExit):
         resources.main()
     output = capfd.readouterr().out

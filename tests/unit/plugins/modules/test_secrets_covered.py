@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import base64
 import importlib
+import json
 import re
 from collections.abc import Mapping
 from typing import Any
@@ -82,14 +83,18 @@ def _run(call: canaries.Call, arguments: Mapping[str, Any], monkeypatch: Any, ca
     login = {} if call.where == "node" else {"api_token_id": "a@pve!b", "api_token_secret": "not so secret"}
     module = importlib.import_module(f"ansible_collections.baremetal.proxmox.plugins.modules.{call.module}")
     logged: list[Any] = []
-    monkeypatch.setattr(basic, "has_journal", False)
-    monkeypatch.setattr(basic.syslog, "syslog", lambda *message: logged.append(message))
+    monkeypatch.setattr(basic, "has_journal", False, raising=False)
+    monkeypatch.setattr("syslog.syslog", lambda *message: logged.append(message))
     # as Ansible itself does, if the task says nothing
     quiet = {"_ansible_no_log": False}
+    # newer releases of ansible-core return the arguments only on request
+    quiet |= {"_ansible_inject_invocation": True} if "inject_invocation" in basic.PASS_VARS else {}
     with patch_module_args({**connection, **login, **arguments, **quiet}), pytest.raises(SystemExit):
         module.main()
     assert logged == []
-    return capfd.readouterr().out
+    printed, _blank, result = capfd.readouterr().out.rstrip().rpartition("\n")
+    # ansible-core 2.22 tells the controller what to mask, and takes this key out of the result there
+    return printed + json.dumps({key: one for key, one in json.loads(result).items() if key != "_ansible_new_secrets"})
 
 
 @pytest.mark.parametrize("call", canaries.CALLS, ids=[call.module for call in canaries.CALLS])
