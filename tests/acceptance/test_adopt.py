@@ -1,0 +1,67 @@
+"""docs/adopt.md, word by word, on a cluster that a shell script has built."""
+
+import json
+import os
+import shlex
+import subprocess
+import sys
+
+import yaml
+from rack.rack import Rack
+from rack.spec import load_spec
+from site_under_test import ROOT, Site, difference
+
+sys.path.insert(0, str(ROOT / "tests/unit"))
+
+import documentation
+
+PAGE = ROOT / "docs/adopt.md"
+BY_HAND = r"""
+printf 'name: nas\nbios: ovmf\nargs: -cpu host,kvm=off\nscsi1: /dev/sdz,size=976762584K\nboot: c\nbootdisk: scsi1\n' \
+  > /etc/pve/qemu-server/300.conf
+printf 'arch: amd64\nhostname: vpn\nostype: debian\nrootfs: guests:301/vm-301-disk-0.raw,size=1G\nlxc.cap.drop:\n' \
+  > /etc/pve/lxc/301.conf
+mkdir -p /etc/pve/firewall
+printf '[OPTIONS]\nenable: 1\n' > /etc/pve/firewall/cluster.fw
+printf '[OPTIONS]\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) -log nolog\n' > /etc/pve/firewall/300.fw
+"""
+WATCHED = ("/etc/pve", "/etc/network", "/etc/apt", "/etc/sysctl.d", "/etc/chrony", "/etc/proxmox-backup")
+
+
+def test_page(tmp_path):
+    with Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "adopt", "trixie", 3)) as rack:
+        site, environment = Site(rack), {**os.environ, "RACK_NAME": rack.name, "ANSIBLE_NOCOLOR": "1"}
+
+        def run(*command):
+            done = subprocess.run(
+                command, cwd=tmp_path, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True
+            )
+            print(shlex.join(map(str, command)), done.stdout, done.stderr, sep="\n")
+            assert done.returncode == 0
+            return done.stdout
+
+        run(ROOT / "tests/baseline.sh")
+        site.run("pve1", ["sh", "-ec", BY_HAND])
+        (tmp_path / "playbooks").symlink_to(ROOT / "playbooks")
+        hosts, _gather, _check, group, _change = documentation.blocks(PAGE)
+        inventory = yaml.safe_load(hosts.replace("192.0.2.", "10.99.0."))
+        connection = json.loads(run(ROOT / "inventories/rack/hosts.sh"))["all"]["vars"]
+        inventory["all"]["vars"] |= {name: one for name, one in connection.items() if name.startswith("ansible_")}
+        (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
+        gather, validate, plan, *change = map(shlex.split, documentation.commands(PAGE, "ansible-playbook"))
+
+        before = {node: site.snapshot(node, *WATCHED) for node in site.nodes}
+        run(*gather)
+        run(*validate)
+        assert "Nothing to do" in run(*plan)
+
+        file = tmp_path / "inventories/mine/group_vars/pve/access.yml"
+        access = yaml.safe_load(file.read_text())
+        access["pve_access_groups"] += yaml.safe_load(group)["pve_access_groups"]
+        file.write_text(yaml.safe_dump(access))
+        for command in change:
+            run(*command)
+        for node in site.nodes:
+            changed = difference(before[node], site.snapshot(node, *WATCHED))
+            assert list(changed) == ([] if node == "pbs1" else ["/etc/pve/user.cfg"]), node
+        assert "Nothing to do" in run(*plan)
