@@ -19,6 +19,7 @@ action_groups:
     - firewall_options
     - firewall_rule
     - group
+    - guest_firewall
     - guest_image
     - guest_migrate
     - guest_rollback
@@ -138,6 +139,8 @@ plugin_routing:
     firewall_rule:
       action_plugin: baremetal.proxmox.node_module
     group:
+      action_plugin: baremetal.proxmox.node_module
+    guest_firewall:
       action_plugin: baremetal.proxmox.node_module
     guest_image:
       action_plugin: baremetal.proxmox.node_module

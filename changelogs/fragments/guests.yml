@@ -21,7 +21,13 @@ minor_changes:
     ``move_volumes``. They warn if cloud-init will regenerate host keys.
   - >-
     pve_guest - adds snippets, OCI images, ``locale``, ``address6`` and shared IPv6 addresses.
+  - >-
+    guest_firewall - manages the firewall of guests, also as ``firewall`` in ``pve_guests``. Pairs get what VRRP and the IP
+    filter need.
 bugfixes:
+  - >-
+    pve_firewall - an enabled firewall is valid as it is gathered. Rules that Proxmox VE ignores no longer block other changes
+    or count as a way in, and ``merged`` keeps them in security groups. The port ``0``, which Proxmox VE drops, is refused.
   - >-
     vm, container - what Proxmox VE has accepted no longer blocks other changes, edits keep unknown keys, and a slot can change
     to another sort of device. Gathering names what it leaves out.

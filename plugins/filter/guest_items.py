@@ -63,6 +63,11 @@ options:
       - C(late) neither converts the others nor creates their clones, and the filter warns of them.
     type: raw
     default: all
+  firewalls:
+    description: Firewalls as in C(pve_guest_firewalls). Those of pairs get what their shared addresses need.
+    type: list
+    elements: dict
+    default: []
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -77,6 +82,7 @@ RETURN = r"""
 _value:
   description:
     - The items by module, C(vm) and C(container). Their option C(create_only) names the built-in defaults.
+    - C(guest_firewall) has the items of M(baremetal.proxmox.guest_firewall), if there are any.
     - C(late) has the items, again by module, of templates with packages and of their clones. Apply them when the packages are
       installed.
     - C(hosts) lists the guests that have packages or belong to a pair, with C(vmid), C(name), C(address), C(user), C(packages),

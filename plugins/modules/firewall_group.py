@@ -21,6 +21,7 @@ extends_documentation_fragment:
 notes:
   - Proxmox changes one rule per API call, and the firewall may load any state in between. Rules that accept are therefore
     added first and removed last, and rules that block are enabled when all rules are in place.
+  - With O(state=merged), existing rules that are not valid stay, because they cannot be listed.
   - A security group that a firewall rule uses is not removed.
   - Changes that would lock out the run itself are refused while the firewall is enabled. See O(allow_lockout).
 options:
@@ -134,11 +135,11 @@ gathered:
 """
 
 from ..module_utils.resources.firewall.objects import SecurityGroup
-from ..module_utils.resources.run import ResourceModule
+from ..module_utils.resources.firewall.run import ListsModule
 
 
 def main() -> None:
-    ResourceModule(SecurityGroup).run()
+    ListsModule(SecurityGroup).run()
 
 
 if __name__ == "__main__":

@@ -2370,6 +2370,29 @@
     - >-
       pve1, pve2, pve3: pve_firewall_options.enable: no rule accepts TCP 2222 (ansible_port). The IP set management and
       the nodes' own network only reach port 22
+- name: mistakes in the firewalls of guests
+  set:
+    pve.pve_firewall_groups: [{group: web}]
+    pve.pve_guest_state: overridden
+    pve.pve_guests:
+      - name: web
+        kind: vm
+        vmid: 110
+        firewall:
+          enabled: true
+          policy_in: ""
+          rules: [{type: in, action: ACCEPT, macro: HTPS}, {type: in, action: ACCEPT, iface: eth0}, {type: group, action: wbe}]
+      - {name: db, kind: vm, vmid: 111, firewall: {enable: "yes"}}
+    pve.pve_guest_firewalls:
+      - {vmid: 111}
+      - {vmid: 112, ipsets: [{name: ipfilter-net0, members: [{cidr: 192.0.2.300}]}]}
+  errors: [x]
+- name: a firewall of a guest that is no dictionary
+  set:
+    pve.pve_guests:
+      - {name: web, kind: vm, vmid: 110, firewall: true}
+      - {name: db, kind: vm, vmid: 111, firewall: {vmid: 110}}
+  errors: [x]
 - name: options of the firewall that there are not
   set:
     pve.pve_firewall_options: {enabled: true, policy_forward: REJECT, log_ratelimit: {rat: 1/second}}

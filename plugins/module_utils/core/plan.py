@@ -75,11 +75,11 @@ class Planner:
         return change
 
     def _in_order(self, resource: OrderedList, item: Wanted, present: Present) -> Change | None:
-        """The goal stays what was given, because what exists may change. Only what was given is checked."""
+        """The goal stays what was given, because what exists may change. Only what it adds is checked."""
         (only,) = resource.fields
         now, given = present.values.get(only.option) or [], item.values.get(only.option) or []
         if self.state != "deleted":
-            self._check_item(item, None, {only.option: given})
+            self._check_item(item, None, {only.option: [{} if one in now else one for one in given]})
         goal = list(resource.combine(self.state, now, given))
         if goal == now:
             return None

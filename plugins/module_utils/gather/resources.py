@@ -14,7 +14,7 @@ from ..core.changes import Present, read_present
 from ..core.resource import Item, Resource
 from ..resources.all import RESOURCES
 from ..resources.ha.objects import HaGroup, HaResource, HaRule
-from . import ha
+from . import firewall, ha
 
 
 @dataclass
@@ -59,6 +59,11 @@ def _items(api: Any, resource: Resource, found: Found) -> list[Item]:
             found.notes.append(f"{what} looks like a secret, so it is not shown")
             continue
         item = _without_defaults(resource, one)
+        if isinstance(resource, firewall.PARTS):
+            item, notes = firewall.expressible(resource, item, one.raw)
+            found.notes += [f"{resource.variable if resource.single else what}: {note}" for note in notes]
+            if not item:
+                continue
         variant = resource.variants[one.label]
         secrets = [
             secret.option
@@ -103,6 +108,8 @@ def _secret(resource: Resource, one: Present, option: str, index: int) -> dict[s
 def cluster(api: Any, found: Found) -> Found:
     """All that there is once in a cluster, but Ceph."""
     read(api, "cluster", found)
+    if firewall.only_local(found.variables):
+        found.add("pve_firewall_local_network_suffices", True)
     options = found.variables.get("pve_datacenter_options", {})
     # has one place in the inventory, and that is with the rest of HA
     policy = options.pop("ha", {}).get("shutdown_policy")

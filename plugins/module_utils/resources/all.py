@@ -23,6 +23,7 @@ from .ceph.flags import Flag
 from .ceph.pools import CephPool
 from .ceph.rgw import S3Bucket, S3User
 from .datacenter import DatacenterOptions, NodeOptions
+from .firewall.guest import GuestFirewall
 from .firewall.objects import Alias, IpSet, SecurityGroup
 from .firewall.options import FirewallNodeOptions, FirewallOptions
 from .firewall.rule_lists import ClusterRules, NodeRules
@@ -80,6 +81,7 @@ RESOURCES: tuple[type[Resource], ...] = (
     FirewallNodeOptions,
     ClusterRules,
     FirewallOptions,
+    GuestFirewall,
     Snapshot,
     HaGroup,
     HaResource,

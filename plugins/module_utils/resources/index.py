@@ -41,6 +41,7 @@ DEFINITIONS = {
     "firewall_node_options": "resources.firewall.options.FirewallNodeOptions",
     "firewall_rule": "resources.firewall.rule_lists.ClusterRules",
     "firewall_options": "resources.firewall.options.FirewallOptions",
+    "guest_firewall": "resources.firewall.guest.GuestFirewall",
     "guest_snapshot": "resources.guests.snapshot.Snapshot",
     "ha_group": "resources.ha.objects.HaGroup",
     "ha_resource": "resources.ha.objects.HaResource",

@@ -13,6 +13,7 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
 
+from ..guests import firewalls as guest_firewalls
 from ..guests.items import Site, describe
 
 
@@ -28,6 +29,7 @@ def guest_items(
     state: str = "merged",
     created: Sequence[int] | None = None,
     ready: Sequence[int | str] = "all",
+    firewalls: Sequence[Mapping[str, Any]] = (),
 ) -> dict[str, Any]:
     site = Site(networks or {}, images, defaults or {}, numbers, storages or {}, pairs, addresses)
     found = describe(guests, site)
@@ -42,4 +44,7 @@ def guest_items(
             f"pve_guests[{found.names[str(vmid)]}]: not converted to a template or cloned, because this run has not installed"
             " its packages. Run guest.yml again, without --limit."
         )
-    return {**templates.first(), "late": templates.late(proven), "hosts": found.hosts(created)}
+    first, late = templates.first(), templates.late(proven)
+    if state != "deleted":
+        guest_firewalls.add(guest_firewalls.items(found.systems, firewalls), found.items, first, late)
+    return {**first, "late": late, "hosts": found.hosts(created)}

@@ -38,7 +38,10 @@ _REPORTED = {
         rf"pve_network_interfaces|pve_host_(?!keyring)[a-z_]+|pve_cluster_(?:name|links|votes)|pve_ceph_osds|{_ANY}"
         r"|pbs_server_repository(?:_url)?"
     ),
-    "cluster": re.compile(rf"pve_ceph_(?:mons|mgrs|mds|rgw|mgr_modules|(?:cluster_)?network)|pve_ha_[a-z_]+|{_ANY}"),
+    "cluster": re.compile(
+        rf"pve_ceph_(?:mons|mgrs|mds|rgw|mgr_modules|(?:cluster_)?network)|pve_ha_[a-z_]+|{_ANY}"
+        r"|pve_firewall_local_network_suffices"
+    ),
 }
 _TABLES = {
     "host": {one.variable for part in ("node", "backup_server") for one in resources.of(part)},

@@ -83,6 +83,18 @@ class Devices:
             stated = values[name] if name in self.stated else {}
             self.item[name] = self._device(name, {**self._storage, **values[name]}, stated)
 
+    def use_firewall(self) -> None:
+        """On the interfaces that the entry describes, unless they say otherwise. Proxmox filters no others."""
+        table = self.item["networks"]
+        if not table or not isinstance(table, Mapping):
+            return
+        table = {
+            slot: parse_property_string(one, "model") if isinstance(one, str) else one for slot, one in table.items()
+        }
+        self.item["networks"] = {
+            slot: {"firewall": True, **one} if isinstance(one, Mapping) else one for slot, one in table.items()
+        }
+
     def _device(self, place: str, implied: Item, stated: Mapping[str, Any]) -> Item:
         self.create_only |= {f"{place}.{key}" for key in implied if key not in stated}
         return {**implied, **stated}

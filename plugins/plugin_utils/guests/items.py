@@ -23,7 +23,7 @@ from ...module_utils.resources.guests.images import content_type
 from ...module_utils.resources.guests.vm import VirtualMachine
 from ..common import ip
 from ..common.switches import read_switch
-from . import dual_stack
+from . import dual_stack, firewalls
 from .devices import NETWORK, Devices
 from .systems import System, join
 from .templates import Templates
@@ -148,6 +148,7 @@ def describe(guests: Sequence[Any], site: Site) -> Described:
         site = replace(site, defaults=_with_booleans(site.defaults))
         if absent(site.defaults):
             raise Invalid("absent is only valid for a single guest", path="state")
+        firewalls.of_entry(site.defaults, {})
     except Invalid as error:
         return Described(findings=[error.inside("pve_guest_defaults").finding])
     addresses: dict[Any, str] = {}
@@ -330,6 +331,9 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
         return kind, System(str(guest["name"]), item, None, None, [], None), None
     devices = Devices(values, guest.keys(), {*common, *guest}, partial(_image, site))
     (devices.container if kind == "container" else devices.vm)(interface, addressing)
+    firewall = firewalls.of_entry(guest, site.defaults)
+    if firewall and read_switch(firewall.get("enable")):
+        devices.use_firewall()
     item = {**{key: value for key, value in values.items() if key not in own}, **devices.item}
     if "clone" in values and storage:
         item["storage"] = storage
@@ -356,6 +360,7 @@ def _item(guest: Mapping[str, Any], site: Site, index: int) -> tuple[str, System
         "timezone" in implied,
         locale=locale,
         net6=ip.network(second.get("ip6")),
+        firewall=firewall,
     )
     return kind, system, net.ip if net else pool and f"the reservation for {guest['name']}"
 
@@ -369,7 +374,7 @@ def _user(kind: str, values: Mapping[str, Any]) -> str | None:
 
 
 # What this module translates. Everything else is an option of the module.
-_OWN = {"kind", "preset", "ssh_keys", "image", "disk", "storage"} | NETWORK
+_OWN = {"kind", "preset", "ssh_keys", "image", "disk", "storage", "firewall"} | NETWORK
 _OPTIONS = {name: set(kind().spec()) for name, kind in KINDS.items()}
 # Of an entry, for C(parsers.tidied)
 FORM = {

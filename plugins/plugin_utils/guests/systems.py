@@ -33,6 +33,7 @@ class System:
     pairs: list[dict[str, Any]] = field(default_factory=list)
     locale: str | None = None
     net6: Any = None
+    firewall: dict[str, Any] | None = None
 
     def network(self, version: int) -> Any:
         """Its fixed address of this IP version, with the network."""

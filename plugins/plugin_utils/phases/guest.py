@@ -12,6 +12,8 @@ from typing import Any
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.wording import changes_in
 from ..decisions.guest_items import guest_items
+from ..guests.firewalls import MODULE as FIREWALL
+from ..guests.firewalls import removed, vmid_of
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -27,7 +29,7 @@ CHANGED = [f"resources.cluster {kind}" for kind in KINDS]
 def _items(host: Host, **more: Any) -> Data:
     values = host.values
     made = host.result("__pve_guest_result") or host.result("pve_access_result")
-    names = {name: f"pve_guest_{name}" for name in ("images", "defaults", "storages", "pairs", "state")}
+    names = {name: f"pve_guest_{name}" for name in ("images", "defaults", "storages", "pairs", "state", "firewalls")}
     found = guest_items(
         **values.pick(guests="pve_guests", networks="pve_networks", numbers="pve_guest_vmid", **names),
         created=made.get("modules", {}).get("vm", {}).get("created", []),
@@ -59,7 +61,15 @@ def modules(host: Host) -> Data:
         "guest_image": {"config": values["pve_guest_images"]},
         "guest_snippet": {"config": values["pve_guest_snippets"]},
         **guests,
+        **_firewalls(host, found),
     }
+
+
+def _firewalls(host: Host, found: Data) -> Data:
+    """Guests without a listed firewall cost no API call. One that is to be removed needs none."""
+    gone = removed(one for kind in KINDS for one in host.values[f"pve_guest_{kind}s"])
+    config = [one for one in found.get(FIREWALL, ()) if vmid_of(one) not in gone]
+    return {FIREWALL: {"config": config, "state": host.values["pve_guest_firewall_state"]}} if config else {}
 
 
 def _netbox(host: Host) -> Data:
@@ -131,4 +141,4 @@ def finish(host: Host) -> Work:
     if any(late.values()) and not host.run.planning and (host.run.limited or not host.run.check_mode):
         late = _items(host, ready=list(_ready(host)))["late"]
     if any(late.values()):
-        yield Call({"config": {kind: {"config": late[kind]} for kind in KINDS}})
+        yield Call({"config": {**{kind: {"config": late[kind]} for kind in KINDS}, **_firewalls(host, late)}})

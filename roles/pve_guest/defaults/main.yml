@@ -8,5 +8,7 @@ pve_guest_images: []
 pve_guest_snippets: []
 pve_guest_vms: []
 pve_guest_containers: []
+pve_guest_firewalls: []
+pve_guest_firewall_state: merged
 pve_guest_state: merged
 pve_guest_remove: []

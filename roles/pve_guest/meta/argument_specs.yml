@@ -85,6 +85,18 @@ argument_specs:
         default: []
         description: >-
           Guests that may be removed with their data, each by VMID and host name, such as V(120 dns).
+      pve_guest_firewall_state:
+        type: str
+        choices: [merged, replaced]
+        default: merged
+        description: >-
+          How the firewalls of guests are applied. V(merged) adds and updates. V(replaced) also resets omitted options, and
+          removes unlisted rules, aliases and IP sets. Guests without a listed firewall keep theirs.
+      pve_guest_firewalls:
+        type: list
+        elements: dict
+        default: []
+        description: Firewalls of guests, in the format of C(config) of the module M(baremetal.proxmox.guest_firewall).
       pve_guest_images:
         type: list
         elements: dict

@@ -201,6 +201,7 @@ def destroy(of: str, node: str, vmid: str) -> None:
     containers.destroy(vmid)
     imports.remove(vmid)
     pvefiles.remove(guests.file(node, vmid, of))
+    pvefiles.remove(f"firewall/{vmid}.fw")
     usercfg.leave_pool(vmid)
 
 

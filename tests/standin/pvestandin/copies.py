@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from . import configs, containers, devices, guests, usercfg
+from . import configs, containers, devices, guests, pvefiles, usercfg
 from .configs import SORTS
 from .devices import Config
 
@@ -44,6 +44,8 @@ def clone(
         made |= {"vmgenid": devices.identity()} if "vmgenid" in made else {}
     guests.write(target, new, guests.Guest({**made, **changes}), of)
     containers.clone(vmid, new)
+    if rules := pvefiles.read(f"firewall/{vmid}.fw"):
+        pvefiles.write(f"firewall/{new}.fw", rules)
     if pool:
         usercfg.join_pool(new, pool)
 

@@ -1,4 +1,4 @@
-"""The firewall's files: cluster.fw and nodes/NAME/host.fw (PVE/Firewall.pm of pve-firewall)."""
+"""The firewall's files: cluster.fw, nodes/NAME/host.fw and VMID.fw (PVE/Firewall.pm of pve-firewall)."""
 
 from __future__ import annotations
 
@@ -17,9 +17,13 @@ from .text import hash_order, number
 NAME = r"[A-Za-z][A-Za-z0-9\-_]+"
 CLUSTER = "firewall/cluster.fw"
 INTEGERS = {
+    "dhcp",
     "enable",
     "ebtables",
+    "ipfilter",
+    "ips",
     "log_nf_conntrack",
+    "macfilter",
     "ndp",
     "nf_conntrack_allow_invalid",
     "nf_conntrack_max",
@@ -30,6 +34,7 @@ INTEGERS = {
     "protection_synflood",
     "protection_synflood_burst",
     "protection_synflood_rate",
+    "radv",
     "tcpflags",
 }
 PORTS = {"udp", "17", "udplite", "136", "tcp", "6", "dccp", "33", "sctp", "132"}
@@ -89,6 +94,8 @@ TYPES = {
     "group": ("in", "out", "forward"),
     "cluster": ("in", "out", "forward", "group"),
     "host": ("in", "out", "forward", "group"),
+    "vm": ("in", "out", "group"),
+    "ct": ("in", "out", "group"),
 }
 _FLAGS = (
     ("iface", "-i"),
@@ -214,9 +221,18 @@ def host_file(node: str) -> str:
     return f"nodes/{node}/host.fw"
 
 
-def read(name: str = CLUSTER, cluster: Config | None = None) -> Config:
+def guest_file(vmid: object) -> str:
+    return f"firewall/{vmid}.fw"
+
+
+def visible(cluster: Config, own: Config) -> Config:
+    """The aliases and IP sets that a rule in `own` may name."""
+    return Config(aliases={**cluster.aliases, **own.aliases}, ipset={**cluster.ipset, **own.ipset})
+
+
+def read(name: str = CLUSTER, cluster: Config | None = None, env: str = "host") -> Config:
     config, section, key = Config(), "", ""
-    env = "cluster" if name == CLUSTER else "host"
+    env = "cluster" if name == CLUSTER else env
     for line in filter(None, map(str.strip, pvefiles.read(name).splitlines())):
         if line.startswith("#"):
             continue
@@ -233,12 +249,12 @@ def read(name: str = CLUSTER, cluster: Config | None = None) -> Config:
             config.options[option.lower()] = _option(env, option.lower(), value.strip())
         elif section == "aliases":
             alias = _parse_alias(line)
-            config.aliases[alias["name"].lower()] = alias
+            config.aliases[alias.get("name", "").lower()] = alias
         elif section == "ipset":
             config.ipset[key].append(_parse_member(line))
         elif section in ("rules", "group"):
             into = config.rules if section == "rules" else config.groups[key]
-            into.append(parse_rule(line, cluster or config, "group" if section == "group" else env))
+            into.append(parse_rule(line, visible(cluster or config, config), "group" if section == "group" else env))
     return config
 
 
@@ -263,7 +279,9 @@ def _comment(line: str) -> tuple[str, str | None]:
 
 def _parse_alias(line: str) -> dict[str, Any]:
     text, comment = _comment(line)
-    name, _blank, cidr = text.partition(" ")
+    if not re.fullmatch(r"\S+\s\S+", text):
+        return {}
+    name, cidr = text.split()
     alias = {"name": name, "cidr": short(cidr.strip()), "ipversion": 6 if ":" in cidr else 4}
     return {**alias, **({"comment": comment} if comment else {})}
 
@@ -295,7 +313,7 @@ def write(config: Config, name: str = CLUSTER) -> None:
     if config.options:
         parts.append("[OPTIONS]\n\n" + "".join(f"{key}: {config.options[key]}\n" for key in hash_order(config.options)))
     if config.aliases:
-        rows = [config.aliases[key] for key in sorted(config.aliases)]
+        rows = [config.aliases[key] for key in sorted(config.aliases) if key]
         parts.append("[ALIASES]\n\n" + "".join(f"{one['name']} {one['cidr']}{_said(one)}\n" for one in rows))
     for key in sorted(config.ipset):
         rows = sorted(config.ipset[key], key=lambda one: one["cidr"])
@@ -326,7 +344,9 @@ def format_rule(rule: Rule) -> str:
     action = f"{rule['macro']}({rule['action']})" if rule.get("macro") else rule["action"]
     line = f"{'' if rule.get('enable', 1) else '|'}{rule['type'].upper()} {action}"
     for name, flag in _FLAGS:
-        if rule.get(name) not in (None, "") and (name == "iface" or rule["type"] != "group"):
+        if rule.get(name) not in (None, "", *(() if name == "icmp-type" else ("0",))) and (
+            name == "iface" or rule["type"] != "group"
+        ):
             line += f" {flag} {rule[name]}"
     return f"{line}{_said(rule)}\n"
 
@@ -375,6 +395,8 @@ def _problems(rule: Rule, cluster: Config, env: str) -> Iterable[tuple[str, str]
         yield "action", f"unknown action '{action}'"
     if rule.get("iface") and env == "group":
         yield "type", "parameter -i not allowed for this rule type"
+    if rule.get("iface") and env in ("vm", "ct") and not re.fullmatch(r"net\d+", rule["iface"]):
+        yield "iface", "value does not match the regex pattern 'net\\d+'"
     if rule.get("macro"):
         preferred = {name.lower(): name for name in MACROS}.get(str(rule["macro"]).lower())
         if preferred is None:

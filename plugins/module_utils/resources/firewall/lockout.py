@@ -71,7 +71,7 @@ def read(api: Any, on: bool, policy: str) -> Firewall:
         row["group"]: rules_of(api.get(f"{CLUSTER}/groups/{row['group']}")) for row in api.get(f"{CLUSTER}/groups")
     }
     ipsets = {row["name"]: api.get(f"{CLUSTER}/ipset/{row['name']}") for row in api.get(f"{CLUSTER}/ipset")}
-    aliases = {str(row["name"]).lower(): row["cidr"] for row in api.get(f"{CLUSTER}/aliases")}
+    aliases = {str(row["name"]).lower(): row["cidr"] for row in api.get(f"{CLUSTER}/aliases") if "name" in row}
     rules = rules_of(api.get(f"{CLUSTER}/rules"))
     return Firewall(on, policy, rules, groups, ipsets, aliases, list(_nodes(api)))
 

@@ -11,25 +11,23 @@ then on. Here, that is refused.
 from __future__ import annotations
 
 import ipaddress
-import itertools
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
-from urllib.parse import quote
 
 from ...core.errors import ApiError, ConnectionLost, ProxmoxError
-from ...core.findings import Finding, Invalid, expected, listed
-from ...core.kinds import STR, Kind, each, read_bool
+from ...core.findings import Finding, expected, listed
+from ...core.kinds import STR, Kind
 from ...core.parsers import read_address
 from ...core.resource import Field, Item, Reference, Resource
 from .. import cluster
 from ..sdn.objects import Vnet
-from . import rules
+from . import existing, members, rules
 from .lockout import CLUSTER, FirewallResource, rules_of
 from .reachability import Firewall
 from .reorder import steps
 from .rules import LOWER, LOWER_MEANING, NAME, RULES, Rule
+from .run import WithLists
 
 LOCKOUT_NOTE = (
     "Changes that would lock out the run itself are refused while the firewall is enabled. See O(allow_lockout)."
@@ -38,6 +36,8 @@ ORDER_NOTE = (
     "Proxmox changes one rule per API call, and the firewall may load any state in between. Rules that accept are therefore added"
     " first and removed last, and rules that block are enabled when all rules are in place."
 )
+# What parse_alias in PVE/Firewall.pm cannot split becomes an alias without name and address
+NAMELESS = "a line that Proxmox cannot read, because it does not have exactly one blank between name and address"
 
 
 class Moved(ProxmoxError):
@@ -48,9 +48,9 @@ class Moved(ProxmoxError):
 
 def write_rules(api: Any, path: str, goal: Sequence[Rule]) -> None:
     """Changes a list of rules step by step; before each call, the list has to be the expected one."""
-    for step in steps(rules_of(api.get(path)), goal):
+    for step in steps(existing.as_written(rules_of(api.get(path))), existing.as_written(goal)):
         rows = api.get(path)
-        if tuple(rules_of(rows)) != step.before:
+        if tuple(existing.as_written(rules_of(rows))) != step.before:
             raise Moved("The firewall rules were changed by someone else at the same time.", hint="Run this again.")
         digest = {"digest": rows[0]["digest"]} if rows else {}
         values = {name.replace("_", "-"): value for name, value in step.values.items() if value is not None}
@@ -99,8 +99,27 @@ def uses(api: Any) -> dict[tuple[type[Resource], str], list[str]]:
             # it is offline
             continue
     for guest, path in cluster.guests(api):
-        note(f"{path}/firewall/rules", guest)
+        for place, kind, name in _of_guest(api, f"{path}/firewall"):
+            found.setdefault((kind, name), []).append(f"{place} of {guest}")
     return found
+
+
+def _of_guest(api: Any, path: str) -> Iterator[tuple[str, type[Resource], str]]:
+    """What a guest names of the cluster. Its own aliases and IP sets hide those with the same name."""
+    ipsets = [row["name"] for row in api.get(f"{path}/ipset")]
+    named = [
+        (f"rule {number}", rule[one.option.rpartition(".")[2]], one)
+        for number, rule in enumerate(rules_of(api.get(f"{path}/rules")))
+        for one in references([rule])
+    ]
+    for name in ipsets:
+        for member in members.usable(api.get(f"{path}/ipset/{name}")):
+            named += [(f"IP set {name}", member["cidr"], one) for one in IpSet().references({"members": [member]})]
+    aliases = [str(row.get("name")).lower() for row in api.get(f"{path}/aliases")] if named else []
+    own: dict[type[Resource], Sequence[str]] = {Alias: aliases, IpSet: ipsets}
+    for place, text, one in named:
+        if "dc/" in text or one.name not in own.get(one.resource, ()):
+            yield place, one.resource, one.name
 
 
 class _Named(FirewallResource):
@@ -183,7 +202,10 @@ class Alias(_Named):
     )
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
-        return [{**row, "name": str(row["name"]).lower()} for row in api.get(self.path)]
+        return [{**row, "name": str(row["name"]).lower()} for row in api.get(self.path) if "name" in row]
+
+    def unreadable(self, api: Any) -> Iterable[str]:
+        return [NAMELESS] if any("name" not in row for row in api.get(self.path)) else []
 
     def names(self, api: Any) -> set[str]:
         return {"local_network", *(row["name"] for row in self.rows(api))}
@@ -205,42 +227,6 @@ class Alias(_Named):
 
 
 # -- IP sets
-
-
-def _read_member(value: Mapping[str, Any]) -> dict[str, Any]:
-    text = str(value.get("cidr") or "").strip()
-    if not re.fullmatch(rf"(?:dc/)?{NAME}", text):
-        try:
-            network = ipaddress.ip_network(text, strict=False)
-        except ValueError:
-            raise expected("an address, a network or an alias", text).inside("cidr") from None
-        if network.prefixlen == 0:
-            raise Invalid(f"{text} is not allowed in an IP set", path="cidr")
-        text = str(network.network_address if network.num_addresses == 1 else network)
-    entry: dict[str, Any] = {"cidr": text}
-    if value.get("nomatch") not in (None, "") and read_bool(value["nomatch"]):
-        entry["nomatch"] = True
-    if comment := " ".join(str(value.get("comment") or "").split()):
-        entry["comment"] = comment
-    return entry
-
-
-def _read_members(given: Any) -> list[dict[str, Any]] | None:
-    entries = sorted(each(given or (), _read_member), key=lambda entry: str(entry["cidr"]))
-    for one, other in itertools.pairwise(entries):
-        if one["cidr"] == other["cidr"]:
-            raise Invalid(f"{one['cidr']} listed twice")
-    return entries or None
-
-
-_MEMBERS = {
-    "cidr": {"type": "str", "required": True, "description": "Address, network or alias."},
-    "nomatch": {
-        "type": "bool",
-        "description": "Exclude the address from the IP set, even if a listed network contains it.",
-    },
-    "comment": {"type": "str", "description": "Comment."},
-}
 
 
 class IpSet(_Collection):
@@ -276,7 +262,10 @@ class IpSet(_Collection):
             "All members of the IP set, each with a C(cidr), and optionally C(nomatch) and a C(comment).",
             # each member is a call of its own
             Kind(
-                "members", _read_members, lambda _entries: "", {"type": "list", "elements": "dict", "options": _MEMBERS}
+                "members",
+                members.read_members,
+                lambda _entries: "",
+                {"type": "list", "elements": "dict", "options": members.SPEC},
             ),
         ),
     )
@@ -294,7 +283,12 @@ class IpSet(_Collection):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         for row in api.get(self.path):
             if identity in (None, row["name"]):
-                yield {**row, "members": api.get(f"{self.path}/{row['name']}")}
+                found = api.get(f"{self.path}/{row['name']}")
+                yield {**row, "members": members.usable(found), "answers": {"members": found}}
+
+    def named_anew(self, change: Any) -> Item:
+        known = {entry["cidr"] for entry in change.present.values.get("members", ())} if change.present else set()
+        return {"members": [entry for entry in change.to_set.get("members") or () if entry["cidr"] not in known]}
 
     def names(self, api: Any) -> set[str]:
         return super().names(api) | {"management"}
@@ -306,19 +300,7 @@ class IpSet(_Collection):
         if "members" not in {*change.to_set, *change.to_unset}:
             return
         path = self.address(change.key)
-        wanted = {entry["cidr"]: entry for entry in change.to_set.get("members") or ()}
-        present = {}
-        for row in api.get(path) if change.present else ():
-            entry = _read_member(row)
-            present[entry["cidr"]] = (f"{path}/{quote(str(row['cidr']), safe='')}", entry)
-        for cidr, entry in wanted.items():
-            if cidr not in present:
-                api.post(path, **entry)
-            elif present[cidr][1] != entry:
-                api.put(present[cidr][0], **{name: value for name, value in entry.items() if name != "cidr"})
-        for cidr, (address, _entry) in present.items():
-            if cidr not in wanted:
-                api.delete(address)
+        members.write_members(api, path, api.get(path) if change.present else (), change.to_set.get("members") or ())
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         api.delete(self.address(change.key), force=True)
@@ -336,13 +318,18 @@ class IpSet(_Collection):
 # -- security groups
 
 
-class SecurityGroup(_Collection):
+class SecurityGroup(_Collection, WithLists):
     name = "security group"
     plural = "security groups of the firewall"
     module = "firewall_group"
     variable = "pve_firewall_groups"
     description = ("Creates, changes and removes security groups: lists of rules that other firewall rules can apply.",)
-    notes = (ORDER_NOTE, "A security group that a firewall rule uses is not removed.", LOCKOUT_NOTE)
+    notes = (
+        ORDER_NOTE,
+        "With O(state=merged), existing rules that are not valid stay, because they cannot be listed.",
+        "A security group that a firewall rule uses is not removed.",
+        LOCKOUT_NOTE,
+    )
     examples = """
 - name: Define what the monitoring server can reach
   baremetal.proxmox.firewall_group:
@@ -362,6 +349,9 @@ class SecurityGroup(_Collection):
     )
     fields = (Field("comment", "Comment."), Field("rules", "All rules of the security group, in their order.", RULES))
 
+    def __init__(self) -> None:
+        self._answers: dict[str, Sequence[Mapping[str, Any]]] = {}
+
     @classmethod
     def built_on(cls) -> set[type[Resource]]:
         """Rules can name the IP sets that come with a VNet, such as C(+sdn/office-all)."""
@@ -371,14 +361,29 @@ class SecurityGroup(_Collection):
         return references(item.get("rules") or (), "rules")
 
     def check(self, item: Item) -> Iterable[Finding]:
-        for index, rule in enumerate(item.get("rules") or ()):
-            yield from (one.inside(f"rules[{index}]") for one in rules.check(rule, inside_group=True))
+        now = rules_of(self._answers.get(item["group"], ()))
+        return existing.check_added(item.get("rules") or (), now, inside_group=True)
+
+    def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        def completed(item: Any) -> Any:
+            if self.state != "merged" or not item.values.get("rules"):
+                return item
+            goal = existing.with_faulty(self._answers.get(item.key, ()), item.values["rules"], inside_group=True)
+            return replace(item, values={**item.values, "rules": goal})
+
+        return list(map(completed, items))
+
+    def named_anew(self, change: Any) -> Item:
+        now = change.present.values.get("rules", ()) if change.present else ()
+        return {"rules": existing.added(change.to_set.get("rules") or (), now)}
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         for row in api.get(self.path):
             if identity in (None, row["group"]):
                 found = api.get(f"{self.path}/{row['group']}")
-                yield {**row, "rules": found, "digest": found[0]["digest"] if found else row["digest"]}
+                self._answers[row["group"]] = found
+                digest = found[0]["digest"] if found else row["digest"]
+                yield {**row, "rules": found, "digest": digest, "answers": {"rules": found}}
 
     def fill(self, api: Any, change: Any) -> None:
         if "rules" in {*change.to_set, *change.to_unset}:

@@ -15,12 +15,13 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from ...core.findings import Finding, listed
-from .rules import MACROS, NAME, Rule, shown
+from ...core.parsers import tidied
+from .rules import MACROS, NAME, Rule, check, shown
 
 # What this collection connects to
 SSH, API = 22, 8006
@@ -77,7 +78,7 @@ class Firewall:
 
     def _managed(self, node: Node, source: Address) -> bool:
         local = [self.aliases["local_network"]] if "local_network" in self.aliases else node.networks
-        if any(_inside(source, text) for text in local):
+        if any(inside(source, text) for text in local):
             return True
         members = self.ipsets.get("management", ())
         if any(entry.get("nomatch") and self._member(entry, source) for entry in members):
@@ -86,11 +87,12 @@ class Firewall:
 
     def _member(self, entry: Mapping[str, Any], source: Address) -> bool:
         text = re.sub(r"^dc/", "", str(entry["cidr"]))
-        return _inside(source, self.aliases.get(text.lower(), text))
+        return inside(source, self.aliases.get(text.lower(), text))
 
     def _action(self, rule: Rule, node: Node, source: Address, port: int) -> str | None:
         """The action of a rule for a new connection; None if it does not match."""
-        if not rule.get("enable", True):
+        # Proxmox ignores a rule that is not valid
+        if not rule.get("enable", True) or any(check(rule)):
             return None
         if rule["type"] == "group":
             for one in self.groups.get(rule["action"], ()):
@@ -123,8 +125,35 @@ class Firewall:
         alias = re.sub(r"^dc/", "", text)
         if re.fullmatch(NAME, alias):
             known = self.aliases.get(alias.lower())
-            return _inside(address, known) if known else False
-        return any(_inside(address, one) for one in text.split(","))
+            return inside(address, known) if known else False
+        return any(inside(address, one) for one in text.split(","))
+
+
+def accepting(rules: Iterable[Rule], groups: Mapping[str, Sequence[Rule]]) -> Iterator[Rule]:
+    """Rules that accept incoming traffic, including those of security groups in use."""
+    for rule in rules:
+        used = groups.get(str(rule.get("action")), []) if rule.get("type") == "group" else [rule]
+        for one in used if rule.get("enable", True) else ():
+            if one.get("type") == "in" and one.get("action") == "ACCEPT" and one.get("enable", True):
+                yield one
+
+
+def closed(accepted: Sequence[Rule]) -> list[int]:
+    """The ports for administration that none of these rules is about."""
+    return [port for port in (SSH, API) if not any(means(rule, port) for rule in accepted)]
+
+
+def managed(ipsets: Iterable[Mapping[str, Any]], aliases: Iterable[Mapping[str, Any]]) -> bool:
+    """Whether the IP sets or aliases of an inventory say who administrates the nodes."""
+    for row in ipsets:
+        members = row.get("members")
+        if row.get("name") == "management" and isinstance(members, list):
+            return any(isinstance(one, Mapping) and not _excluded(one) for one in members)
+    return any(str(row.get("name")).lower() == "local_network" for row in aliases)
+
+
+def _excluded(member: Mapping[str, Any]) -> bool:
+    return tidied({"type": "bool"}, str(member.get("nomatch"))) is True
 
 
 def means(rule: Rule, port: int) -> bool:
@@ -147,7 +176,7 @@ def _has(ports: str, port: int) -> bool:
     return False
 
 
-def _inside(address: Address, text: str) -> bool:
+def inside(address: Address, text: str) -> bool:
     try:
         if "-" in text:
             first, last = (ipaddress.ip_address(part) for part in text.split("-", 1))

@@ -13,7 +13,7 @@ from typing import Any
 from ...core.findings import Finding
 from ...core.resource import Field, Item, OrderedList, Reference, Resource
 from ..sdn.objects import Vnet
-from . import lockout, reorder, rules
+from . import existing, lockout, reorder, rules
 from .lockout import CLUSTER, FirewallResource
 from .objects import LOCKOUT_NOTE, ORDER_NOTE, Alias, IpSet, SecurityGroup, references, write_rules
 from .reachability import Firewall
@@ -40,7 +40,8 @@ class _Rules(FirewallResource, OrderedList):
 
     def named_anew(self, change: Any) -> Item:
         """The rules as they were given, because their positions are those that the user knows."""
-        goal = {rules.key(rule) for rule in change.to_set.get("rules") or ()}
+        added = existing.added(change.to_set.get("rules") or (), change.present.values.get("rules", ()))
+        goal = {rules.key(rule) for rule in added if rule}
         return {"rules": [rule if rules.key(rule) in goal else {} for rule in change.goal.values.get("rules") or ()]}
 
     def check(self, item: Item) -> Iterable[Finding]:
@@ -52,7 +53,8 @@ class _Rules(FirewallResource, OrderedList):
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         found = api.get(self.path)
-        return [{"rules": lockout.rules_of(found), "digest": found[0]["digest"] if found else ""}]
+        digest = found[0]["digest"] if found else ""
+        return [{"rules": lockout.rules_of(found), "digest": digest, "answers": {"rules": found}}]
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         write_rules(api, self.path, change.to_set.get("rules") or [])

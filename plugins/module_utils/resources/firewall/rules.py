@@ -231,12 +231,14 @@ def address_reference(text: str) -> tuple[str, str] | None:
     return None
 
 
-def check(rule: Mapping[str, Any], *, inside_group: bool = False) -> Iterator[Finding]:
+def check(rule: Mapping[str, Any], *, inside_group: bool = False, of_guest: bool = False) -> Iterator[Finding]:
     """What Proxmox would refuse, or silently never use."""
     kind, action = rule.get("type"), str(rule.get("action", ""))
     if name := rule.get("iface"):
         if inside_group:
             yield Finding("iface", "not allowed in a security group")
+        elif of_guest and not re.fullmatch(r"net\d+", str(name)):
+            yield _expected("iface", "an interface of the guest, such as net0", name)
         elif not re.fullmatch(r"[a-zA-Z][a-zA-Z0-9_]{1,20}(?:[:.]\d+)?", str(name)):
             yield _expected("iface", "the name of a network interface", name)
     if kind == "group":
@@ -248,7 +250,9 @@ def check(rule: Mapping[str, Any], *, inside_group: bool = False) -> Iterator[Fi
         return
     if action not in ACTIONS:
         yield _expected("action", f"one of {listed(ACTIONS)}", action)
-    if kind == "forward" and action == "REJECT":
+    if kind == "forward" and of_guest:
+        yield Finding("type", "forward is not supported for guests", "Use in or out")
+    elif kind == "forward" and action == "REJECT":
         yield Finding("action", "REJECT is not supported for type forward", "Use DROP")
     yield from _check_ports(rule)
     yield from _check_addresses(rule)
@@ -264,7 +268,10 @@ def _check_ports(rule: Mapping[str, Any]) -> Iterator[Finding]:
     for name in ("dport", "sport"):
         if not (ports := rule.get(name)):
             continue
-        if not proto and not rule.get("macro"):
+        if ports == "0":
+            hint = "Use icmp_type" if proto in _ICMP else ""
+            yield Finding(name, "Proxmox drops 0 whenever it writes the file, so that the rule matches any value", hint)
+        elif not proto and not rule.get("macro"):
             yield Finding(name, "requires proto")
         elif proto and str(proto) not in _WITH_PORTS and not (name == "dport" and proto in _ICMP):
             yield Finding(name, f"protocol {proto} has no ports")

@@ -10,7 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ....module_utils.core.findings import Finding, did_you_mean
-from ....module_utils.resources.firewall.reachability import API, MANAGED, SSH, means
+from ....module_utils.resources.firewall import reachability
+from ....module_utils.resources.firewall.reachability import MANAGED, SSH, means
 from ....module_utils.resources.firewall.rules import MACROS, Rule, read_rule
 from ...common.findings import Place
 from ...common.switches import read_switch
@@ -56,6 +57,11 @@ def _everywhere(host: Host) -> Iterator[tuple[Place, Rule]]:
         for index, rule in _readable(host.get(variable)):
             yield host.place(variable).item(index), rule
     yield from _in_groups(host)
+    of_guests = [(f"pve_guest_firewalls[{row.get('vmid')}]", row) for row in _rows(host, "pve_guest_firewalls")]
+    of_guests += [(f"pve_guests[{row.get('name')}].firewall", row.get("firewall")) for row in _rows(host, "pve_guests")]
+    for path, firewall in of_guests:
+        for index, rule in _readable(firewall.get("rules") if isinstance(firewall, Mapping) else None):
+            yield Place(host.name, path).inside("rules").item(index), rule
 
 
 def lockout(inventory: Inventory) -> Iterator[Finding]:
@@ -68,7 +74,7 @@ def lockout(inventory: Inventory) -> Iterator[Finding]:
             continue
         place = host.place(OPTIONS).inside("enable")
         accepting = list(_accepting(host))
-        missing = [port for port in (SSH, API) if not any(means(rule, port) for rule in accepting)]
+        missing = reachability.closed(accepting)
         if missing and not (host.get(LOCAL) or host.get(LOCKOUT) or _managed(host)):
             yield place.finding(
                 f"no rule accepts TCP {' or '.join(map(str, missing))}, so you would lock yourself out",
@@ -98,11 +104,7 @@ def _another_port(host: Host, place: Place, accepting: Sequence[Rule]) -> Iterat
 
 
 def _managed(host: Host) -> bool:
-    for row in _rows(host, "pve_firewall_ipsets"):
-        members = row.get("members")
-        if row.get("name") == "management" and isinstance(members, list):
-            return any(isinstance(one, Mapping) and not read_switch(one.get("nomatch")) for one in members)
-    return any(str(row.get("name")).lower() == "local_network" for row in _rows(host, "pve_firewall_aliases"))
+    return reachability.managed(_rows(host, "pve_firewall_ipsets"), _rows(host, "pve_firewall_aliases"))
 
 
 def _accepting(host: Host) -> Iterator[Rule]:
@@ -111,12 +113,8 @@ def _accepting(host: Host) -> Iterator[Rule]:
         str(row.get("group")): [rule for _index, rule in _readable(row.get("rules"))]
         for row in _rows(host, "pve_firewall_groups")
     }
-    for variable in (RULES_OF_NODE, RULES_OF_CLUSTER):
-        for _index, rule in _readable(host.get(variable)):
-            used = groups.get(str(rule.get("action")), []) if rule.get("type") == "group" else [rule]
-            for one in used if rule.get("enable", True) else ():
-                if one.get("type") == "in" and one.get("action") == "ACCEPT" and one.get("enable", True):
-                    yield one
+    listed = (rule for variable in (RULES_OF_NODE, RULES_OF_CLUSTER) for _index, rule in _readable(host.get(variable)))
+    return reachability.accepting(listed, groups)
 
 
 RULES = (macros, lockout)

@@ -20,9 +20,10 @@ from ...guests.items import EVERY, KINDS, VARIABLE, Described, Site, describe, i
 from ...guests.systems import VARIABLE as PAIRS
 from ..inventory import Host, Inventory
 from ..resources import judge, readable
+from . import guest_firewalls
 from .addresses import missing_bridge, uses
 
-_LISTS = (VARIABLE, PAIRS, *(one.variable for one in KINDS.values()))
+_LISTS = (VARIABLE, PAIRS, guest_firewalls.LIST, *(one.variable for one in KINDS.values()))
 _USED = {
     *_LISTS,
     *(
@@ -32,6 +33,7 @@ _USED = {
         "pve_guest_vmid",
         "pve_guest_storages",
         "pve_guest_netbox",
+        *guest_firewalls.USED,
     ),
 }
 
@@ -79,6 +81,7 @@ def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
     described = describe(host.get(VARIABLE, []), site)
     yield from described.findings
     yield from ignored_defaults(site.defaults)
+    yield from guest_firewalls.judged(inventory, host, described)
     nodes = {use.ip: node.name for node in inventory for use in uses(node)}
     for name, address in described.pairs.items():
         if address in nodes:

@@ -1,11 +1,12 @@
-"""/cluster/firewall and /nodes/{node}/firewall (PVE/API2/Firewall/*.pm of pve-firewall)."""
+"""/cluster/firewall, and the firewalls of nodes and guests (PVE/API2/Firewall/*.pm of pve-firewall)."""
 
 from __future__ import annotations
 
 import contextlib
+import functools
 import re
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -17,11 +18,13 @@ from ..text import hash_order, number, split_list, truth
 
 _ROOT = "/cluster/firewall"
 _NODE = "/nodes/{node}/firewall"
+# Proxmox checks neither whether the guest exists, nor its kind or node
+_GUESTS = {"/nodes/{node}/qemu/{vmid}/firewall": "vm", "/nodes/{node}/lxc/{vmid}/firewall": "ct"}
 
 
 def _settings(method: str, path: str) -> list[str]:
     """The parameters of a call that are stored."""
-    about = ("delete", "digest", "node", "pos")
+    about = ("delete", "digest", "node", "pos", "vmid")
     return [name for name in schema.description(method, path)["params"] if name not in about]
 
 
@@ -46,6 +49,46 @@ def _host_config(node: str) -> Config:
     return firewall.read(firewall.host_file(node), firewall.read())
 
 
+def _config(params: dict[str, Any], env: str = "vm") -> Config:
+    """That of the guest in the path, or else of the cluster."""
+    cluster = firewall.read()
+    return firewall.read(firewall.guest_file(params["vmid"]), cluster, env) if "vmid" in params else cluster
+
+
+@contextlib.contextmanager
+def _edited(params: dict[str, Any]) -> Iterator[Config]:
+    if "vmid" not in params:
+        with _cluster() as config:
+            yield config
+        return
+    with pvefiles.lock(f"domain-firewall-{params['vmid']}"):
+        config = _config(params)
+        yield config
+        firewall.write(config, firewall.guest_file(params["vmid"]))
+
+
+def _visible(params: dict[str, Any]) -> Config:
+    return firewall.visible(firewall.read(), _config(params))
+
+
+def _below(roots: Iterable[str], method: str, path: str) -> Callable[[Any], Any]:
+    def declare(function: Any) -> Any:
+        for root in roots:
+            endpoint(method, f"{root}{path}")(function)
+        return function
+
+    return declare
+
+
+_of_guests = functools.partial(_below, _GUESTS)
+_everywhere = functools.partial(_below, (_ROOT, *_GUESTS))
+
+
+@_of_guests("GET", "")
+def guest_parts(ctx: Context, params: dict[str, Any]) -> list[dict[str, str]]:
+    return [{"name": name} for name in ("rules", "aliases", "ipset", "refs", "options")]
+
+
 @endpoint("GET", _ROOT)
 def parts(ctx: Context, params: dict[str, Any]) -> list[dict[str, str]]:
     return [{"name": name} for name in ("aliases", "rules", "options", "groups", "ipset", "macros", "refs")]
@@ -61,17 +104,21 @@ def macros(ctx: Context, params: dict[str, Any]) -> list[dict[str, str]]:
     return [{"macro": name, "descr": name} for name in hash_order(firewall.MACROS)]
 
 
-@endpoint("GET", f"{_ROOT}/refs")
+@_everywhere("GET", "/refs")
 def refs(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    config, kind = firewall.read(), params.get("type")
+    own = _refs(_config(params), params.get("type"), "guest") if "vmid" in params else []
+    return [*_refs(firewall.read(), params.get("type"), "dc"), *own]
+
+
+def _refs(config: Config, kind: str | None, scope: str) -> list[dict[str, Any]]:
     found: list[dict[str, Any]] = []
     if kind in (None, "ipset"):
         for name in hash_order(config.ipset):
-            row = {"type": "ipset", "name": name, "ref": f"+{name}", "scope": "dc"}
+            row = {"type": "ipset", "name": name, "ref": f"+{name}", "scope": scope}
             found.append({**row, **_kept({"comment": config.ipset_comments.get(name)})})
     if kind in (None, "alias"):
         for name in hash_order(config.aliases):
-            row = {"type": "alias", "name": name, "ref": name, "scope": "dc"}
+            row = {"type": "alias", "name": name, "ref": name, "scope": scope}
             found.append({**row, **_kept({"comment": config.aliases[name].get("comment")})})
     return found
 
@@ -133,6 +180,17 @@ def set_node_options(ctx: Context, params: dict[str, Any]) -> None:
         _set_options(config.options, params, f"{_NODE}/options")
 
 
+@_of_guests("GET", "/options")
+def guest_options(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
+    return _get_options(_config(params).options)
+
+
+@_of_guests("PUT", "/options")
+def set_guest_options(ctx: Context, params: dict[str, Any]) -> None:
+    with _edited(params) as config:
+        _set_options(config.options, params, f"{next(iter(_GUESTS))}/options")
+
+
 # -- aliases
 
 
@@ -140,14 +198,14 @@ def _aliases(config: Config) -> tuple[list[dict[str, Any]], str]:
     return firewall.with_digest([config.aliases[name] for name in sorted(config.aliases)])
 
 
-@endpoint("GET", f"{_ROOT}/aliases")
+@_everywhere("GET", "/aliases")
 def aliases(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    return _aliases(firewall.read())[0]
+    return _aliases(_config(params))[0]
 
 
-@endpoint("POST", f"{_ROOT}/aliases")
+@_everywhere("POST", "/aliases")
 def create_alias(ctx: Context, params: dict[str, Any]) -> None:
-    with _cluster() as config:
+    with _edited(params) as config:
         if params["name"].lower() in config.aliases:
             raise bad_parameters({"name": f"alias '{params['name']}' already exists"})
         config.aliases[params["name"].lower()] = _alias(params)
@@ -157,17 +215,17 @@ def _alias(params: dict[str, Any]) -> dict[str, Any]:
     return {"name": params["name"], "cidr": params["cidr"], **_kept({"comment": params.get("comment")})}
 
 
-@endpoint("GET", f"{_ROOT}/aliases/{{name}}")
+@_everywhere("GET", "/aliases/{name}")
 def alias(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
-    found = firewall.read().aliases.get(params["name"].lower())
+    found = _config(params).aliases.get(params["name"].lower())
     if found is None:
         raise bad_parameters({"name": "no such alias"})
     return found
 
 
-@endpoint("PUT", f"{_ROOT}/aliases/{{name}}")
+@_everywhere("PUT", "/aliases/{name}")
 def update_alias(ctx: Context, params: dict[str, Any]) -> None:
-    with _cluster() as config:
+    with _edited(params) as config:
         firewall.assert_unmodified(_aliases(config)[1], params.get("digest"))
         name = params["name"].lower()
         if name not in config.aliases:
@@ -180,10 +238,10 @@ def update_alias(ctx: Context, params: dict[str, Any]) -> None:
             config.aliases[new.lower()] = {**config.aliases.pop(name), "name": new}
 
 
-@endpoint("DELETE", f"{_ROOT}/aliases/{{name}}")
+@_everywhere("DELETE", "/aliases/{name}")
 def remove_alias(ctx: Context, params: dict[str, Any]) -> None:
     """Also one that is not there, and one that rules use."""
-    with _cluster() as config:
+    with _edited(params) as config:
         firewall.assert_unmodified(_aliases(config)[1], params.get("digest"))
         config.aliases.pop(params["name"].lower(), None)
 
@@ -226,15 +284,15 @@ def _rename_group(config: Config, old: str, new: str) -> None:
             rule["action"] = new
 
 
-@endpoint("GET", f"{_ROOT}/ipset")
+@_everywhere("GET", "/ipset")
 def ipsets(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    config = firewall.read()
+    config = _config(params)
     return _names(config.ipset, config.ipset_comments, "name")[0]
 
 
-@endpoint("POST", f"{_ROOT}/ipset")
+@_everywhere("POST", "/ipset")
 def create_ipset(ctx: Context, params: dict[str, Any]) -> None:
-    with _cluster() as config:
+    with _edited(params) as config:
         _make(config, params, "ipset")
 
 
@@ -244,27 +302,28 @@ def _set(config: Config, name: str) -> list[dict[str, Any]]:
     return config.ipset[name]
 
 
-@endpoint("GET", f"{_ROOT}/ipset/{{name}}")
+@_everywhere("GET", "/ipset/{name}")
 def ipset(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    return firewall.with_digest(_set(firewall.read(), params["name"]))[0]
+    return firewall.with_digest(_set(_config(params), params["name"]))[0]
 
 
-@endpoint("DELETE", f"{_ROOT}/ipset/{{name}}")
+@_everywhere("DELETE", "/ipset/{name}")
 def remove_ipset(ctx: Context, params: dict[str, Any]) -> None:
-    with _cluster() as config:
+    with _edited(params) as config:
         if _set(config, params["name"]) and not truth(params.get("force")):
             raise Failure(f"IPSet '{params['name']}' is not empty")
         config.ipset.pop(params["name"])
         config.ipset_comments.pop(params["name"], None)
 
 
-@endpoint("POST", f"{_ROOT}/ipset/{{name}}")
+@_everywhere("POST", "/ipset/{name}")
 def add_member(ctx: Context, params: dict[str, Any]) -> None:
-    with _cluster() as config:
+    with _edited(params) as config:
         members, cidr = _set(config, params["name"]), params["cidr"]
-        if match := re.fullmatch(rf"(?:dc/|guest/)?({firewall.NAME})", cidr):
-            if match[1].lower() not in config.aliases:
-                raise Failure(f"no such alias '{match[1]}'")
+        if match := re.fullmatch(rf"(dc/|guest/)?({firewall.NAME})", cidr):
+            scope = {"dc/": firewall.read(), "guest/": config if "vmid" in params else Config()}
+            if match[2].lower() not in scope.get(match[1], _visible(params)).aliases:
+                raise Failure(f"no such alias '{match[2]}'")
         else:
             cidr = firewall.clean(cidr)
         if cidr in [one["cidr"] for one in members]:
@@ -275,18 +334,18 @@ def add_member(ctx: Context, params: dict[str, Any]) -> None:
         members.insert(0, {"cidr": cidr, **nomatch, **_kept({"comment": params.get("comment")})})
 
 
-@endpoint("GET", f"{_ROOT}/ipset/{{name}}/{{cidr}}")
+@_everywhere("GET", "/ipset/{name}/{cidr}")
 def member(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
-    for row in firewall.with_digest(_set(firewall.read(), params["name"]))[0]:
+    for row in firewall.with_digest(_set(_config(params), params["name"]))[0]:
         if row["cidr"] == params["cidr"]:
             return row
     raise bad_parameters({"cidr": "no such IP/Network"})
 
 
-@endpoint("PUT", f"{_ROOT}/ipset/{{name}}/{{cidr}}")
+@_everywhere("PUT", "/ipset/{name}/{cidr}")
 def update_member(ctx: Context, params: dict[str, Any]) -> None:
     """What is not given is taken away."""
-    with _cluster() as config:
+    with _edited(params) as config:
         members = _set(config, params["name"])
         firewall.assert_unmodified(firewall.with_digest(members)[1], params.get("digest"))
         for one in members:
@@ -298,9 +357,9 @@ def update_member(ctx: Context, params: dict[str, Any]) -> None:
         raise bad_parameters({"cidr": "no such IP/Network"})
 
 
-@endpoint("DELETE", f"{_ROOT}/ipset/{{name}}/{{cidr}}")
+@_everywhere("DELETE", "/ipset/{name}/{cidr}")
 def remove_member(ctx: Context, params: dict[str, Any]) -> None:
-    with _cluster() as config:
+    with _edited(params) as config:
         members = _set(config, params["name"])
         firewall.assert_unmodified(firewall.with_digest(members)[1], params.get("digest"))
         config.ipset[params["name"]] = [one for one in members if one["cidr"] != params["cidr"]]
@@ -359,12 +418,12 @@ class _Rules:
 
     def get(self, ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
         rows = self.index(ctx, params)
-        return rows[_position(rows, params)]
+        return {**rows[_position(rows, params)], "pos": str(params["pos"])}
 
     def create(self, ctx: Context, params: dict[str, Any]) -> None:
         """Before all others, whatever `pos` says; switched off unless told otherwise."""
         with self.edit(ctx, params) as rules:
-            rule = firewall.verify(_copied({}, params), firewall.read(), self.env)
+            rule = firewall.verify(_copied({}, params), _visible(params), self.env)
             rule.setdefault("enable", 0)
             rules.insert(0, rule)
 
@@ -384,7 +443,7 @@ class _Rules:
                 if name in ("type", "action"):
                     raise bad_parameters({"delete": f"unable to delete required property '{name}'"})
                 rule.pop(name, None)
-            rules[position] = firewall.verify(rule, firewall.read(), self.env)
+            rules[position] = firewall.verify(rule, _visible(params), self.env)
 
     def remove(self, ctx: Context, params: dict[str, Any]) -> None:
         with self.edit(ctx, params) as rules:
@@ -431,6 +490,16 @@ _edit_group = _edit(lambda _ctx: _cluster(), lambda config, params: _group(confi
 _edit_host = _edit(lambda ctx: _host(ctx.node), lambda config, _params: config.rules)
 
 
+@contextlib.contextmanager
+def _edit_guest(ctx: Context, params: dict[str, Any]) -> Iterator[list[dict[str, Any]]]:
+    with _edited(params) as config:
+        yield config.rules
+
+
+def _guest_rules(env: str, ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
+    return _config(params, env).rules
+
+
 for _table in (
     _Rules(f"{_ROOT}/rules", "cluster", lambda ctx, params: firewall.read().rules, _edit_cluster),
     _Rules(
@@ -448,13 +517,5 @@ for _table in (
 ):
     _table.declare()
 
-
-# -- guests: their rules are read only
-
-
-def _guest_rules(_ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    return firewall.with_digest(firewall.read(f"firewall/{params['vmid']}.fw", firewall.read()).rules)[0]
-
-
-for _kind in ("qemu", "lxc"):
-    endpoint("GET", f"/nodes/{{node}}/{_kind}/{{vmid}}/firewall/rules")(_guest_rules)
+for _path, _env in _GUESTS.items():
+    _Rules(f"{_path}/rules", _env, functools.partial(_guest_rules, _env), _edit_guest).declare()

@@ -11,6 +11,31 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract i
 ALIASES = "[ALIASES]\n\nceph 10.10.20.0/24\nlan 192.0.2.0/24\n\n[IPSET admins]\n\n192.0.2.5\n\n"
 
 CASES = {
+    "guest_firewall": Case(
+        items=[
+            {
+                "vmid": "110",
+                "enable": True,
+                "policy_in": "REJECT",
+                "dhcp": False,
+                "aliases": [{"name": "office", "cidr": "198.51.100.0/24", "comment": "HQ"}],
+                "ipsets": [{"name": "ipfilter-net0", "members": [{"cidr": "192.0.2.10"}, {"cidr": "dc/lan"}]}],
+                "rules": [
+                    {"type": "in", "action": "DROP", "source": "+admins", "iface": "net0"},
+                    {"type": "in", "action": "ACCEPT", "macro": "SSH", "source": "guest/office"},
+                ],
+            },
+            {"vmid": "120", "ipfilter": True, "ipsets": [{"name": "ipfilter-net1"}]},
+        ],
+        changed={"vmid": "110", "policy_in": "ACCEPT", "rules": [{"type": "out", "action": "DROP", "dest": "ceph"}]},
+        dropped=["enable", "policy_in", "dhcp", "aliases", "ipsets", "rules"],
+        identity=["vmid"],
+        files={
+            "firewall/cluster.fw": ALIASES,
+            "nodes/pve1/qemu-server/110.conf": "name: web\n",
+            "nodes/pve1/lxc/120.conf": "hostname: dns\n",
+        },
+    ),
     "firewall_alias": Case(
         items=[
             {"name": "monitoring", "cidr": "192.0.2.5", "comment": "the prober"},

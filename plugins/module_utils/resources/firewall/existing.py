@@ -1,0 +1,66 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Rules that exist, but could not be created. Pure.
+
+Proxmox returns a faulty rule with C(errors), ignores it, and keeps it in the file (parse_fw_rule in PVE/Firewall.pm).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ...core.findings import Finding
+from . import reorder, rules
+from .rules import Rule
+
+Row = Mapping[str, Any]
+
+
+def errors(row: Row) -> list[str]:
+    """Why Proxmox ignores a rule or a member of an IP set."""
+    return [" ".join(str(text).split()) for _name, text in sorted((row.get("errors") or {}).items())]
+
+
+def fault(row: Row, **place: bool) -> str | None:
+    """Why a rule of the API cannot be in an inventory. One that only names something missing can: that may come back."""
+    if found := [text for text in errors(row) if not text.startswith("no such ")]:
+        return f"Proxmox ignores it: {found[0]}"
+    return next(map(str, rules.check(rules.read_rule(row), **place)), None)
+
+
+def as_written(listed: Iterable[Rule]) -> list[Rule]:
+    """Without the port 0, which Proxmox reads from a file but does not write (format_rules in PVE/Firewall.pm)."""
+    return [
+        {name: rule[name] for name in rule if name not in ("dport", "sport") or rule[name] != "0"} for rule in listed
+    ]
+
+
+def added(given: Iterable[Rule], now: Iterable[Rule]) -> list[Rule]:
+    """The given rules, with an empty one in place of each that exists, so that the others keep their positions."""
+    known = set(map(_spelled, now))
+    return [{} if _spelled(rule) in known else rule for rule in given]
+
+
+def _spelled(rule: Rule) -> tuple[object, ...]:
+    """In a guest, C(dc/NAME) may be missing although C(NAME) exists."""
+    return rules.key(rule), rule.get("source"), rule.get("dest")
+
+
+def check_added(given: Iterable[Rule], now: Iterable[Rule], **place: bool) -> Iterator[Finding]:
+    """What is wrong with the rules of an item that do not exist yet."""
+    for index, rule in enumerate(added(given, now)):
+        yield from (one.inside(f"rules[{index}]") for one in (rules.check(rule, **place) if rule else ()))
+
+
+def with_faulty(rows: Sequence[Row], goal: Sequence[Rule], **place: bool) -> list[Rule]:
+    """Exactly the rules of C(goal), and between them those of C(rows) that an inventory cannot list."""
+    now = [rules.tidy(rules.read_rule(row)) for row in rows]
+    staying = [
+        rule if position is None else goal[position]
+        for row, rule, position in zip(rows, now, reorder.pairs(now, goal), strict=True)
+        if position is not None or fault(row, **place)
+    ]
+    return reorder.with_all(staying, goal)

@@ -1,0 +1,260 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The firewall of a VM or container: options, aliases, IP sets and rules. The API is the same in Proxmox VE 8.4 and 9.2."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ...api.connection import Api
+from ...core.changes import Change, Present, Wanted, outcome, refuse
+from ...core.errors import ProxmoxError
+from ...core.findings import Finding, missing
+from ...core.kinds import BOOL
+from ...core.resource import Field, Item, Reference, Resource
+from ..cluster import Guest
+from ..guests import located
+from ..sdn.objects import Vnet
+from . import existing, guest_files, guest_lists, reorder, rules, shared_addresses
+from .guest_files import LISTS, Row
+from .lockout import rules_of
+from .objects import ORDER_NOTE, Alias, IpSet, SecurityGroup
+from .rules import ACTIONS, LOG_LEVELS, Rule
+from .run import WithLists
+from .shared_addresses import ADDRESSES
+
+_NAMED: Mapping[str, type[Resource]] = {"alias": Alias, "ipset": IpSet}
+_IFACE = {"type": "str", "description": "Network interface that the rule applies to, such as V(net0)."}
+_RULES = replace(rules.GIVEN_RULES, option={**rules.GIVEN_RULES.option, "options": rules.SPEC | {"iface": _IFACE}})
+
+
+class GuestFirewall(WithLists):
+    name = "guest firewall"
+    plural = "firewalls of guests"
+    module = "guest_firewall"
+    variable = "pve_guest_firewalls"
+    state_variable = "pve_guest_firewall_state"
+    description = (
+        "Manages the firewall options, aliases, IP sets and rules of VMs and containers, on whatever node they are.",
+        "With O(state=merged), aliases, IP sets and rules that are not listed stay, and rules are combined as by"
+        " M(baremetal.proxmox.firewall_rule). With O(state=replaced) or O(state=overridden), the lists are exact.",
+        "O(state=deleted) empties the firewall of a guest, which disables it. O(state=overridden) does that for all guests that"
+        " are not listed.",
+    )
+    notes = (
+        "The firewall only filters network interfaces with C(firewall=true), and only while that of the cluster is enabled.",
+        "Rules and IP sets can name the aliases and IP sets of the guest and of the cluster. Those of the guest take"
+        " precedence. Write V(dc/NAME) or V(guest/NAME) to choose. Rules of type V(forward) are not available for guests.",
+        ORDER_NOTE,
+        "The module does not check whether you can still reach the guest.",
+    )
+    examples = """
+- name: Allow only HTTP, HTTPS and SSH from the office
+  baremetal.proxmox.guest_firewall:
+    config:
+      - vmid: 110
+        enable: true
+        aliases:
+          - {name: office, cidr: 198.51.100.0/24}
+        rules:
+          - {type: in, action: ACCEPT, macro: Web}
+          - {type: in, action: ACCEPT, macro: SSH, source: office}
+  run_once: true
+
+- name: Let a container use only its own address and one that it shares
+  baremetal.proxmox.guest_firewall:
+    config:
+      - vmid: 120
+        enable: true
+        ipfilter: true
+        addresses: [192.0.2.51, 192.0.2.53]
+        vrrp_peers: [192.0.2.52]
+  run_once: true
+"""
+
+    path = "/cluster/resources"
+    key = Field("vmid", "VMID of the guest.", pattern="[1-9][0-9]{2,8}", meaning="a VMID")
+    fields = (
+        Field("enable", "Enable the firewall of the guest.", BOOL, default=False),
+        Field("policy_in", "Policy for incoming traffic that no rule matches.", default="DROP", choices=ACTIONS),
+        Field("policy_out", "Policy for outgoing traffic that no rule matches.", default="ACCEPT", choices=ACTIONS),
+        # the schema says 0, but ruleset_create_vm_chain in PVE/Firewall.pm accepts DHCP unless it is set to 0
+        Field("dhcp", "Accept DHCP.", BOOL, default=True),
+        Field("ndp", "Accept NDP (IPv6 neighbor discovery).", BOOL, default=True),
+        Field("radv", "Allow the guest to send IPv6 router advertisements.", BOOL, default=False),
+        Field("macfilter", "Drop packets from other MAC addresses than that of the interface.", BOOL, default=True),
+        Field(
+            "ipfilter",
+            "Drop packets from addresses that are not in the IP set of their interface, such as V(ipfilter-net0). The fixed"
+            " addresses of a container always pass. An interface that has such an IP set is filtered in any case.",
+            BOOL,
+            default=False,
+        ),
+        Field("log_level_in", "Log level for incoming traffic.", default="nolog", choices=LOG_LEVELS),
+        Field("log_level_out", "Log level for outgoing traffic.", default="nolog", choices=LOG_LEVELS),
+        Field("aliases", "Aliases of the guest.", guest_lists.ALIASES),
+        Field("ipsets", "IP sets of the guest.", guest_lists.IPSETS),
+        Field("rules", "Rules in their order.", _RULES),
+        Field(
+            "addresses",
+            "Addresses of the guest. If their interface has an IP filter, those that it would drop are added to its IP set."
+            " That is the interface on which one of them is configured, or else the first one.",
+            ADDRESSES,
+            transient=True,
+        ),
+        Field(
+            "vrrp_peers",
+            "Addresses of the guests with which this one shares an address. If the firewall is enabled and would block VRRP"
+            " with them, rules that accept it are added before all others.",
+            ADDRESSES,
+            transient=True,
+        ),
+    )
+
+    def __init__(self) -> None:
+        self._guests: dict[str, Row] = {}
+        self._rows: dict[str, Row] = {}
+        self._given: dict[str, Wanted] = {}
+        # by the value of the option addresses
+        self._interfaces: dict[tuple[str, ...], str] = {}
+
+    # -- reading
+
+    def rows(self, api: Api, identity: str | None = None) -> Iterable[Row]:
+        return self.named(api, None if identity is None else [identity])
+
+    def named(self, api: Api, identities: Collection[str] | None) -> Iterable[Row]:
+        """An empty firewall only counts as an item if it is to be configured."""
+        guests = located.guests(api, identities) if identities is None or identities else {}
+        self._guests |= guests
+        found = []
+        for vmid, guest in guests.items():
+            row = guest_files.read(api, guest)
+            self._rows[vmid] = row = {**row, "vmid": vmid, "rules": rules_of(row["rules"])}
+            configured = vmid in self.stated and self.state not in ("deleted", "gathered")
+            if configured or any(row.get(one.name) not in (None, "", []) for one in self.fields):
+                found.append(row)
+        return found
+
+    # -- planning
+
+    @classmethod
+    def built_on(cls) -> set[type[Resource]]:
+        return {Guest, Alias, IpSet, SecurityGroup, Vnet}
+
+    def settle(self, api: Api, items: Sequence[Wanted]) -> Sequence[Wanted]:
+        # before they are combined with the present rules, so that the positions are those that the user knows
+        refuse([one.inside(item.where) for item in items for one in self.check({"vmid": item.key, **item.values})])
+        for item in (one for one in items if one.values.get("addresses") and one.key in self._guests):
+            if any(map(shared_addresses.filters, (item.values, self._rows[item.key]))):
+                addresses = item.values["addresses"]
+                self._interfaces[tuple(addresses)] = _interface(self._config(api, item.key), addresses)
+        self._given = {item.key: item for item in items}
+        return items
+
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        addresses, peers = (values.pop(name, None) or [] for name in ("addresses", "vrrp_peers"))
+        kept = (present or {}) if self.state == "merged" else {}
+        for name in ("aliases", "ipsets"):
+            values[name] = guest_lists.combined(kept.get(name, []), values.get(name) or [])
+        values["rules"] = reorder.combine(self.state, kept.get("rules", []), values.get("rules") or [])
+        interface = self._interfaces.get(tuple(addresses), "net0")
+        values["ipsets"] = shared_addresses.ipsets({**kept, **values}, interface, addresses)
+        values["rules"] = shared_addresses.rules({**kept, **values}, peers)
+        return {**values, **{name: values[name] or None for name in LISTS}}
+
+    def check(self, item: Item) -> Iterable[Finding]:
+        given = (rule for rule in item.get("rules") or () if rule.get("comment") != shared_addresses.COMMENT)
+        return existing.check_added(given, self._present_rules(item["vmid"]), of_guest=True)
+
+    def arrange(self, changes: Sequence[Change], present: Mapping[str, Present]) -> Sequence[Change]:
+        """A change that is planned again has to be combined with the lists that exist then."""
+        return [replace(one, wanted=self._given.get(one.key, one.wanted)) for one in changes]
+
+    def references(self, item: Item) -> Iterator[Reference]:
+        if "vmid" in item:
+            yield Reference("vmid", Guest, str(item["vmid"]))
+        for index, rule in enumerate(item.get("rules") or ()):
+            if rule.get("type") == "group":
+                yield Reference(f"rules[{index}].action", SecurityGroup, rule["action"])
+        for where, text in guest_lists.addresses(item):
+            if (reference := rules.address_reference(text)) and not guest_lists.is_own(text, item):
+                yield Reference(where, _NAMED[reference[0]], reference[1])
+
+    def named_anew(self, change: Change) -> Item:
+        """With the names of all aliases and IP sets of the guest. Of what exists, only what loses one of them counts."""
+        if change.action == "delete":
+            return {}
+        before, after = outcome(self, change)
+
+        def orphaned(text: str) -> bool:
+            return guest_lists.is_own(text, before) and not guest_lists.is_own(text, after)
+
+        intact = [
+            rule
+            for rule in before.get("rules", ())
+            if not any(orphaned(rule.get(one, "")) for one in ("source", "dest"))
+        ]
+        known = {place for place, text in guest_lists.addresses({"ipsets": before.get("ipsets")}) if not orphaned(text)}
+        ipsets = [
+            {**one, "members": [m for m in one.get("members", ()) if guest_lists.place(one, m) not in known]}
+            for one in after.get("ipsets", ())
+        ]
+        new = existing.added(change.goal.values.get("rules") or (), intact)
+        head = {} if change.present else self.head(change.key, None)
+        return {**head, "aliases": after.get("aliases"), "ipsets": ipsets, "rules": new}
+
+    def problems(self, api: Api, changes: Sequence[Change]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        planned = api.expected(Guest)
+        for change in changes:
+            item = self.named_anew(change)
+            for where, text in guest_lists.addresses(item):
+                if "guest/" in text and (name := guest_lists.named(text)) and not guest_lists.is_own(text, item):
+                    own = guest_lists.by_name(item[guest_lists.OPTIONS[name[0]]])
+                    problem = missing(_NAMED[name[0]].name, name[1], own)
+                    # a clone gets those of its source
+                    yield change.finding(where, problem, "List it for this guest", pending=not change.present)
+            if change.to_set.get("enable") and change.present and change.key not in planned:
+                yield from self._without_effect(api, change)
+
+    def _without_effect(self, api: Api, change: Change) -> Iterator[Finding]:
+        if located.offline(api, [self._guests[change.key]]):
+            return
+        interfaces = [
+            str(text) for name, text in self._config(api, change.key).items() if re.fullmatch(r"net\d+", name)
+        ]
+        if interfaces and not any("firewall=1" in text.split(",") for text in interfaces):
+            problem = f"no effect, because no interface of {located.title(self._guests[change.key])} uses the firewall"
+            yield change.finding("enable", problem, "Set firewall: true in its networks", warning=True)
+
+    def _config(self, api: Api, vmid: str) -> Row:
+        config: Row = api.get(f"{located.path(self._guests[vmid])}/config")
+        return config
+
+    def _present_rules(self, vmid: str) -> Sequence[Rule]:
+        found: Sequence[Rule] = self._rows.get(vmid, {}).get("rules", ())
+        return found
+
+    # -- writing
+
+    def write(self, api: Api, change: Change, form: dict[str, Any]) -> None:
+        if change.present is None:
+            raise ProxmoxError("the guest no longer exists.")
+        before, after = ({**one, "vmid": change.key} for one in outcome(self, change))
+        guest_files.write(api, guest_files.path(self._guests[change.key]), change.present.raw, before, after)
+
+
+def _interface(config: Row, addresses: Collection[str]) -> str:
+    """A container has its addresses in netN, a VM with cloud-init in ipconfigN."""
+    numbers = sorted(int(name[3:]) for name in config if re.fullmatch(r"net\d+", name))
+    for number in numbers:
+        text = f"{config[f'net{number}']},{config.get(f'ipconfig{number}', '')}".lower()
+        if not set(re.findall(r"\bip6?=([^/,]+)", text)).isdisjoint(addresses):
+            return f"net{number}"
+    return f"net{min(numbers, default=0)}"
