@@ -2372,6 +2372,7 @@
       the nodes' own network only reach port 22
 - name: mistakes in the firewalls of guests
   set:
+    pve.pve_guest_defaults: {storage: local}
     pve.pve_firewall_groups: [{group: web}]
     pve.pve_guest_state: overridden
     pve.pve_guests:
@@ -2386,13 +2387,39 @@
     pve.pve_guest_firewalls:
       - {vmid: 111}
       - {vmid: 112, ipsets: [{name: ipfilter-net0, members: [{cidr: 192.0.2.300}]}]}
-  errors: [x]
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_guest_firewalls[112].ipsets[0].members[0].cidr: expected an address, a network or an alias,
+      found '192.0.2.300'
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.enabled: unknown key (did you mean `enable`?)
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.policy_in: expected one of ACCEPT, DROP, REJECT, found ''
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.rules[1].iface: expected an interface of the guest, such as net0, found
+      'eth0'
+    - >-
+      pve1, pve2, pve3: pve_guests[db].firewall: 111 is also in pve_guest_firewalls. Remove one of them. firewall: null
+      cancels that of pve_guest_defaults
+    - >-
+      pve1, pve2, pve3: pve_guest_firewalls[112]: this guest is not listed, so pve_guest_state: overridden removes it.
+      List the guest, or remove its firewall from the inventory
+  warnings:
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.rules[2].action: no security group `wbe` (did you mean `web`?).
+      pve_firewall_groups does not list it, so it must exist already
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.rules[0].macro: no macro `HTPS` (did you mean `HTTPS`?)
 - name: a firewall of a guest that is no dictionary
   set:
     pve.pve_guests:
       - {name: web, kind: vm, vmid: 110, firewall: true}
       - {name: db, kind: vm, vmid: 111, firewall: {vmid: 110}}
-  errors: [x]
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall: expected a dictionary such as {enable: true}, found true
+    - >-
+      pve1, pve2, pve3: pve_guests[db].firewall.vmid: not valid here, because the firewall belongs to this guest
 - name: options of the firewall that there are not
   set:
     pve.pve_firewall_options: {enabled: true, policy_forward: REJECT, log_ratelimit: {rat: 1/second}}

@@ -251,7 +251,7 @@ def read(name: str = CLUSTER, cluster: Config | None = None, env: str = "host") 
             alias = _parse_alias(line)
             config.aliases[alias.get("name", "").lower()] = alias
         elif section == "ipset":
-            config.ipset[key].append(_parse_member(line))
+            config.ipset[key].append(_parse_member(line, visible(cluster or config, config)))
         elif section in ("rules", "group"):
             into = config.rules if section == "rules" else config.groups[key]
             into.append(parse_rule(line, visible(cluster or config, config), "group" if section == "group" else env))
@@ -286,9 +286,11 @@ def _parse_alias(line: str) -> dict[str, Any]:
     return {**alias, **({"comment": comment} if comment else {})}
 
 
-def _parse_member(line: str) -> dict[str, Any]:
+def _parse_member(line: str, known: Config) -> dict[str, Any]:
     text, comment = _comment(line)
     entry: dict[str, Any] = {"cidr": short(text.lstrip("! "))}
+    if (alias := re.fullmatch(rf"(?:dc/|guest/)?({NAME})", entry["cidr"])) and alias[1].lower() not in known.aliases:
+        entry["errors"] = {"cidr": f"no such alias '{alias[1]}'"}
     entry |= {"nomatch": 1} if text.startswith("!") else {}
     return {**entry, **({"comment": comment} if comment else {})}
 
@@ -447,8 +449,8 @@ def _ports(rule: Rule) -> Iterable[tuple[str, str]]:
             yield name, str(error)
         if not proto:
             yield "proto", f"missing property - '{name}' requires this property"
-        elif proto not in PORTS and not icmp:
-            yield name, f"protocol '{proto}' does not support ports"
+        if proto not in PORTS and not icmp:
+            yield name, f"protocol '{proto or ''}' does not support ports"
     if rule.get("icmp-type"):
         if proto not in ICMP:
             yield "proto", "missing property - 'icmp-type' requires this property"

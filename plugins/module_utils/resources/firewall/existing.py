@@ -27,15 +27,17 @@ def errors(row: Row) -> list[str]:
 def fault(row: Row, **place: bool) -> str | None:
     """Why a rule of the API cannot be in an inventory. One that only names something missing can: that may come back."""
     if found := [text for text in errors(row) if not text.startswith("no such ")]:
-        return f"Proxmox ignores it: {found[0]}"
+        return f"Proxmox ignores it: {'; '.join(found)}"
     return next(map(str, rules.check(rules.read_rule(row), **place)), None)
 
 
-def as_written(listed: Iterable[Rule]) -> list[Rule]:
-    """Without the port 0, which Proxmox reads from a file but does not write (format_rules in PVE/Firewall.pm)."""
-    return [
-        {name: rule[name] for name in rule if name not in ("dport", "sport") or rule[name] != "0"} for rule in listed
-    ]
+def as_written(listed: Iterable[Rule], *, inside_group: bool) -> list[Rule]:
+    """Without what Proxmox reads from a file but does not write (format_rules in PVE/Firewall.pm)."""
+
+    def lost(name: str, value: object) -> bool:
+        return (name in ("dport", "sport") and value == "0") or (name == "iface" and inside_group)
+
+    return [{name: value for name, value in rule.items() if not lost(name, value)} for rule in listed]
 
 
 def added(given: Iterable[Rule], now: Iterable[Rule]) -> list[Rule]:

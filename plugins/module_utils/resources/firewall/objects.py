@@ -13,6 +13,7 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from ...core.errors import ApiError, ConnectionLost, ProxmoxError
@@ -48,9 +49,10 @@ class Moved(ProxmoxError):
 
 def write_rules(api: Any, path: str, goal: Sequence[Rule]) -> None:
     """Changes a list of rules step by step; before each call, the list has to be the expected one."""
-    for step in steps(existing.as_written(rules_of(api.get(path))), existing.as_written(goal)):
+    written = partial(existing.as_written, inside_group=path.startswith(SecurityGroup.path))
+    for step in steps(written(rules_of(api.get(path))), written(goal)):
         rows = api.get(path)
-        if tuple(existing.as_written(rules_of(rows))) != step.before:
+        if tuple(written(rules_of(rows))) != step.before:
             raise Moved("The firewall rules were changed by someone else at the same time.", hint="Run this again.")
         digest = {"digest": rows[0]["digest"]} if rows else {}
         values = {name.replace("_", "-"): value for name, value in step.values.items() if value is not None}

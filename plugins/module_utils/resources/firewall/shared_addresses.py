@@ -19,7 +19,7 @@ from ...core.findings import expected
 from ...core.kinds import SET, Kind
 from ...core.resource import Item
 from .guest_lists import Entry, by_name, combined
-from .members import Member
+from .members import Member, Row
 from .reachability import inside
 from .rules import Rule
 
@@ -40,7 +40,7 @@ def _read_addresses(given: object) -> list[str] | None:
 ADDRESSES = Kind("addresses", _read_addresses, SET.write, SET.option)
 
 
-def filters(item: Item) -> bool:
+def filters(item: Row) -> bool:
     """Whether any interface has an IP filter."""
     return bool(item.get("ipfilter")) or any(name.startswith(_FILTER) for name in by_name(item.get("ipsets")))
 

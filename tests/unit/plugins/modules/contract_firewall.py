@@ -28,7 +28,8 @@ CASES = {
             {"vmid": "120", "ipfilter": True, "ipsets": [{"name": "ipfilter-net1"}]},
         ],
         changed={"vmid": "110", "policy_in": "ACCEPT", "rules": [{"type": "out", "action": "DROP", "dest": "ceph"}]},
-        dropped=["enable", "policy_in", "dhcp", "aliases", "ipsets", "rules"],
+        given=["enable"],
+        dropped=["policy_in", "dhcp", "aliases", "ipsets", "rules"],
         identity=["vmid"],
         files={
             "firewall/cluster.fw": ALIASES,

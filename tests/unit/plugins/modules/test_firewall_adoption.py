@@ -60,7 +60,8 @@ def test_rules_that_proxmox_ignores_are_named_and_stay(site, place):
     variables, notes = site.adopt()
     assert [one.get("macro") for one in rules(variables)] == ["SSH", None]
     assert [note.partition("rule ")[2] for note in notes] == [
-        "0 (in DROP dport=23): Proxmox ignores it: missing property - 'dport' requires this property",
+        "0 (in DROP dport=23): Proxmox ignores it: protocol '' does not support ports;"
+        " missing property - 'dport' requires this property",
         "1 (in ACCEPT SSH source=+gone) names: no such ipset 'gone'. It is listed, but Proxmox ignores it",
         "2 (in ACCEPT Gopher): Proxmox ignores it: unknown macro 'Gopher'",
     ]
@@ -81,6 +82,15 @@ def test_port_0_is_named_and_not_duplicated(site, place):
     assert [method for method, _path, _form in site.converge(options(variables))] == ["POST", "PUT"]
 
 
+def test_interface_that_proxmox_drops_from_a_group_does_not_stop_an_edit(site):
+    site.write(CLUSTER, "[group web]\nIN DROP -i vmbr0\n")
+    variables, (note,) = site.adopt()
+    assert "parameter -i not allowed" in note
+    variables["pve_firewall_groups"][0]["rules"] = [WEB]
+    assert not site.batch(options(variables))["failed"]
+    assert [(method, form["macro"]) for method, _path, form in site.writes] == [("POST", "Web")]
+
+
 @pytest.mark.parametrize("file", [CLUSTER, GUEST])
 def test_members_that_cannot_be_listed_are_named_and_stay(site, file):
     site.write(file, "[IPSET lan]\n0.0.0.0/0\n192.0.2.0/24\n192.0.2.1/24\ngone\n")
@@ -90,6 +100,7 @@ def test_members_that_cannot_be_listed_are_named_and_stay(site, file):
     assert [note.partition("member ")[2] for note in notes] == [
         "0.0.0.0/0: 0.0.0.0/0 is not allowed in an IP set",
         "192.0.2.1/24: it repeats 192.0.2.0/24",
+        "gone names: no such alias 'gone'. It is listed, but Proxmox ignores it",
     ]
     ipset["members"][0] = {"cidr": "198.51.100.1"}
     assert site.converge(options(variables)) == [
