@@ -99,6 +99,21 @@ def test_images_and_guests_in_one_run(cluster: rig.Rig, server: FileServer, tmp_
     assert "changed=0" in recap(play(cluster, tmp_path, **variables))
 
 
+def test_firewall_of_a_new_guest_on_another_node(cluster: rig.Rig, tmp_path: Path) -> None:
+    firewall = {"enable": "yes", "rules": [{"type": "in", "action": "ACCEPT", "proto": "tcp", "dport": 443}]}
+    guest = {"name": "walled", "kind": "vm", "vmid": 130, "node": "pve2", "storage": "local", "running": False}
+    variables = {
+        "pve_guests": [{**guest, "disk": "1G", "firewall": firewall}],
+        "pve_guest_vms": [{"vmid": 131, "state": "absent"}],
+        "pve_guest_firewalls": [{"vmid": 131, "enable": True}],
+    }
+    assert "changed=1" in recap(play(cluster, tmp_path, **variables))
+    assert "firewall=1" in (cluster.pve / "nodes/pve2/qemu-server/130.conf").read_text()
+    assert [file.name for file in (cluster.pve / "firewall").iterdir()] == ["130.fw"]
+    text = (cluster.pve / "firewall/130.fw").read_text()
+    assert text == "[OPTIONS]\n\nenable: 1\n\n[RULES]\n\nIN ACCEPT -p tcp -dport 443\n\n"
+
+
 def test_downloads_of_a_killed_run(cluster: rig.Rig, server: FileServer, tmp_path: Path) -> None:
     """They go on, and the next run waits for them."""
     image = {"name": "slow.iso", "storage": "local", "url": f"{server.url}/slow.iso"}

@@ -2774,8 +2774,9 @@
     - >-
       pve1, pve2, pve3: pve_guests[a].adress: unknown key (did you mean `address`?)
     - >-
-      pve1, pve2, pve3: pve_guests[a].iso: unknown key. Valid keys: address, bridge, disk, gateway, image, kind, mounts,
-      name, network, packages, preset, ssh_keys, storage, vlan, and the options of the module container
+      pve1, pve2, pve3: pve_guests[a].iso: unknown key. Valid keys: address, address6, bridge, disk, firewall, gateway,
+      gateway6, image, kind, locale, mounts, name, network, packages, preset, ssh_keys, storage, vlan, and the options
+      of the module container
     - >-
       pve1, pve2, pve3: pve_guests[b].disks: expected volumes by slot, such as {scsi1: 100G}, found ['100G']
     - >-

@@ -9,9 +9,12 @@ Proxmox reads more from its files than its API accepts (generic_fw_config_parser
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ..api.connection import Api
+from ..core.errors import ApiError
 from ..core.findings import Invalid
 from ..core.resource import Item, Resource
 from ..resources.firewall import existing, members, reachability, rules
@@ -76,6 +79,15 @@ def _of_aliases(rows: Iterable[Row]) -> Iterator[str]:
             read_alias(row)
         except Invalid as error:
             yield f"alias {row['name']}: {error}" if "name" in row else f"aliases: {NAMELESS}"
+
+
+def of_vnets(api: Api, vnets: Iterable[Row]) -> Iterator[str]:
+    """A note for each VNet with a firewall (PVE/API2/Firewall/Vnet.pm). Proxmox refuses to read that of a pending one."""
+    for name in (one["vnet"] for one in vnets):
+        path = f"/cluster/sdn/vnets/{name}/firewall"
+        with contextlib.suppress(ApiError):
+            if api.get(f"{path}/options").keys() - _RECORDS or api.get(f"{path}/rules"):
+                yield f"pve_sdn_vnets: the firewall of VNet '{name}': this collection does not manage it"
 
 
 def only_local(variables: Mapping[str, Any]) -> bool:

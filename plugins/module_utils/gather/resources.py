@@ -108,6 +108,7 @@ def _secret(resource: Resource, one: Present, option: str, index: int) -> dict[s
 def cluster(api: Any, found: Found) -> Found:
     """All that there is once in a cluster, but Ceph."""
     read(api, "cluster", found)
+    found.notes += firewall.of_vnets(api, found.variables.get("pve_sdn_vnets", ()))
     if firewall.only_local(found.variables):
         found.add("pve_firewall_local_network_suffices", True)
     options = found.variables.get("pve_datacenter_options", {})

@@ -131,7 +131,8 @@ def files(groups: Mapping[str, Sequence[Machine]]) -> dict[str, str]:
     found = [_group(name, machines, names, own) for name, machines in groups.items() if machines]
     made = {"hosts.yml": _hosts({machine.name: machine for some in groups.values() for machine in some}, found)}
     for group in found:
-        for phase, values in _phases(group.values).items():
+        noted: dict[str, dict[str, Any]] = {_phase(note.partition(":")[0]): {} for note in group.notes}
+        for phase, values in (noted | _phases(group.values)).items():
             about = [note for note in group.notes if _phase(note.partition(":")[0]) == phase]
             made[f"group_vars/{group.name}/{phase}.yml"] = _file(values, about)
         if group.secrets:

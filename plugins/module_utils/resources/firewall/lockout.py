@@ -23,6 +23,7 @@ from typing import Any
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...core.resource import Resource
+from .members import usable
 from .reachability import API, SSH, Firewall, Node, newly_locked_out
 from .rules import Rule, read_rule, tidy
 
@@ -70,7 +71,7 @@ def read(api: Any, on: bool, policy: str) -> Firewall:
     groups = {
         row["group"]: rules_of(api.get(f"{CLUSTER}/groups/{row['group']}")) for row in api.get(f"{CLUSTER}/groups")
     }
-    ipsets = {row["name"]: api.get(f"{CLUSTER}/ipset/{row['name']}") for row in api.get(f"{CLUSTER}/ipset")}
+    ipsets = {row["name"]: usable(api.get(f"{CLUSTER}/ipset/{row['name']}")) for row in api.get(f"{CLUSTER}/ipset")}
     aliases = {str(row["name"]).lower(): row["cidr"] for row in api.get(f"{CLUSTER}/aliases") if "name" in row}
     rules = rules_of(api.get(f"{CLUSTER}/rules"))
     return Firewall(on, policy, rules, groups, ipsets, aliases, list(_nodes(api)))

@@ -21,7 +21,7 @@ from ...core.resource import Item
 from .guest_lists import Entry, by_name, combined
 from .members import Member, Row
 from .reachability import inside
-from .rules import Rule
+from .rules import Rule, key, tidy
 
 COMMENT = "VRRP for shared addresses"
 _FILTER = "ipfilter-"
@@ -69,9 +69,13 @@ def _decided(members: Iterable[Member], address: str) -> bool:
 
 
 def rules(item: Item, peers: Sequence[str]) -> list[Rule]:
-    """The rules, after those for VRRP that an enabled firewall lacks."""
+    """The rules, after those for VRRP that an enabled firewall needs. Those of an earlier run move back to the front."""
     now = item.get("rules") or []
-    return [*_missing(now, peers, item.get("policy_out") or "ACCEPT"), *now] if item.get("enable") else now
+    others = [rule for rule in now if rule.get("comment") != COMMENT]
+    needed = list(_missing(others, peers, item.get("policy_out") or "ACCEPT")) if item.get("enable") else []
+    earlier = {key(rule): rule for rule in now if rule.get("comment") == COMMENT}
+    front = [tidy({**earlier.get(key(rule), rule), "enable": True}) for rule in needed]
+    return [*front, *(rule for rule in now if rule in others or key(rule) not in map(key, front))]
 
 
 def _missing(now: Sequence[Rule], peers: Sequence[str], policy_out: str) -> Iterator[Rule]:

@@ -519,3 +519,20 @@ for _table in (
 
 for _path, _env in _GUESTS.items():
     _Rules(f"{_path}/rules", _env, functools.partial(_guest_rules, _env), _edit_guest).declare()
+
+
+# -- VNets: read only
+
+
+def _vnet(params: dict[str, Any]) -> Config:
+    return firewall.read(f"sdn/firewall/{params['vnet']}.fw", firewall.read())
+
+
+@endpoint("GET", "/cluster/sdn/vnets/{vnet}/firewall/options")
+def vnet_options(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
+    return _get_options(_vnet(params).options)
+
+
+@endpoint("GET", "/cluster/sdn/vnets/{vnet}/firewall/rules")
+def vnet_rules(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
+    return [{**row, "pos": index} for index, row in enumerate(firewall.with_digest(_vnet(params).rules)[0])]

@@ -51,7 +51,7 @@ class Site(Node):
             key: one for key, one in test_inventory.read(self.inventory, "pve1", {}).items() if "firewall" in key
         }
         assert self.converge(options(variables)) == []
-        return variables, [one["text"] for one in found["notes"] if "firewall" in one["text"].partition(":")[0]]
+        return variables, [one["text"] for one in found["notes"] if "firewall" in one["text"]]
 
 
 def options(variables, state="merged"):

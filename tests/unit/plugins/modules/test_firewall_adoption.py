@@ -34,9 +34,9 @@ def test_enabled_firewall_is_valid_as_gathered(site, more, local):
 
 
 def test_lockout_is_still_refused_after_gathering(site):
-    """The rule without a protocol is no way in, because Proxmox ignores it."""
+    """The member and the rule without a protocol are no way in, because Proxmox ignores them."""
     site.peers = {"198.51.100.7"}
-    site.write(CLUSTER, f"{ON}[RULES]\nIN ACCEPT -dport 22\nIN SSH(ACCEPT)\n")
+    site.write(CLUSTER, f"{ON}[IPSET management]\n0.0.0.0/0\n[RULES]\nIN ACCEPT -dport 22\nIN SSH(ACCEPT)\n")
     variables, _notes = site.adopt()
     assert variables[LOCAL]
     variables["pve_firewall_rules"][0]["enable"] = False
@@ -144,3 +144,16 @@ def test_gathered_rules_of_the_module_can_be_given_back(site):
     assert site.converge({"firewall_rule": {"config": [WEB, *found], "state": "overridden"}}) == [
         ("POST", "rules", {**WEB, "enable": "1"})
     ]
+
+
+def test_note_is_written_although_nothing_is_left_of_the_firewall(site):
+    site.write(CLUSTER, "[RULES]\nIN DROP -dport 23\n")
+    assert site.adopt()[0] == {}
+    assert "# Not included: pve_firewall_rules: rule 0" in (site.inventory / "group_vars/pve/firewall.yml").read_text()
+
+
+def test_firewall_of_a_vnet_is_named(site):
+    site.write("sdn/zones.cfg", "simple: lab\n")
+    site.write("sdn/vnets.cfg", "vnet: open\n\tzone lab\n\nvnet: walled\n\tzone lab\n")
+    site.write("sdn/firewall/walled.fw", "[RULES]\nFORWARD DROP\n")
+    assert site.adopt()[1] == ["pve_sdn_vnets: the firewall of VNet 'walled': this collection does not manage it"]

@@ -13,6 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.guest_
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.firewall_site import Site
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import APP, ERP, NETWORKS, WEB
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_planned_changes import planned
 
 SSH = {"type": "in", "action": "ACCEPT", "macro": "SSH"}
 EXISTING = """\
@@ -197,6 +198,18 @@ def test_shared_address_adds_only_what_is_missing(site, existing, writes):
     assert apply(site, {"vmid": 200, "addresses": ["192.0.2.53"], "vrrp_peers": ["192.0.2.52"]}) == writes
 
 
+def test_vrrp_stays_in_front_of_a_new_group(site):
+    site.write("firewall/cluster.fw", "[group closed]\nIN DROP\n")
+    item = {"enable": True, "vrrp_peers": ["192.0.2.52"]}
+    apply(site, item)
+    assert apply(site, {**item, "rules": [{"type": "group", "action": "closed"}]}) == [
+        ("POST", "rules", {"type": "group", "action": "closed", "enable": "0"}),
+        ("PUT", "rules/0", {"moveto": "2"}),
+        ("PUT", "rules/1", {"enable": "1"}),
+    ]
+    assert apply(site, item, "replaced") == [("DELETE", "rules/1", {})]
+
+
 def test_listed_firewall_of_a_pair_gets_both_ip_versions():
     pair = [{**one, "address": f"192.0.2.{n}", "address6": f"2001:db8::{n}/64"} for n, one in enumerate((WEB, APP), 1)]
     pairs = [{"name": one, "address": one, "guests": ["web", "app"]} for one in ("192.0.2.9", "2001:db8::9")]
@@ -206,6 +219,16 @@ def test_listed_firewall_of_a_pair_gets_both_ip_versions():
             "addresses": ["192.0.2.2", "2001:db8::2", "192.0.2.9", "2001:db8::9"],
             "vrrp_peers": ["192.0.2.1", "2001:db8::1"],
         }
+    ]
+
+
+def test_plan_has_the_firewall_of_a_new_guest(site, monkeypatch):
+    new = {"name": "new", "kind": "vm", "vmid": 130, "storage": "tank", "firewall": {"enable": True}}
+    step = {"step": "resources", "modules": entries(new, {**APP, "firewall": {"radv": True}})}
+    assert [line for _step, _kind, line in planned(site, monkeypatch, step)] == [
+        "create vm 130",
+        "create guest_firewall 130",
+        "update guest_firewall 300: radv",
     ]
 
 
