@@ -2370,6 +2370,56 @@
     - >-
       pve1, pve2, pve3: pve_firewall_options.enable: no rule accepts TCP 2222 (ansible_port). The IP set management and
       the nodes' own network only reach port 22
+- name: mistakes in the firewalls of guests
+  set:
+    pve.pve_guest_defaults: {storage: local}
+    pve.pve_firewall_groups: [{group: web}]
+    pve.pve_guest_state: overridden
+    pve.pve_guests:
+      - name: web
+        kind: vm
+        vmid: 110
+        firewall:
+          enabled: true
+          policy_in: ""
+          rules: [{type: in, action: ACCEPT, macro: HTPS}, {type: in, action: ACCEPT, iface: eth0}, {type: group, action: wbe}]
+      - {name: db, kind: vm, vmid: 111, firewall: {enable: "yes"}}
+    pve.pve_guest_firewalls:
+      - {vmid: 111}
+      - {vmid: 112, ipsets: [{name: ipfilter-net0, members: [{cidr: 192.0.2.300}]}]}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_guest_firewalls[112].ipsets[0].members[0].cidr: expected an address, a network or an alias,
+      found '192.0.2.300'
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.enabled: unknown key (did you mean `enable`?)
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.policy_in: expected one of ACCEPT, DROP, REJECT, found ''
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.rules[1].iface: expected an interface of the guest, such as net0, found
+      'eth0'
+    - >-
+      pve1, pve2, pve3: pve_guests[db].firewall: 111 is also in pve_guest_firewalls. Remove one of them. firewall: null
+      cancels that of pve_guest_defaults
+    - >-
+      pve1, pve2, pve3: pve_guest_firewalls[112]: this guest is not listed, so pve_guest_state: overridden removes it.
+      List the guest, or remove its firewall from the inventory
+  warnings:
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.rules[2].action: no security group `wbe` (did you mean `web`?).
+      pve_firewall_groups does not list it, so it must exist already
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall.rules[0].macro: no macro `HTPS` (did you mean `HTTPS`?)
+- name: a firewall of a guest that is no dictionary
+  set:
+    pve.pve_guests:
+      - {name: web, kind: vm, vmid: 110, firewall: true}
+      - {name: db, kind: vm, vmid: 111, firewall: {vmid: 110}}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_guests[web].firewall: expected a dictionary such as {enable: true}, found true
+    - >-
+      pve1, pve2, pve3: pve_guests[db].firewall.vmid: not valid here, because the firewall belongs to this guest
 - name: options of the firewall that there are not
   set:
     pve.pve_firewall_options: {enabled: true, policy_forward: REJECT, log_ratelimit: {rat: 1/second}}
@@ -2724,8 +2774,9 @@
     - >-
       pve1, pve2, pve3: pve_guests[a].adress: unknown key (did you mean `address`?)
     - >-
-      pve1, pve2, pve3: pve_guests[a].iso: unknown key. Valid keys: address, bridge, disk, gateway, image, kind, mounts,
-      name, network, packages, preset, ssh_keys, storage, vlan, and the options of the module container
+      pve1, pve2, pve3: pve_guests[a].iso: unknown key. Valid keys: address, address6, bridge, disk, firewall, gateway,
+      gateway6, image, kind, locale, mounts, name, network, packages, preset, ssh_keys, storage, vlan, and the options
+      of the module container
     - >-
       pve1, pve2, pve3: pve_guests[b].disks: expected volumes by slot, such as {scsi1: 100G}, found ['100G']
     - >-
