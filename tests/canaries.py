@@ -141,6 +141,13 @@ CALLS = [
         "datacenter_options", {"http_proxy": f"http://u:{canary('proxy', '')}@proxy.example.org:3128", "keyboard": "de"}
     ),
     Call(
+        "sdn",
+        extra={
+            "ipams": [{"ipam": "netbox", "type": "netbox", "url": "http://127.0.0.1:1/api", "token": canary("ipam")}],
+            "dns": [{"dns": "pdns", "type": "powerdns", "url": "http://127.0.0.1:1/api", "key": canary("dns")}],
+        },
+    ),
+    Call(
         "metric_server",
         [
             {
@@ -345,7 +352,7 @@ def _together(where: str, *, refused: bool = False) -> Call:
     parts = {
         call.module: call.arguments
         for call in CALLS
-        if call.where == where and call.config is not None and call.refused == refused
+        if call.where == where and (call.config is not None or call.module == "sdn") and call.refused == refused
     }
     return Call("resources", parts, where=where, refused=refused)
 
@@ -355,7 +362,7 @@ def _planned() -> Call:
     known = [
         call
         for call in CALLS
-        if call.config is not None or call.module in ("ceph_rgw", "certificate", "cluster", "subscription")
+        if call.config is not None or call.module in ("ceph_rgw", "certificate", "cluster", "sdn", "subscription")
     ]
     steps = [{"step": call.module, "modules": {call.module: call.arguments}} for call in known]
     return Call("planned_changes", extra={"steps": steps}, where="node")

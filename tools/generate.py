@@ -234,7 +234,8 @@ def documentation(resources: Sequence[Any], runner: Any) -> str:
     allow = {"allow_remove": ALLOW_REMOVE} if first.guarded else {}
     plural = first.plural if len(resources) == 1 else first.together
     single = ["There is only one, so O(config) is a dict. O(state=deleted) unsets everything and needs no O(config)."]
-    notes = [*first.notes, *(single if first.single and not first.listed else []), *release(first)]
+    notes = [*first.notes, *(single if first.single and not first.listed else [])]
+    notes += release(first) if len(resources) == 1 else []
     where = f" on {first.product}" if first.part == "backup_server" else ""
     return dump(
         {

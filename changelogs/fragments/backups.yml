@@ -17,6 +17,9 @@ security_fixes:
     pbs_user - removes the ACL entries of a removed user. A new user of that name inherited them.
 bugfixes:
   - >-
+    backup_job - manages and gathers the jobs in ``vzdump.cron``, under lasting names. The first change of such a job moves it
+    to ``jobs.cfg``.
+  - >-
     pbs_datastore - refuses to remove a datastore in use, and to reuse an S3 bucket over local chunks, which the server
     would erase.
   - >-

@@ -22,6 +22,8 @@ notes:
   - Defaults come from C(/etc/vzdump.conf) on the node.
   - O(config[].all), O(config[].pool) and O(config[].vmid) select guests in different ways. Setting one unsets the others.
   - The filter P(baremetal.proxmox.backup_stagger#filter) spreads a list of jobs over a time window.
+  - Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which
+    O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.
 options:
   config:
     description: List of backup jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

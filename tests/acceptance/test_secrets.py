@@ -46,6 +46,7 @@ OTHERWISE = {
     "planned_changes": "test_modules_of_a_node",
     "resources": "test_modules_of_a_node, and every run of site.yml",
     "container": "tests/conformance/test_secrets.py",
+    "sdn": "tests/conformance/test_secrets.py",
     "vm": "tests/conformance/test_secrets.py",
     "ceph_config": "test_modules_of_a_node",
     "ceph_rgw": "test_modules_of_a_node",

@@ -15,6 +15,9 @@ from test_access_role import recap
 
 ROOT = Path(__file__).resolve().parents[2]
 LISTS: dict[str, Any] = {
+    "pve_sdn_ipams": [{"ipam": "netbox", "type": "netbox", "url": "http://127.0.0.1:1/api", "token": "hush"}],
+    "pve_sdn_fabrics": [{"id": "mesh", "protocol": "ospf", "ip_prefix": "10.15.15.0/24", "area": 0}],
+    "pve_sdn_fabric_nodes": [{"fabric_id": "mesh", "node_id": "pve1", "ip": "10.15.15.1", "interfaces": ["eno2"]}],
     "pve_sdn_controllers": [
         {"controller": "core", "type": "evpn", "asn": 65000, "peers": ["192.0.2.11", "192.0.2.12"]}
     ],
@@ -85,6 +88,8 @@ def test_first_in_check_mode_and_then_twice(node: rig.Rig, tmp_path: Path) -> No
         "vnets": ["far", "lab", "web"],
         "subnets": ["inner-10.50.0.0-24"],
     }
+    assert "ospf_node: mesh_pve1\n\tinterfaces name=eno2\n" in (node.pve / "sdn/fabrics.cfg").read_text()
+    assert "netbox: netbox\n" in (node.pve / "sdn/ipams.cfg").read_text()
     interfaces = (node.root("pve1") / "etc/network/interfaces.d/sdn").read_text()
     assert "iface lab\n\taddress 10.50.0.1/24\n\tbridge_ports none\n" in interfaces
     assert "iface web\n\tbridge_ports vmbr0.30\n" in interfaces

@@ -44,6 +44,8 @@ HOLD_THEM = {
     "pve/priv/ceph/away.keyring": "the pool is opened with it",
     "pve/priv/ceph/files.secret": "the file system is mounted with it",
     "pve/domains.cfg": "client-key and tfa are settings of the realm (PVE/Auth/OpenId.pm)",
+    "pve/sdn/ipams.cfg": "token is a setting of the plugin (PVE/Network/SDN/Ipams/PhpIpamPlugin.pm)",
+    "pve/sdn/dns.cfg": "key is a setting of the plugin (PVE/Network/SDN/Dns/PowerdnsPlugin.pm)",
     "pve/user.cfg": "keys is a setting of the user",
     "pve/datacenter.cfg": "http_proxy is a setting of the datacenter",
     "pve/status.cfg": "otel-headers is a setting of the server",

@@ -1815,6 +1815,43 @@
 
 # ---- software-defined networks
 
+- name: fabrics and plugins that are no good
+  set:
+    pve.pve_host_packages: [frr, frr-pythontools]
+    pve.pve_sdn_state: overridden
+    pve.pve_sdn_ipams: [{ipam: netbox, type: netbox, url: netbox.example.org, token: [hush-hush]}]
+    pve.pve_sdn_dns: [{dns: pdns, type: powerdns, url: "https://ns.example.org", kye: hush-hush}]
+    pve.pve_sdn_fabrics: [{id: mesh, protocol: openfabric, ip_prefix: 10.15.15.0/24}]
+    pve.pve_sdn_fabric_nodes:
+      - {fabric_id: mesh, node_id: pve1, ip: 10.15.16.1}
+      - {fabric_id: mesh, node_id: pve4, ip: 10.15.15.4}
+      - {fabric_id: mush, node_id: pve2}
+      - {fabric_id: mesh, node_id: pve3, ip: "", interfaces: ens19}
+    pve.pve_sdn_zones: [{zone: tunnel, type: vxlan, fabric: other, ipam: netbix, dns: bind}]
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_sdn_dns[pdns].kye: unknown key (did you mean `key`?)
+    - >-
+      pve1, pve2, pve3: pve_sdn_ipams[netbox].token: expected a string, found a list
+    - >-
+      pve1, pve2, pve3: pve_sdn_ipams[netbox].url: expected a URL that begins with http:// or https://, found
+      'netbox.example.org'
+    - >-
+      pve1, pve2, pve3: pve_sdn_zones[tunnel].ipam: no IPAM plugin `netbix` (did you mean `netbox`?)
+    - >-
+      pve1, pve2, pve3: pve_sdn_zones[tunnel].dns: no DNS plugin `bind`
+    - >-
+      pve1, pve2, pve3: pve_sdn_zones[tunnel].fabric: no fabric `other`
+    - >-
+      pve1, pve2, pve3: pve_sdn_fabric_nodes[mesh pve3].interfaces: expected a list, found a string
+    - >-
+      pve1, pve2, pve3: pve_sdn_fabric_nodes[mesh pve3].ip: expected an IP address, found ''
+    - >-
+      pve1, pve2, pve3: pve_sdn_fabric_nodes[mesh pve4].node_id: no node `pve4` (did you mean `pve3`?)
+    - >-
+      pve1, pve2, pve3: pve_sdn_fabric_nodes[mush pve2].fabric_id: no fabric `mush` (did you mean `mesh`?)
+    - >-
+      pve1, pve2, pve3: pve_sdn_fabric_nodes[mesh pve1].ip: 10.15.16.1 is not in 10.15.15.0/24
 - name: zones, vnets and subnets that are no good
   set:
     pve.pve_sdn_zones:

@@ -13,8 +13,13 @@ from typing import Any
 from ..core.changes import Present, read_present
 from ..core.resource import Item, Resource
 from ..resources.all import RESOURCES
+from ..resources.cluster import Node
 from ..resources.ha.objects import HaGroup, HaResource, HaRule
-from . import ha
+from . import conflicts, ha
+from .screening import Screen
+
+# Guests and firewalls have rules of their own for what Proxmox has accepted
+_UNSCREENED = ("pve_guest_", "pve_firewall_")
 
 
 @dataclass
@@ -37,14 +42,15 @@ def of(part: str) -> list[Resource]:
 
 def read(api: Any, part: str, found: Found) -> Found:
     """Raises what the API's refusal raises: half an inventory is none."""
+    screen = Screen(api, found.notes)
     for resource in of(part):
         if resource.known_in(api.client.version):
-            found.add(resource.variable, resource.inventory_value(_items(api, resource, found)))
+            found.add(resource.variable, resource.inventory_value(_items(api, resource, found, screen)))
             found.notes += [f"{resource.variable}: {one}" for one in resource.unreadable(api)]
     return found
 
 
-def _items(api: Any, resource: Resource, found: Found) -> list[Item]:
+def _items(api: Any, resource: Resource, found: Found, screen: Screen) -> list[Item]:
     items: list[Item] = []
     fresh = read_present(resource, resource.fresh)
     present = read_present(resource, resource.rows(api))
@@ -66,6 +72,10 @@ def _items(api: Any, resource: Resource, found: Found) -> list[Item]:
             if secret.secret and not secret.hides and secret.name in variant.names
             if resource.has_secret(secret, one.config(resource), one.raw)
         ]
+        if resource.part == "cluster" and not resource.variable.startswith(_UNSCREENED):
+            if (screened := screen.item(resource, one, item)) is None:
+                continue
+            item = screened
         # what every installation has is nothing to write down
         if one.key in fresh and _without_defaults(resource, fresh[one.key]) == item and not secrets:
             continue
@@ -103,6 +113,7 @@ def _secret(resource: Resource, one: Present, option: str, index: int) -> dict[s
 def cluster(api: Any, found: Found) -> Found:
     """All that there is once in a cluster, but Ceph."""
     read(api, "cluster", found)
+    found.notes += conflicts.resolve(found.variables)
     options = found.variables.get("pve_datacenter_options", {})
     # has one place in the inventory, and that is with the rest of HA
     policy = options.pop("ha", {}).get("shutdown_policy")
@@ -111,8 +122,11 @@ def cluster(api: Any, found: Found) -> Found:
         found.variables.pop("pve_datacenter_options", None)
     described = ha.described(*(_plain(api, one()) for one in (HaResource, HaRule, HaGroup)))
     found.add("pve_ha_guests", described.guests)
-    found.add("pve_ha_placement", described.placement)
-    found.notes += described.notes
+    nodes = Node().names(api) if described.placement else ()
+    groups = HaGroup.known_in(api.client.version)
+    placement, notes = conflicts.placeable(described.placement, described.guests, nodes, groups=groups)
+    found.add("pve_ha_placement", placement)
+    found.notes += [*described.notes, *notes]
     return found
 
 

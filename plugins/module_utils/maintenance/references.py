@@ -89,6 +89,10 @@ def _networks(api: Api, node: str) -> Iterator[Finding]:
             if any(node in _words(row.get(key)) for key in ("nodes", "exitnodes", "exitnodes-primary", "node")):
                 hint = "Change it afterwards, in the inventory if it is there"
                 yield Finding("", f"the SDN {kind} {row[kind]} names {node}", hint, warning=True)
+    for row in api.get("/cluster/sdn/fabrics/all")["nodes"] if api.client.version >= (9, 0) else ():
+        if row["node_id"] == node:
+            hint = "Remove it from there afterwards, in the inventory if it is there"
+            yield Finding("", f"the SDN fabric {row['fabric_id']} names {node}", hint, warning=True)
 
 
 def _words(text: Any) -> list[str]:

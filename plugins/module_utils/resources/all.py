@@ -42,7 +42,9 @@ from .pbs.access import User as PbsUser
 from .pbs.datastores import Datastore, Namespace
 from .pbs.jobs import PruneJob, SyncJob, VerifyJob
 from .pbs.settings import Remote, S3Endpoint, TrafficControl
+from .sdn.fabrics import Fabric, FabricNode
 from .sdn.objects import Controller, Subnet, Vnet, Zone
+from .sdn.services import DnsPlugin, Ipam
 from .storage import Storage
 
 RESOURCES: tuple[type[Resource], ...] = (
@@ -58,7 +60,10 @@ RESOURCES: tuple[type[Resource], ...] = (
     GuestImage,
     GuestSnippet,
     HardwareMapping,
+    Fabric,
     Controller,
+    DnsPlugin,
+    Ipam,
     Zone,
     Vnet,
     Container,
@@ -101,5 +106,6 @@ RESOURCES: tuple[type[Resource], ...] = (
     VerifyJob,
     RealmSyncJob,
     ReplicationJob,
+    FabricNode,
     Subnet,
 )

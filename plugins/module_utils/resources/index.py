@@ -21,7 +21,7 @@ DEFINITIONS = {
     "guest_image": "resources.guests.images.GuestImage",
     "guest_snippet": "resources.guests.snippets.GuestSnippet",
     "hardware_mapping": "resources.mappings.HardwareMapping",
-    "sdn": "resources.sdn.objects.Controller",
+    "sdn": "resources.sdn.fabrics.Fabric",
     "container": "resources.guests.container.Container",
     "vm": "resources.guests.vm.VirtualMachine",
     "pool": "resources.access.pools.Pool",

@@ -13,6 +13,7 @@ gone here, and one of the same name can only be created when that is done.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -34,7 +35,7 @@ from ..core.kinds import (
     within,
 )
 from ..core.resource import Field, Item, Reference, Resource, Variant
-from . import retention
+from . import cron_jobs, retention
 from .access.pools import Pool
 from .cluster import Guest, Node
 from .storage import Storage
@@ -55,6 +56,8 @@ class BackupJob(Resource):
         "Defaults come from C(/etc/vzdump.conf) on the node.",
         "O(config[].all), O(config[].pool) and O(config[].vmid) select guests in different ways. Setting one unsets the others.",
         "The filter P(baremetal.proxmox.backup_stagger#filter) spreads a list of jobs over a time window.",
+        "Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which"
+        " O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.",
     )
     examples = """
 - name: Back up all guests every night, and keep Sunday's database backups longer
@@ -80,8 +83,10 @@ class BackupJob(Resource):
 """
 
     path = "/cluster/backup"
-    # jobs that were created without a name have a UUID
-    key = Field("id", "Job ID.", pattern=r"[A-Za-z0-9][A-Za-z0-9_-]+", meaning="letters, digits, '-' and '_'")
+    # jobs that were created without a name have a UUID, and those that Proxmox has moved from vzdump.cron their last ID
+    key = Field(
+        "id", "Job ID.", pattern=r"[A-Za-z0-9][A-Za-z0-9_-]+|[0-9a-f]{40}:\d+", meaning="letters, digits, '-' and '_'"
+    )
     fields = (
         Field("schedule", "Calendar event, such as V(mon..fri 02:30) or V(*-*-1 03:00).", CALENDAR, required=True),
         Field("enabled", "Run the job.", BOOL, default=True, resets=True),
@@ -136,6 +141,30 @@ class BackupJob(Resource):
         Field("script", f"Hook script. {_ROOT}", PATH),
     )
 
+    def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
+        return cron_jobs.renamed(api.get(self.path))
+
+    def outstanding(self, values: Item, row: Mapping[str, Any]) -> Item:
+        """Any update completes an interrupted move."""
+        return {"schedule": row["schedule"]} if cron_jobs.HALF_MOVED in row else {}
+
+    def write(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        row = change.present.raw if change.present else {}
+        if cron_jobs.IN_CRON not in row:
+            super().write(api, change, form)
+        elif change.action == "update":
+            api.post(self.path, id=change.key, **{**self._kept(change), **form})
+        if row.keys() & {cron_jobs.IN_CRON, cron_jobs.HALF_MOVED}:
+            cron_jobs.remove(api, change.key)
+
+    def _kept(self, change: Any) -> dict[str, Any]:
+        """The settings that a change leaves alone, including those without a field."""
+        kept = {name: value for name, value in change.present.raw.items() if name not in ("id", cron_jobs.IN_CRON)}
+        for one in self.fields:
+            if isinstance(value := change.present.values.get(one.option), (list, dict)):
+                kept[one.name] = one.kind.write(value)
+        return {name: value for name, value in kept.items() if name not in change.to_unset}
+
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
         # without its own, the retention of the storage applies, which may be shorter
@@ -172,6 +201,10 @@ class BackupJob(Resource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         """Proxmox takes a storage that does not exist, and one for no backups; the job then fails at night."""
         yield from super().problems(api, changes)
+        for change in changes:
+            if change.action == "create" and not re.fullmatch(r"[A-Za-z][\w-]+", change.key):
+                problem = "no such job, and the ID of a new one must start with a letter and have no colon"
+                yield change.finding("id", problem, "Use the ID that gathering shows, or choose a new one")
         named = {change.key: change for change in changes if change.to_set.get("storage")}
         content = {row["storage"]: str(row.get("content", "")).split(",") for row in api.get("/storage") if named}
         for change in named.values():

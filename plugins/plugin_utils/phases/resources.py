@@ -13,6 +13,7 @@ from ansible.module_utils.compat.version import LooseVersion
 from ansible.release import __version__
 
 from ...module_utils.resources.all import RESOURCES
+from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
 from . import backup, certificate, firewall, guest, ha, storage
 from .context import Data, Host
 from .model import Call, Phase, Unknown, Work
@@ -43,7 +44,7 @@ def _node_options(host: Host) -> Data:
 
 
 def _sdn(host: Host) -> Data:
-    names = ("controllers", "zones", "vnets", "subnets", "state", "apply_pending")
+    names = (*SDN_LISTS, "state", "apply_pending")
     return {"sdn": host.values.pick(**{name: f"pve_sdn_{name}" for name in names})}
 
 

@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Manage software-defined networks
     description:
-      - Manages the SDN zones, VNets, subnets and controllers of a cluster. All changes are applied at once.
+      - Manages the SDN zones, VNets, subnets, controllers, fabrics and plugins of a cluster. All changes are applied at once.
       - The role only manages the lists that you set.
     options:
       pve_sdn_state:
@@ -33,3 +33,19 @@ argument_specs:
         type: list
         elements: dict
         description: SDN subnets, in the format of C(subnets) of the module M(baremetal.proxmox.sdn).
+      pve_sdn_fabrics:
+        type: list
+        elements: dict
+        description: SDN fabrics, in the format of C(fabrics) of the module M(baremetal.proxmox.sdn).
+      pve_sdn_dns:
+        type: list
+        elements: dict
+        description: SDN DNS plugins, in the format of C(dns) of the module M(baremetal.proxmox.sdn).
+      pve_sdn_ipams:
+        type: list
+        elements: dict
+        description: SDN IPAM plugins, in the format of C(ipams) of the module M(baremetal.proxmox.sdn).
+      pve_sdn_fabric_nodes:
+        type: list
+        elements: dict
+        description: Nodes of SDN fabrics, in the format of C(fabric_nodes) of the module M(baremetal.proxmox.sdn).

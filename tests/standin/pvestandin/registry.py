@@ -55,6 +55,8 @@ MODULES = (
     "sdn",
     "sdn_zones",
     "sdn_controllers",
+    "sdn_fabrics",
+    "sdn_services",
     "sdn_vnets",
     "sdn_subnets",
     "guest",

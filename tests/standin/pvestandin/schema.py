@@ -22,7 +22,9 @@ def description(method: str, path: str) -> apidoc.Method:
     """What Proxmox says of a call; {} if the release that is played does not have it."""
     if path == "/":
         return {"params": {}, "permissions": {"user": "all"}}  # the only path that Proxmox does not describe
-    return apidoc.paths("pve", paths.release()[0]).get(path, {}).get(method, {})
+    found = apidoc.paths("pve", paths.release()[0]).get(path, {}).get(method, {})
+    # their schemas do not forbid other parameters, which apidoc/ does not record
+    return {**found, "additional": True} if found and path.startswith("/cluster/sdn/fabrics/") else found
 
 
 def validate(method: apidoc.Method, params: dict[str, Any]) -> dict[str, Any]:
@@ -70,6 +72,7 @@ def check_object(
     path: str, properties: Schema, value: dict[str, Any], errors: Errors, *, additional: bool = False
 ) -> None:
     prefix = f"{path}." if path else ""
+    properties = {name: _alternative(one, value) for name, one in properties.items()}
     properties = {name: one for name, one in properties.items() if _of_this_type(one, value)}
     for name in sorted(properties):
         check_value(value.get(name), properties[name], prefix + name, errors)
@@ -80,6 +83,14 @@ def check_object(
                 _add(errors, prefix + needed, _REQUIRED[paths.release()[0] >= 9].format(prefix + name))
         elif not additional:
             _add(errors, prefix + name, UNKNOWN)
+
+
+def _alternative(schema: Schema, values: dict[str, Any]) -> Schema:
+    """Of a property with a schema for each type, the one that applies."""
+    if "oneOf" not in schema or "type-property" not in schema:
+        return schema
+    fitting = [one for one in schema["oneOf"] if values.get(schema["type-property"]) in one["instance-types"]]
+    return {**schema, "instance-types": [], **(fitting[0] if fitting else {})}
 
 
 def _of_this_type(schema: Schema, values: dict[str, Any]) -> bool:

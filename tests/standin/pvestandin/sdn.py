@@ -1,7 +1,7 @@
 """Software-defined networks: what is staged in /etc/pve/sdn/*.cfg and what runs in .running-config (PVE/Network/SDN.pm,
 PVE/Network/SDN/{Zones,Controllers}/*.pm, VnetPlugin.pm, SubnetPlugin.pm).
 
-The addresses that Proxmox's own IPAM hands out are not kept here, fabrics and routing neither.
+The addresses that Proxmox's own IPAM hands out are not kept here, and nothing is routed.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from . import paths, pvefiles, schema
+from . import fabrics, paths, pvefiles, schema
 from .errors import ApiError, Failure
 from .section import OPTIONAL, REQUIRED, Section, SectionConfig, Sections
 from .text import split_list, truth
@@ -126,7 +126,7 @@ def commit() -> None:
     for kind in KINDS:
         config[kind] = {"ids": {name: _stored(section) for name, section in read(kind).ids.items()}}
     if paths.release()[0] >= 9:
-        config["fabrics"] = {"ids": {}}
+        config["fabrics"] = {"ids": fabrics.read()}
     pvefiles.write(RUNNING, json.dumps(config, separators=(",", ":")))
 
 
@@ -144,6 +144,8 @@ def roll_back() -> None:
             for name, section in running(kind).items()
         }
         write(kind, Sections(ids))
+    if paths.release()[0] >= 9:
+        fabrics.write(running("fabrics"))
 
 
 def pending(kind: str) -> dict[str, Section]:

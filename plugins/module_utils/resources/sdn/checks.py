@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...core.findings import Finding
+from . import fabric_checks
 
 # Items by list (zones, vnets, ...) and identity
 Items = Mapping[str, Mapping[str, Mapping[str, Any]]]
@@ -25,6 +26,7 @@ _LAST_VLAN = 4094
 
 
 def problems(items: Items) -> Iterator[Problem]:
+    yield from fabric_checks.problems(items.get("fabrics", {}), items.get("fabric_nodes", {}))
     yield from _zones(items)
     yield from _vnets(items)
     yield from _subnets(items)

@@ -14,19 +14,18 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any, ClassVar
+from typing import Any
 
-from ...core.effects import INTERRUPTS
-from ...core.findings import Finding, Invalid, expected
+from ...core.findings import Finding
 from ...core.kinds import BOOL, INT, LIST, SET, Kind, array, properties, texts
 from ...core.parsers import read_mac
-from ...core.resource import Field, Item, Reference, Resource, Variant
+from ...core.resource import Field, Item, Reference, Variant
 from .. import cluster
 from ..cluster import Node
+from .common import PATH, Row, SdnObject, read_ip, read_network
+from .fabrics import Fabric, FabricNode
+from .services import DnsPlugin, Ipam
 
-Row = Mapping[str, Any]
-
-PATH = "/cluster/sdn"
 _SHORT: dict[str, str] = {
     "pattern": r"[a-zA-Z][a-zA-Z0-9]{1,7}",
     "meaning": "2 to 8 letters and digits, starting with a letter",
@@ -37,36 +36,16 @@ _FIRST_9: dict[str, Any] = {"since": (9, 0)}
 _FIRST_92: dict[str, Any] = {"since": (9, 2)}
 
 
-def _read_ip(value: Any) -> str:
-    try:
-        return str(ipaddress.ip_address(str(value).strip()))
-    except ValueError:
-        raise expected("an IP address", value) from None
-
-
-def _read_network(value: Any) -> str:
-    text = str(value).strip()
-    try:
-        network = ipaddress.ip_network(text, strict=False)
-    except ValueError:
-        network = None
-    if network is None or "/" not in text:
-        raise expected("a network such as 10.0.0.0/24", value)
-    if ipaddress.ip_address(text.partition("/")[0]) != network.network_address:
-        raise Invalid(f"expected a network, found '{text}'", f"Use {network}")
-    return str(network)
-
-
 def _read_ips(value: Any) -> list[str] | None:
-    return sorted({_read_ip(one) for one in SET.read(value) or ()}) or None
+    return sorted({read_ip(one) for one in SET.read(value) or ()}) or None
 
 
-_IP = Kind("IP address", _read_ip, str)
+_IP = Kind("IP address", read_ip, str)
 _IPS = Kind("IP addresses", _read_ips, ",".join, {"type": "list", "elements": "str"})
 _MAC = Kind("MAC address", read_mac, str)
 _ENTRIES = array(
     "DHCP ranges",
-    properties("DHCP range", {"start-address": _read_ip, "end-address": _read_ip}),
+    properties("DHCP range", {"start-address": read_ip, "end-address": read_ip}),
     lambda one: ipaddress.ip_address(one.get("start_address", "::")).packed,
 )
 
@@ -80,106 +59,6 @@ def _read_ranges(value: Any) -> Any:
 
 
 RANGES = Kind(_ENTRIES.name, _read_ranges, _ENTRIES.write, _ENTRIES.option, _ENTRIES.keys)
-
-
-def staged(row: Row) -> Row | None:
-    """An item as it will be once everything is applied; None for one that will be deleted."""
-    if row.get("state") == "deleted":
-        return None
-    pending = row.get("pending") or {}
-    kept = {key: value for key, value in row.items() if key not in pending and key not in ("pending", "state")}
-    return {**kept, **{key: value for key, value in pending.items() if value != "deleted"}}
-
-
-class SdnObject(Resource):
-    """What the module C(sdn) manages in its list C(option)."""
-
-    option: ClassVar[str]
-    together = "SDN controllers, zones, VNets and subnets"
-
-    module = "sdn"
-    runner = "resources.sdn.run.SdnModule"
-    state_variable = "pve_sdn_state"
-    description = (
-        "Creates, changes and removes SDN controllers, zones, VNets and subnets.",
-        "All changes are checked first, then staged in the right order, and applied together at the end.",
-    )
-    notes = (
-        "Proxmox always applies all pending changes. If some of them do not match the given lists, the module changes nothing and"
-        " fails, unless O(apply_pending=true). The next run applies what an interrupted one has staged.",
-        "If Proxmox refuses a change, the module rolls back what it has staged. Proxmox VE 8 has no rollback: there, the changes"
-        " stay pending until the next run.",
-        "Lists that are not given are not changed. With O(state=overridden), an empty list removes everything of its kind, except"
-        " for VNets that a guest uses, and the objects that these need.",
-        "The module does not manage fabrics, prefix lists, route maps, IPAM and DNS plugins.",
-    )
-    examples = """
-- name: Create a VLAN network, and one behind the nodes
-  baremetal.proxmox.sdn:
-    zones:
-      - {zone: lan, type: vlan, bridge: vmbr0}
-      - {zone: inner, type: simple, dhcp: dnsmasq, ipam: pve}
-    vnets:
-      - {vnet: web, zone: lan, tag: 30, alias: Web servers}
-      - {vnet: lab, zone: inner}
-    subnets:
-      - vnet: lab
-        subnet: 10.50.0.0/24
-        gateway: 10.50.0.1
-        snat: true
-        dhcp_range:
-          - {start_address: 10.50.0.100, end_address: 10.50.0.199}
-  run_once: true
-
-- name: Remove all other VNets, and all subnets
-  baremetal.proxmox.sdn:
-    vnets:
-      - {vnet: web, zone: lan, tag: 30}
-    subnets: []
-    state: overridden
-  run_once: true
-"""
-    options = {
-        "apply_pending": {
-            "description": [
-                "Also apply pending changes that are not from this module, even if it has nothing to change itself.",
-                "With O(state=overridden), pending objects that are not listed are removed.",
-            ],
-            "type": "bool",
-            "default": False,
-        }
-    }
-    returns = {
-        "changes": {
-            "description": "The changes in the order in which they were staged.",
-            "returned": "unless O(state=gathered)",
-            "type": "list",
-            "elements": "dict",
-            "sample": [{"table": "zones", "action": "create", "item": "lan", "set": ["bridge"]}],
-        },
-        "applied": {
-            "description": "Whether the module applied changes, its own or those of an interrupted run.",
-            "returned": "unless O(state=gathered)",
-            "type": "bool",
-        },
-    }
-
-    def effects(self, change: Any) -> Iterable[str]:
-        yield from super().effects(change)
-        # guests may be connected to it
-        if change.action == "update" and {*change.to_set, *change.to_unset} != {"alias"}:
-            yield INTERRUPTS
-
-    def pending(self, api: Any) -> Iterable[Row]:
-        """All items, running and staged."""
-        return api.get(self.path, pending=1)
-
-    def rows(self, api: Any, identity: str | None = None) -> Iterable[Row]:
-        return [row for row in map(staged, self.pending(api)) if row]
-
-    def parents(self, item: Item) -> set[tuple[str, str]]:
-        """The SDN objects that an item is built on, each as its list and its identifier."""
-        return {(one.resource.option, one.name) for one in self.references(item) if issubclass(one.resource, SdnObject)}
 
 
 def _check_peers(item: Item, kind: str) -> Iterator[Finding]:
@@ -216,7 +95,9 @@ class Controller(SdnObject):
     fields = (
         Field("asn", "Autonomous system number.", INT, limits=(0, 4294967295)),
         Field("peers", "Addresses of the BGP peers.", _IPS),
-        Field("fabric", "Fabric that provides the peers, instead of O(controllers[].peers).", **_FIRST_9),
+        Field(
+            "fabric", "Fabric that provides the peers, instead of O(controllers[].peers).", refers=Fabric, **_FIRST_9
+        ),
         Field(
             "bgp-mode",
             "Whether the BGP peers belong to the same autonomous system (V(internal)) or to others (V(external)).",
@@ -279,10 +160,10 @@ class Zone(SdnObject):
     fields = (
         Field("nodes", "Nodes that provide the zone. All nodes if unset.", SET, Node),
         Field("mtu", "MTU of the VNets.", INT, limits=(576, 65520)),
-        Field("ipam", "IPAM plugin, such as V(pve)."),
+        Field("ipam", "IPAM plugin, such as V(pve).", refers=Ipam),
         Field("dhcp", "DHCP server.", choices=["dnsmasq"]),
-        Field("dns", "DNS plugin."),
-        Field("reversedns", "DNS plugin for reverse lookups."),
+        Field("dns", "DNS plugin.", refers=DnsPlugin),
+        Field("reversedns", "DNS plugin for reverse lookups.", refers=DnsPlugin),
         Field("dnszone", "DNS domain of the guests. Requires O(zones[].dns).", along="dns"),
         Field("bridge", "Bridge of the nodes to use."),
         Field("bridge-disable-mac-learning", "Disable MAC address learning on the bridges.", BOOL, default=False),
@@ -290,7 +171,7 @@ class Zone(SdnObject):
         Field("vlan-protocol", "Protocol of the outer VLAN tag.", default="802.1q", choices=["802.1q", "802.1ad"]),
         Field("peers", "Addresses of the nodes for the VXLAN tunnels.", _IPS),
         Field("vxlan-port", "UDP port of the VXLAN tunnels.", INT, default=4789, limits=(1, 65535)),
-        Field("fabric", "Fabric that provides the peers, instead of O(zones[].peers).", **_FIRST_9),
+        Field("fabric", "Fabric that provides the peers, instead of O(zones[].peers).", refers=Fabric, **_FIRST_9),
         Field("controller", "EVPN controller.", refers=Controller),
         Field("secondary-controllers", "Additional EVPN controllers.", texts("controllers"), Controller, **_FIRST_92),
         Field("vrf-vxlan", "VXLAN ID for routing between the VNets.", INT, limits=_VNI),
@@ -374,7 +255,7 @@ class Subnet(SdnObject):
     option = "subnets"
     variable = "pve_sdn_subnets"
     path = f"{PATH}/vnets/{{vnet}}/subnets"
-    key = Field("subnet", "Network, such as V(10.50.0.0/24).", Kind("network", _read_network, str))
+    key = Field("subnet", "Network, such as V(10.50.0.0/24).", Kind("network", read_network, str))
     scope = (Field("vnet", "VNet of the subnet.", refers=Vnet),)
     fields = (
         Field("gateway", "Gateway address. In V(simple) and V(evpn) zones, the nodes use it.", _IP),
@@ -435,4 +316,6 @@ class Subnet(SdnObject):
 
 
 # By the lists of the module, in the order of their references
-TABLES: Mapping[str, SdnObject] = {one.option: one() for one in (Controller, Zone, Vnet, Subnet)}
+TABLES: Mapping[str, SdnObject] = {
+    one.option: one() for one in (Ipam, DnsPlugin, Fabric, FabricNode, Controller, Zone, Vnet, Subnet)
+}

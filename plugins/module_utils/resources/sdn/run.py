@@ -18,16 +18,19 @@ from ...core.errors import ProxmoxError, Refused
 from ...core.findings import Finding, listed, missing
 from ...core.options import Options
 from ...core.plan import Planner
-from ...core.resource import undocumented
+from ...core.resource import Reference, undocumented
 from ..run import STATES, ResourceModule, Run, kept, not_installed, written
-from . import checks
-from .objects import TABLES, SdnObject, Zone
+from . import checks, fabric_checks, wireguard
+from .common import SdnObject
+from .objects import TABLES, Zone
 from .staging import Patient, Stage, View
 
 Presents = Mapping[str, Mapping[str, Present]]
 Changes = Mapping[str, list[Change]]
 
 _GOING = {"delete": "deleted", "recreate": "recreated"}
+# Results have the other lists only if they are given
+_ALWAYS_SHOWN = ("controllers", "zones", "vnets", "subnets")
 
 
 class SdnModule(ResourceModule):
@@ -78,32 +81,43 @@ class _SdnRun:
         self.state = module.params["state"]
         self.runs = {option: Run(table, module, api) for option, table in TABLES.items()}
         self.stage = Stage(api, self.state, wanted, allowed=module.params["apply_pending"])
+        self.immediate = self._needed_plugins()
 
     def result(self) -> dict[str, Any]:
         view = self._read()
         present = {option: view.present(option) for option in TABLES}
         if self.state == "gathered":
             return {"changed": False, "gathered": self._gathered(present)}
+        refuse(list(self._unsupported()))
         changes = self._without_used(present, self._plan(present))
         leftovers = view.leftovers()
         others = self.stage.others(leftovers)
-        needed = any(changes.values()) or len(leftovers) > len(others) or bool(others and self.stage.allowed)
+        staging = any(changes[option] for option, table in TABLES.items() if not table.immediate)
+        needed = staging or len(leftovers) > len(others) or bool(others and self.stage.allowed)
         if needed:
             self.stage.refuse(others)
         elif others:
             text = "; ".join(map(str, others))
             self.module.warn(f"SDN has pending changes that are not from this run. They were not applied: {text}.")
-        elif any(present.values()) and (late := self.stage.lagging()):
+        elif any(view.rows[option] for option in _ALWAYS_SHOWN) and (late := self.stage.lagging()):
             self.module.warn(f"The SDN configuration is not loaded on {listed(late)}. It is applied again.")
             needed = True
         after: Presents = {option: run.predict(changes[option], present[option]) for option, run in self.runs.items()}
         if any(changes.values()):
-            refuse([*self._problems(after), *self._in_use(present, after, changes), *self._moved(present, changes)])
-        if needed and not self.module.check_mode:
-            self._apply(present, changes, clean=not others)
+            refuse(
+                [
+                    *self._new_problems(present, after),
+                    *self._in_use(present, after, changes),
+                    *self._moved(present, changes),
+                    *self._renumbered(present, after, changes),
+                ]
+            )
+        changed = needed or any(changes.values())
+        if changed and not self.module.check_mode:
+            self._write(present, changes, clean=not others, apply=needed)
             after = self._read_again()
         return {
-            "changed": needed,
+            "changed": changed,
             "before": self._lists(present),
             "after": self._lists(after),
             "changes": _summaries(self._order(present, changes)),
@@ -113,16 +127,30 @@ class _SdnRun:
 
     # -- reading
 
+    def _needed_plugins(self) -> set[str]:
+        """The lists of plugins that are given, or that listed zones refer to."""
+        named = {
+            one.resource.option
+            for zone in self.wanted["zones"] or ()
+            for one in TABLES["zones"].references(zone.values)
+            if issubclass(one.resource, SdnObject) and not one.resource().always(one.name)
+        }
+        return {
+            option
+            for option, table in TABLES.items()
+            if table.immediate and (self.state == "gathered" or self.wanted[option] is not None or option in named)
+        }
+
     def _read(self) -> View:
         if self.api.installed:
-            return View.read(self.api)
+            return View.read(self.api, self.immediate)
         if not self.module.check_mode:
             raise not_installed(self.api)
         self.module.warn("Proxmox VE is not installed on this host yet. Planned without any SDN configuration.")
-        return View({option: () for option in TABLES})
+        return View({option: table.fresh for option, table in TABLES.items()})
 
     def _read_again(self) -> Presents:
-        view = View.read(self.api)
+        view = View.read(self.api, self.immediate)
         after = {option: view.present(option) for option in TABLES}
         for option, run in self.runs.items():
             run.compare(self.wanted[option] or [], after[option])
@@ -133,13 +161,14 @@ class _SdnRun:
     def _gathered(self, present: Presents) -> dict[str, Any]:
         result = {}
         for option, run in self.runs.items():
-            keys = {item.key for item in self.wanted[option] or ()} or set(present[option])
+            keys = {item.key for item in self.wanted[option] or ()} or {one.key for one in _own(option, present)}
             run.warn_of_unknown(present[option])
             result[option] = run.listing(one for one in present[option].values() if one.key in keys)
         return result
 
     def _lists(self, items: Presents) -> dict[str, Any]:
-        return {option: run.listing(items[option].values()) for option, run in self.runs.items()}
+        shown = [option for option in TABLES if option in _ALWAYS_SHOWN or self.wanted[option] is not None]
+        return {option: self.runs[option].listing(_own(option, items)) for option in shown}
 
     def _diff(self, changes: Changes) -> dict[str, Any]:
         parts = {option: run.diff(changes[option]) for option, run in self.runs.items() if changes[option]}
@@ -147,6 +176,13 @@ class _SdnRun:
         return {**sides, "before_header": "/cluster/sdn", "after_header": "/cluster/sdn"}
 
     # -- planning
+
+    def _unsupported(self) -> Iterator[Finding]:
+        for option, table in TABLES.items():
+            version = self.runs[option].version() if table.since and self.wanted[option] else None
+            if version and not table.known_in(version):
+                since, found = (".".join(map(str, one[:2])) for one in (table.since, version))
+                yield Finding(option, f"requires {table.product} {since} or later, this is {found}")
 
     def _plan(self, present: Presents) -> Changes:
         changes: dict[str, list[Change]] = {}
@@ -162,7 +198,10 @@ class _SdnRun:
         return changes
 
     def _without_used(self, present: Presents, changes: Changes) -> Changes:
-        """A VNet that is not listed stays as long as a guest uses it, with its subnets and what it is built on."""
+        """A VNet that is not listed stays as long as a guest uses it, with its subnets and what it is built on.
+
+        A fabric that stays for it keeps its nodes.
+        """
         unlisted = {(option, one.key) for option in TABLES for one in changes[option] if not one.wanted}
         stay: set[tuple[str, str]] = set()
         for option, table in TABLES.items():
@@ -176,7 +215,14 @@ class _SdnRun:
         stay |= {place for place in unlisted if place[0] == "subnets" and parents[place] & stay}
         while more := {place for one in stay for place in parents[one]} & unlisted - stay:
             stay |= more
+        stay |= {place for place in unlisted if place[0] == "fabric_nodes" and parents[place] & stay}
         return {option: [one for one in changes[option] if (option, one.key) not in stay] for option in TABLES}
+
+    def _new_problems(self, before: Presents, after: Presents) -> list[Finding]:
+        """What Proxmox has accepted does not stop other changes."""
+        found = list(self._problems(after))
+        old = {(one.path, one.problem) for one in self._problems(before)} if found else set()
+        return [one for one in found if (one.path, one.problem) not in old]
 
     def _problems(self, after: Presents) -> Iterator[Finding]:
         """What the listed items contradict, or name although it does not exist."""
@@ -192,7 +238,8 @@ class _SdnRun:
             for option, table in TABLES.items()
         }
         for option, key, finding in [*_missing(items), *checks.problems(items)]:
-            if (option, key) in self.named:
+            # Proxmox checks all fabrics at every write
+            if (option, key) in self.named or option == "fabric_nodes":
                 yield finding.inside(f"{option}[{key}]")
 
     def _in_use(self, before: Presents, after: Presents, changes: Changes) -> Iterator[Finding]:
@@ -214,8 +261,25 @@ class _SdnRun:
             if change.action == "update" and "zone" in change.to_set and subnets:
                 yield change.finding("zone", f"cannot change while the VNet has subnets ({listed(subnets)})")
 
+    def _renumbered(self, before: Presents, after: Presents, changes: Changes) -> Iterator[Finding]:
+        """A fabric changes before its nodes, and Proxmox checks their addresses each time."""
+        nodes = [before["fabric_nodes"][key] for key in sorted(before["fabric_nodes"].keys() & after["fabric_nodes"])]
+        for change in (one for one in changes["fabrics"] if one.action == "update"):
+            fabric = after["fabrics"][change.key].config(TABLES["fabrics"])
+            for node in (one.config(TABLES["fabric_nodes"]) for one in nodes if one.raw["fabric_id"] == change.key):
+                for one in fabric_checks.addresses(node, fabric):
+                    problem = f"does not fit the current address of node '{node['node_id']}'"
+                    hint = "Remove the node from the fabric first, or move it into both networks in an earlier run"
+                    yield change.finding(fabric_checks.PREFIXES[one.path], problem, hint)
+            if change.label == "wireguard":
+                for option in (one for one in fabric_checks.PREFIXES.values() if one in change.to_unset):
+                    yield change.finding(option, "cannot be unset for wireguard", "Remove the fabric first")
+
     def _order(self, present: Presents, changes: Changes) -> list[tuple[str, Change]]:
-        """Deletes first what nothing depends on any more, because this may free a tag, and the rest last."""
+        """Deletes first what nothing depends on any more, because this may free a tag, and the rest last.
+
+        Plugins are deleted at the very end, because the running zones need them until the changes are applied.
+        """
         early: list[tuple[str, Change]] = []
         late: list[tuple[str, Change]] = []
         stay = {option: dict(present[option]) for option in TABLES}
@@ -223,11 +287,12 @@ class _SdnRun:
             needed = {
                 place
                 for other, table in TABLES.items()
+                if other != option
                 for one in stay[other].values()
                 for place in table.parents(one.config(table))
             }
             for change in (one for one in changes[option] if one.action == "delete"):
-                if (option, change.key) in needed:
+                if (option, change.key) in needed or TABLES[option].immediate:
                     late.append((option, change))
                 else:
                     early.append((option, change))
@@ -237,36 +302,63 @@ class _SdnRun:
 
     # -- writing
 
-    def _apply(self, present: Presents, changes: Changes, *, clean: bool) -> None:
+    def _write(self, present: Presents, changes: Changes, *, clean: bool, apply: bool) -> None:
+        order = self._order(present, changes)
+        last = [(option, one) for option, one in order if TABLES[option].immediate and one.action == "delete"]
         done: list[tuple[str, Change]] = []
         self.api.stage = self.stage
         try:
-            for option, change in self._order(present, changes):
-                self.runs[option].make(change)
-                done.append((option, change))
+            wireguard.detach(self.api, changes["fabric_nodes"])
+            self._make(order[: len(order) - len(last)], done)
+            wireguard.attach(self.api, changes["fabric_nodes"])
         except ProxmoxError as error:
-            undone, text = self.stage.undo(clean=clean) if self.api.writes else (True, "Nothing was changed.")
-            error.fields["changed"] = not undone
-            error.fields["changes"] = _summaries(done)
-            error.message = f"{error.message.rstrip('.')}. {text}"
+            self._undo(error, done, clean=clean)
             raise
         try:
-            self.stage.apply()
+            if apply:
+                self.stage.apply()
+            self._make(last, done)
         except ProxmoxError as error:
-            error.fields["changed"] = True
+            error.fields["changed"] = apply or bool(done)
+            error.fields["changes"] = _summaries(done)
             raise
+
+    def _make(self, changes: list[tuple[str, Change]], done: list[tuple[str, Change]]) -> None:
+        for option, change in changes:
+            self.runs[option].make(change)
+            done.append((option, change))
+
+    def _undo(self, error: ProxmoxError, done: list[tuple[str, Change]], *, clean: bool) -> None:
+        """Rolls back what is staged, and adds to the error what remains."""
+        saved = [f"{TABLES[option].name} '{one.key}'" for option, one in done if TABLES[option].immediate]
+        undone, text = True, "" if saved else "Nothing was changed."
+        if self.api.writes > len(saved):
+            undone, text = self.stage.undo(clean=clean)
+        if saved:
+            text += f" Proxmox has saved {listed(saved)}, because it does not stage plugins."
+        error.fields["changed"] = bool(saved) or not undone
+        error.fields["changes"] = _summaries(done)
+        error.message = f"{error.message.rstrip('.')}. {text.strip()}"
 
 
 def _missing(items: checks.Items) -> Iterator[checks.Problem]:
     for option, table in TABLES.items():
         for key, item in items[option].items():
             for one in table.references(item):
-                if issubclass(one.resource, SdnObject) and one.name not in items[one.resource.option]:
+                if issubclass(one.resource, SdnObject) and _is_missing(one, items):
                     yield (
                         option,
                         key,
                         Finding(one.option, missing(one.resource.name, one.name, items[one.resource.option])),
                     )
+
+
+def _is_missing(one: Reference, items: checks.Items) -> bool:
+    return one.name not in items[one.resource.option] and not one.resource().always(one.name)
+
+
+def _own(option: str, items: Presents) -> list[Present]:
+    return [one for one in items[option].values() if not TABLES[option].built_in(one.raw)]
 
 
 def _summaries(changes: list[tuple[str, Change]]) -> list[dict[str, Any]]:

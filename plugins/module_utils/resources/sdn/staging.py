@@ -22,8 +22,9 @@ from ...core.changes import Present, Wanted, lenient, read_present
 from ...core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ...core.kinds import option_name
 from ...core.wait import Deadline
-from . import reloads
-from .objects import PATH, TABLES, Row, staged
+from . import fabrics, reloads
+from .common import PATH, Row, staged
+from .objects import TABLES
 
 WORKERS = ("reloadnetworkall",)
 LOCKED = "invalid lock token"
@@ -44,29 +45,30 @@ class Leftover:
     settings: frozenset[str]
 
     def __str__(self) -> str:
-        name = TABLES[self.kind].name if self.kind in TABLES else self.kind
         settings = f" ({', '.join(sorted(self.settings))})" if self.state == "changed" and self.settings else ""
-        return f"{name} '{self.key}' {self.state}{settings}"
+        return f"{TABLES[self.kind].name} '{self.key}' {self.state}{settings}"
 
 
 class View:
     """The running and the staged configuration at one time."""
 
-    def __init__(self, rows: Mapping[str, Sequence[Row]], others: Sequence[Leftover] = ()) -> None:
+    def __init__(self, rows: Mapping[str, Sequence[Row]]) -> None:
         self.rows = rows
-        self.others = list(others)
 
     @classmethod
-    def read(cls, api: Api) -> View:
-        rows = {option: list(table.pending(api)) for option, table in TABLES.items()}
-        return cls(rows, list(_fabrics(api)) if api.client.version >= _FIRST_WITH_LOCK else ())
+    def read(cls, api: Api, immediate: Collection[str] = ()) -> View:
+        """All lists that are staged, and those in C(immediate). The others are empty."""
+        rows: dict[str, Sequence[Row]] = dict.fromkeys(TABLES, ())
+        for option, table in TABLES.items():
+            if not isinstance(table, fabrics.FabricObject) and (not table.immediate or option in immediate):
+                rows[option] = list(table.pending(api))
+        return cls(rows | (fabrics.read_all(api) if fabrics.Fabric.known_in(api.client.version) else {}))
 
     def present(self, option: str) -> dict[str, Present]:
         return read_present(TABLES[option], [row for row in map(staged, self.rows[option]) if row])
 
     def leftovers(self) -> list[Leftover]:
-        found = [one for option in TABLES for one in self._of(option)]
-        return found + self.others
+        return [one for option in TABLES for one in self._of(option)]
 
     def _of(self, option: str) -> Iterator[Leftover]:
         table = TABLES[option]
@@ -88,17 +90,6 @@ def _differs(option: str, name: str, running: Any, pending: Any) -> bool:
     if one is None or running in (None, "", []) or pending == "deleted":
         return True
     return bool(lenient(one, running) != lenient(one, pending))
-
-
-def _fabrics(api: Api) -> Iterator[Leftover]:
-    """Applied as well, though this module does not manage them."""
-    answer = api.get(f"{PATH}/fabrics/all", pending=1)
-    for kind, key in (("fabrics", "id"), ("nodes", "node_id")):
-        for row in answer.get(kind, ()):
-            if row.get("state"):
-                merged = {**row, **(row.get("pending") or {})}
-                name = "fabric" if kind == "fabrics" else f"node of fabric '{merged.get('fabric_id')}'"
-                yield Leftover(name, str(merged.get(key)), str(row["state"]), frozenset())
 
 
 class Stage:
@@ -133,7 +124,9 @@ class Stage:
         if items is None:
             return False
         if one.key not in items:
-            return self.state == "overridden" and one.state == "deleted"
+            # a WireGuard node loses its peers before it is deleted
+            detached = (one.kind, one.state, one.settings) == ("fabric_nodes", "changed", {"peers"})
+            return self.state == "overridden" and (one.state == "deleted" or detached)
         item = items[one.key]
         if self.state != "merged" or one.state != "changed" or item.recreate:
             return True

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""SDN controllers, zones, vnets and subnets that refer to each other and to nodes."""
+"""SDN fabrics, controllers, zones, vnets and subnets that refer to each other and to nodes."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.resources.sdn import checks
+from ....module_utils.resources.sdn.fabrics import Fabric, FabricNode
 from ....module_utils.resources.sdn.objects import Controller, Subnet, Vnet, Zone
 from ...common.findings import Place, listed
 from ..inventory import Inventory
@@ -19,7 +20,8 @@ from ..resources import readable
 from . import addresses
 
 PACKAGES, FRR = "pve_host_packages", ("frr", "frr-pythontools")
-LISTS = (Controller, Zone, Vnet, Subnet)
+WIREGUARD = ("wireguard-tools",)
+LISTS = (Fabric, FabricNode, Controller, Zone, Vnet, Subnet)
 
 
 def objects(inventory: Inventory) -> Iterator[Finding]:
@@ -57,13 +59,16 @@ def bridges(inventory: Inventory) -> Iterator[Finding]:
 
 
 def packages(inventory: Inventory) -> Iterator[Finding]:
-    """Controllers are a part of FRRouting (pve-docs, pvesdn.adoc). A warning, because the nodes may have it already."""
+    """Controllers and fabrics need packages (pve-docs, pvesdn.adoc). A warning, because the nodes may have them already."""
     for host in inventory:
         named = {re.split("[:=/]", name)[0] for name in host.get(PACKAGES, ()) if name}
-        if absent := [name for name in FRR if name not in named] if readable(host, Controller()) else []:
-            problem = f"the controllers in {Controller.variable} need {listed(absent)}"
-            hint = "Add missing packages to this list. It replaces the default one"
-            yield host.place(PACKAGES).finding(problem, hint, warning=True)
+        needs = {f"the controllers in {Controller.variable}": FRR} if readable(host, Controller()) else {}
+        for name, fabric in readable(host, Fabric()).items():
+            needs[f"the nodes of fabric `{name}`"] = WIREGUARD if fabric["protocol"] == "wireguard" else FRR
+        for what, needed in needs.items():
+            if absent := [name for name in needed if name not in named]:
+                hint = "Add missing packages to this list. It replaces the default one"
+                yield host.place(PACKAGES).finding(f"{what} need {listed(absent)}", hint, warning=True)
 
 
 RULES = (objects, peers, bridges, packages)

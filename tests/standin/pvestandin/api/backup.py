@@ -1,4 +1,4 @@
-"""/cluster/backup: the jobs in jobs.cfg (PVE/API2/Backup.pm, PVE/VZDump/Common.pm of pve-guest-common)."""
+"""/cluster/backup: the jobs in jobs.cfg and vzdump.cron (PVE/API2/Backup.pm, PVE/VZDump/Common.pm of pve-guest-common)."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import time
 import uuid
 from typing import Any
 
-from .. import calendar, guests, pvefiles, schema, usercfg
+from .. import calendar, guests, pvefiles, schema, usercfg, vzdump_cron
 from ..errors import ApiError, Failure, bad_parameters, forbidden
 from ..formats import PROPERTY_FORMATS
 from ..permissions import Permissions
@@ -78,9 +78,17 @@ def _jobs(sections: Sections) -> dict[str, dict[str, Any]]:
     return {name: {**one, "id": name} for name, one in sections.ids.items() if one["type"] == "vzdump"}
 
 
+def _cron_jobs() -> dict[str, dict[str, Any]]:
+    """They have neither a type nor a next run."""
+    jobs = vzdump_cron.read().jobs
+    return {
+        name: {key: _decode("", key, value) for key, value in one.items()} | {"id": name} for name, one in jobs.items()
+    }
+
+
 @endpoint("GET", "/cluster/backup")
 def index(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    answer = []
+    answer = list(_cron_jobs().values())
     for job in _jobs(_read()).values():
         following = calendar.parse(job["schedule"]).next_after(int(time.time()))
         answer.append({**job, **({"next-run": following} if following is not None else {})})
@@ -89,7 +97,7 @@ def index(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
 
 @endpoint("GET", "/cluster/backup/{id}")
 def read(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
-    jobs = _jobs(_read())
+    jobs = _jobs(_read()) | _cron_jobs()
     if params["id"] not in jobs:
         raise bad_parameters({"id": f"No such job '{params['id']}'"})
     return jobs[params["id"]]
@@ -99,7 +107,7 @@ def read(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 def unscheduled(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     """Guests that no job includes, be it enabled or not (PVE/API2/Cluster/BackupInfo.pm)."""
     allowed, found = Permissions(), pvefiles.guests()
-    covered = {vmid for job in _jobs(_read()).values() for vmid in _included(job, found, allowed)}
+    covered = {vmid for job in (_jobs(_read()) | _cron_jobs()).values() for vmid in _included(job, found, allowed)}
     answer = []
     for vmid, known in found.items():
         if vmid not in covered and allowed.allowed(ctx.user, f"/vms/{vmid}", ["VM.Audit"]):
@@ -207,6 +215,10 @@ def update(ctx: Context, params: dict[str, Any]) -> None:
             raise Failure("no options specified")
         _verify(values)
         given = _table().check_config("vzdump", values, create=False)
+        # a job of vzdump.cron moves to jobs.cfg, with the ID that it has now
+        cron = vzdump_cron.read()
+        if moved := cron.jobs.pop(name, None):
+            sections.ids[name] = {**moved, "type": "vzdump"}
         job = sections.ids.get(name)
         if job is None or job["type"] != "vzdump":
             raise Failure("no such vzdump job")
@@ -218,6 +230,8 @@ def update(ctx: Context, params: dict[str, Any]) -> None:
         job.update(given)
         _select(job, values)
         _verify(job, whole=True)
+        if moved:
+            vzdump_cron.write(cron)
         _write(sections)
 
 
@@ -239,6 +253,10 @@ def _select(job: dict[str, Any], values: dict[str, Any]) -> None:
 @endpoint("DELETE", "/cluster/backup/{id}")
 def delete(ctx: Context, params: dict[str, Any]) -> None:
     with pvefiles.lock_file(_FILE, flat=True):
+        cron = vzdump_cron.read()
+        if cron.jobs.pop(params["id"], None):
+            vzdump_cron.write(cron)
+            return
         sections = _read()
         if params["id"] not in sections.ids:
             raise bad_parameters({"id": f"No such job '{params['id']}'"})

@@ -76,12 +76,6 @@ def _reload(node: str) -> None:
         raise Failure(f"command 'pvesh set /nodes/{node}/network --regenerate-frr 0' failed: exit code 255")
 
 
-@endpoint("GET", f"{_PATH}/fabrics/all")
-def fabrics(ctx: Context, params: dict[str, Any]) -> dict[str, list[Any]]:
-    """There are none here."""
-    return {"fabrics": [], "nodes": []}
-
-
 @endpoint("GET", "/nodes/{node}/sdn/zones")
 def status(ctx: Context, params: dict[str, Any]) -> list[dict[str, str]]:
     return [{"zone": name, "status": state} for name, state in sorted(network_sdn.zones(ctx.node).items())]

@@ -149,8 +149,10 @@ LISTS: dict[str, Any] = {
     "pve_certificate_plugins": [
         {"id": "cloudflare", "type": "dns", "api": "cf", "data": {"CF_Token": "canary-acme"}, "validation_delay": 60}
     ],
+    "pve_sdn_ipams": [{"ipam": "netbox", "type": "netbox", "url": "http://127.0.0.1:1/api", "token": "canary-ipam"}],
+    "pve_sdn_dns": [{"dns": "pdns", "type": "powerdns", "url": "http://127.0.0.1:1/api", "key": "canary-dns"}],
     "pve_sdn_zones": [
-        {"zone": "inner", "type": "simple"},
+        {"zone": "inner", "type": "simple", "ipam": "netbox", "dns": "pdns"},
         {"zone": "lan", "type": "vlan", "bridge": "vmbr0", "nodes": ["pve1"]},
     ],
     "pve_sdn_vnets": [{"vnet": "lab", "zone": "inner"}, {"vnet": "web", "zone": "lan", "tag": 30, "alias": "the web"}],
@@ -185,6 +187,8 @@ VAULT = {
     "vault_metric_server_influx_token": "canary-influx",
     "vault_notification_target_smtp_mail_password": "canary-smtp",
     "vault_notification_target_gotify_phone_token": "canary-gotify",
+    "vault_ipam_plugin_netbox_token": "canary-ipam",
+    "vault_dns_plugin_pdns_key": "canary-dns",
     "vault_acme_plugin_cloudflare_data": {"CF_Token": "canary-acme"},
     "vault_notification_target_webhook_chat_secret": {"token": "canary-hook"},
 }

@@ -75,6 +75,17 @@ def test_removed_zone(api, monkeypatch):
     assert planned(api, monkeypatch, step) == [("sdn", "change", "delete sdn lab destroys")]
 
 
+def test_removed_fabric_interrupts_and_changed_plugin_does_not(api, monkeypatch):
+    api.call("POST", "/cluster/sdn/fabrics/fabric", id="vpn", protocol="wireguard")
+    api.call("POST", "/cluster/sdn/ipams", ipam="netbox", type="netbox", url="http://127.0.0.1:1", token="old")
+    api.call("PUT", "/cluster/sdn")
+    lists = {"fabrics": [], "ipams": [{"ipam": "netbox", "token": "new"}], "state": "overridden"}
+    assert planned(api, monkeypatch, {"step": "sdn", "modules": {"sdn": lists}}) == [
+        ("sdn", "change", "delete sdn vpn destroys interrupts"),
+        ("sdn", "change", "update sdn netbox (token)"),
+    ]
+
+
 @pytest.mark.parametrize(
     ("keep", "effect"), [({"keep_last": 1}, " destroys"), ({"keep_last": 60}, ""), ({"keep_all": True}, "")]
 )

@@ -80,7 +80,7 @@ class Cluster:
         if lists:
             changed += self.ended(contract_sdn.run(self.api, **lists, state=state), "sdn")
         rules = {row["rule"] for row in self.api.call("GET", HaRule.path)} if self.release >= "9" else None
-        ha = {"guests": variables.get("pve_ha_guests", []), "placement": variables.get("pve_ha_placement", [])}
+        ha = {"guests": variables.get("pve_ha_guests"), "placement": variables.get("pve_ha_placement")}
         modules = {one.module: one for one in (HaGroup, HaResource, HaRule)}
         for name, options in placement.options(ha, rules=rules).items():
             changed += self.module(modules[name], options["config"], state)

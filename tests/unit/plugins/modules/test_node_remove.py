@@ -120,6 +120,13 @@ def test_directory_mappings_and_sdn(api: StandIn) -> None:
     ]
 
 
+def test_fabric_that_names_the_node_is_reported(api: StandIn) -> None:
+    api.write("sdn/fabrics.cfg", "wireguard_fabric: vpn\n\nwireguard_node: vpn_pve3\n\trole internal\n")
+    assert run(api, recover=[130], check=True)["warnings"] == [
+        "the SDN fabric vpn names pve3. Remove it from there afterwards, in the inventory if it is there."
+    ]
+
+
 def test_local_disks_are_lost(api: StandIn) -> None:
     api.write("nodes/pve3/qemu-server/130.conf", "name: shop\nscsi0: tank:vm-130-disk-0,size=8G\n")
     message = run(api, recover=[130])["msg"]

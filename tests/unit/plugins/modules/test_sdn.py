@@ -120,7 +120,7 @@ def test_gathered_is_what_the_options_take(api: StandIn) -> None:
     good(api, **ALL)
     found = good(api, state="gathered")["gathered"]
     assert {option: len(items) for option, items in found.items()} == {
-        option: len(items) for option, items in ALL.items()
+        option: len(ALL.get(option, ())) for option in objects.TABLES
     }
     assert not good(api, **found, state="overridden")["changed"]
     only = good(api, state="gathered", vnets=[{"vnet": "far"}])["gathered"]

@@ -36,6 +36,7 @@ NO_SECRETS = {
     "pbs_token config.tokenid": "the name of a token",
     "pbs_token config.secret_file": "where a secret is written",
     "realm config.certkey": "path of a file on the nodes",
+    "sdn fabric_nodes.public_key": "a public key",
     "token config.tokenid": "the name of a token",
     "token config.secret_file": "where a secret is written",
     "update_password": "when a secret is written",
