@@ -317,6 +317,7 @@ class Planner:
         refuse([one.inside(item.where) for one in findings if not one.warning])
 
     def _faults(self, item: Wanted, label: str | None, values: Item) -> list[Finding]:
+        values = {option: value for option, value in values.items() if not _unread(self.resource.field(option), value)}
         findings = list(self.resource.check({**self.resource.head(item.key, label), **values}))
         for one in map(self.resource.field, values):
             if one.along and self.resource.field(one.along).option not in values:
@@ -355,6 +356,11 @@ class Planner:
 
 def _refused(item: Wanted, option: str, problem: str, hint: str = "") -> Refused:
     return Refused([item.finding(option, problem, hint)])
+
+
+def _unread(one: Field, value: object) -> bool:
+    """Whether a list or a dictionary has stayed a text (see C(lenient)), for example for a key of a newer release."""
+    return isinstance(value, str) and one.kind.option.get("type") in ("list", "dict") and lenient(one, value) == value
 
 
 def _at(value: object, path: str) -> object:

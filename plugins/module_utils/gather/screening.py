@@ -67,8 +67,14 @@ class Screen:
         """Each check relies on the earlier ones, so only the first finding counts."""
         values: Item = {}
         for one in (resource.key, *resource.scope, *resource.fields):
+            if one.option not in item:
+                continue
+            # the API's own value gives the better message where it could not be read
+            raw, value = present.raw.get(one.name), item[one.option]
             try:
-                values |= {one.option: one.read(item[one.option])} if one.option in item else {}
+                values[one.option] = one.read(
+                    raw if isinstance(value, str) and isinstance(raw, (list, dict)) else value
+                )
             except Invalid as error:
                 yield error.finding.inside(one.option)
         for reference in resource.references(item):

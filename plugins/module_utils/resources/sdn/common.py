@@ -74,6 +74,7 @@ class SdnObject(Resource):
         "Changes of IPAM and DNS plugins take effect at once and are not rolled back. Proxmox connects to the server before it"
         " saves a plugin. Plugins are removed last, after the other changes are applied.",
         "Fabrics require Proxmox VE 9.0 or later. Proxmox generates the keys of WireGuard interfaces.",
+        "RV(before) and RV(after) only have fabrics, their nodes and plugins if that list is given.",
         "The module does not manage prefix lists and route maps.",
     )
     examples = """

@@ -82,7 +82,7 @@ def test_removed_fabric_interrupts_and_changed_plugin_does_not(api, monkeypatch)
     lists = {"fabrics": [], "ipams": [{"ipam": "netbox", "token": "new"}], "state": "overridden"}
     assert planned(api, monkeypatch, {"step": "sdn", "modules": {"sdn": lists}}) == [
         ("sdn", "change", "delete sdn vpn destroys interrupts"),
-        ("sdn", "change", "update sdn netbox (token)"),
+        ("sdn", "change", "update sdn netbox: token"),
     ]
 
 

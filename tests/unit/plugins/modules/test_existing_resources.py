@@ -14,6 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource im
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import contract_sdn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_datacenter import FILES, MANAGED, NODES
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_inventory import Cluster, read
 from pvestandin import network_sdn
 from validate_in_process import judge
@@ -135,6 +136,23 @@ def test_items_that_contradict_each_other_are_left_out(tmp_path: Path, monkeypat
         "'positive': vm:100, vm:101 are kept together by 'positive', but apart by 'negative'",
     ]
     assert [one.get("content") for one in variables["pve_storage_definitions"]] == [None, None]
+
+
+def test_keys_of_a_newer_release_are_left_out(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    send = StandIn.send
+
+    def newer(api: StandIn, method: str, path: str, params: Item, timeout: float) -> object:
+        answer = send(api, method, path, params, timeout)
+        more = {"migration": {"type": "secure", "streams": 4}, "theme": "dark"}
+        return {**answer, **more} if (method, path) == ("GET", "/cluster/options") else answer
+
+    monkeypatch.setattr(StandIn, "send", newer)
+    variables, notes = adopted({"datacenter.cfg": "keyboard: de\n"}, "9.2", tmp_path, monkeypatch)
+    assert variables["pve_datacenter_options"] == {"keyboard": "de"}
+    assert notes == [
+        "pve_datacenter_options: theme: not supported by this collection",
+        "pve_datacenter_options: migration: unknown key `streams`; known are type, network",
+    ]
 
 
 def test_jobs_of_vzdump_cron_are_gathered(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
