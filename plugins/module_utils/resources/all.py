@@ -43,7 +43,9 @@ from .pbs.access import User as PbsUser
 from .pbs.datastores import Datastore, Namespace
 from .pbs.jobs import PruneJob, SyncJob, VerifyJob
 from .pbs.settings import Remote, S3Endpoint, TrafficControl
+from .sdn.fabrics import Fabric, FabricNode
 from .sdn.objects import Controller, Subnet, Vnet, Zone
+from .sdn.services import DnsPlugin, Ipam
 from .storage import Storage
 
 RESOURCES: tuple[type[Resource], ...] = (
@@ -59,7 +61,10 @@ RESOURCES: tuple[type[Resource], ...] = (
     GuestImage,
     GuestSnippet,
     HardwareMapping,
+    Fabric,
     Controller,
+    DnsPlugin,
+    Ipam,
     Zone,
     Vnet,
     Container,
@@ -103,5 +108,6 @@ RESOURCES: tuple[type[Resource], ...] = (
     VerifyJob,
     RealmSyncJob,
     ReplicationJob,
+    FabricNode,
     Subnet,
 )
