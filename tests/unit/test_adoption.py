@@ -1,6 +1,7 @@
 """What is gathered from hosts that somebody else has set up is a valid inventory, and changes nothing."""
 
 import pytest
+from ansible import template
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import corosync, link_plan, membership
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.plan import Link
@@ -11,6 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfac
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_sources, debian_archive
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.inventory_files import Draft, Machine
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.gathered import make_valid
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
 from validate_in_process import judge
 
 NICS = ["nic0", "nic1", "nic2"]
@@ -36,7 +38,7 @@ def gather(tmp_path):
 
     def run(*machines):
         draft = Draft({"pve": machines})
-        notes = make_valid(draft, DataLoader())
+        notes = make_valid(draft, DataLoader(), None if hasattr(template, "trust_as_template") else "__omit__")
         for name, text in draft.files().items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
@@ -146,3 +148,27 @@ def test_text_of_a_host_is_no_template(gather, tmp_path):
 
 def test_key_with_an_absurd_number_is_no_link():
     assert corosync.link_addresses({f"ring{'9' * 5000}_addr": "a", "ring1_addr": "b"}) == {1: "b"}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "#jinja2:variable_start_string:'[[',variable_end_string:']]'\n[[ 6 * 7 ]]",
+        "#jinja2: how to use it",
+        "one\x85two",
+        "one\ntwo\x85three",
+    ],
+)
+def test_notes_of_a_guest_are_read_back_unchanged(text):
+    draft = Draft({"pve": [machine(1, {}, {"pve_guest_vms": [{"vmid": "100", "description": text}]})]})
+    assert make_valid(draft, DataLoader()) == []
+    written = DataLoader().load(getattr(template, "trust_as_template", str)(draft.files()["group_vars/pve/guest.yml"]))
+    assert Values("oak1", written, DataLoader())["pve_guest_vms"][0]["description"] == text
+
+
+def test_control_character_in_a_note_leaves_the_file_readable(gather, tmp_path):
+    """The API returns the bytes of most texts as Latin-1."""
+    found = machine(1)
+    found.found["notes"].append({"scope": "host", "text": "pve_host: found 'Stra\xc3\x9fe'"})
+    gather(found)
+    assert "found 'Stra\xc3?e'" in (tmp_path / "host_vars/oak1.yml").read_text()

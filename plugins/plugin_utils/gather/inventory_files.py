@@ -47,7 +47,8 @@ _TABLES = {
     "host": {one.variable for part in ("node", "backup_server") for one in resources.of(part)},
     "cluster": {one.variable for part in ("cluster", "ceph") for one in resources.of(part)},
 }
-_TEMPLATE = re.compile(r"\{[{%#]")
+# The header of a template can choose other delimiters
+_TEMPLATE = re.compile(r"\{[{%#]|^#jinja2:")
 VAULT = "vault.yml.example"
 HEADER = "# Gathered from the hosts by the playbook baremetal.proxmox.gather."
 
@@ -69,6 +70,9 @@ class _Dumper(yaml.SafeDumper):
 def _text(dumper: yaml.SafeDumper, data: str) -> yaml.Node:
     if _TEMPLATE.search(data):
         return dumper.represent_scalar("!unsafe", data, style='"')
+    if re.search("[\x85\u2028\u2029]", data):
+        # line breaks for YAML, which only survive as escapes
+        return dumper.represent_scalar("tag:yaml.org,2002:str", data, style='"')
     lines = data.split("\n")
     literal = len(lines) > 1 and not any(line != line.rstrip() for line in lines) and not data.startswith((" ", "\n"))
     return dumper.represent_scalar("tag:yaml.org,2002:str", data, style="|" if literal else None)
@@ -278,7 +282,8 @@ def _file(values: Mapping[str, Any], notes: Iterable[str] = ()) -> str:
 
 
 def _one_line(notes: Iterable[str]) -> list[str]:
-    return [" ".join(note.split()) for note in notes]
+    """YAML refuses control characters, even in comments."""
+    return ["".join(one if one.isprintable() else "?" for one in " ".join(note.split())) for note in notes]
 
 
 def dump(value: Any) -> str:
@@ -319,5 +324,5 @@ def _vault(group: _Group) -> str:
         "# Existing hosts keep their secrets without it. New or reinstalled hosts need them.",
     ]
     for one in sorted(group.secrets, key=lambda one: one.variable):
-        lines += [f"# {one.description}", f"# {one.variable}:"]
+        lines += [f"# {line}" for line in _one_line([one.description, f"{one.variable}:"])]
     return "\n".join(lines) + "\n"
