@@ -211,7 +211,7 @@ options:
         type: bool
       move_volumes:
         description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused
-          disks. A container has to be stopped.
+          disks. A container has to be stopped, and so has a VM whose TPM state moves.
         type: bool
       rename:
         description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to

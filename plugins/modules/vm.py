@@ -265,11 +265,6 @@ options:
       vcpus:
         description: Number of CPUs that are plugged in. All if unset.
         type: int
-      smp:
-        description:
-          - Older form of O(config[].sockets), which takes precedence.
-          - Proxmox defaults to V(1).
-        type: int
       shares:
         description:
           - Weight of the VM for automatic ballooning.
@@ -397,7 +392,7 @@ options:
         type: bool
       move_volumes:
         description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused
-          disks. A container has to be stopped.
+          disks. A container has to be stopped, and so has a VM whose TPM state moves.
         type: bool
       rename:
         description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to

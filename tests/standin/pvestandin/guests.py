@@ -77,6 +77,9 @@ def _settings(kind: str, text: str) -> Config:
 
 
 def write(node: str, vmid: int | str, guest: Guest, kind: str = "qemu") -> None:
+    if (smp := guest.current.pop("smp", None)) and not guest.current.get("sockets"):
+        guest.current["sockets"] = smp
+        guest.current.pop("cores", None)
     parts = [text(guest.current)]
     if guest.pending:
         parts.append(f"[{_PENDING[kind]}]\n{text(guest.pending)}")

@@ -121,7 +121,7 @@ FIELDS = (
     Field(
         "move_volumes",
         "Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused disks. A container"
-        " has to be stopped.",
+        " has to be stopped, and so has a VM whose TPM state moves.",
         BOOL,
         transient=True,
     ),

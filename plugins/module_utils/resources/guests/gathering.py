@@ -20,6 +20,7 @@ REASONS = {
     "lock": "it belongs to a task",
     "bootdisk": "it belongs to the old form of the boot order",
     "cdrom": "it is another name for ide2",
+    "smp": "Proxmox VE turns it into sockets with the next change",
     "parent": "snapshots are no settings",
     **dict.fromkeys(
         ("vmstate", "runningcpu", "runningmachine", "running-nets-host-mtu"), "it is the state of a hibernation"

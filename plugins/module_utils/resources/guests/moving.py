@@ -30,8 +30,9 @@ def targets(change: Change, parts: Sequence[Part]) -> dict[str, str]:
 def obstacles(change: Change, kind: str, parts: Sequence[Part]) -> Iterator[Finding]:
     raw = change.present.raw if change.present else {}
     for slot in targets(change, parts):
-        if kind == "lxc" and raw["running"] and change.to_set.get("running") is not False:
-            yield change.finding("move_volumes", f"{slot} cannot move while the container runs", "Set running: false")
+        if (kind == "lxc" or slot == "tpmstate0") and raw["running"] and change.to_set.get("running") is not False:
+            whom = "container" if kind == "lxc" else "VM"
+            yield change.finding("move_volumes", f"{slot} cannot move while the {whom} runs", "Set running: false")
         if slot in raw["waiting"]:
             yield change.finding("move_volumes", f"{slot} has a pending change", "Restart the guest first")
 

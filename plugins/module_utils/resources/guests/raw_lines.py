@@ -68,7 +68,16 @@ def environment(given: Sequence[str], present: str | None) -> str:
 
 
 def read(api: Api, node: str, vmid: str) -> list[str]:
-    return [f"{key}: {value}".strip() for key, value in api.get(f"/nodes/{node}/lxc/{vmid}/config").get("lxc") or ()]
+    pairs = api.get(f"/nodes/{node}/lxc/{vmid}/config").get("lxc") or ()
+    return [f"{key}: {_decoded(str(value))}".strip() for key, value in pairs]
+
+
+def _decoded(value: str) -> str:
+    """The API returns each byte of the file as a character."""
+    try:
+        return value.encode("latin-1").decode()
+    except UnicodeError:
+        return value
 
 
 def write(api: Api, node: str, vmid: str, before: Sequence[str], lines: Sequence[str]) -> None:

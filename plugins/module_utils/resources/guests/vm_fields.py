@@ -56,7 +56,6 @@ _FIELDS = (
     Field("args", "Further arguments for QEMU. Only C(root@pam) may set them."),
     Field("arch", "Architecture. That of the node if unset.", choices=["x86_64", "aarch64"]),
     Field("vcpus", "Number of CPUs that are plugged in. All if unset.", INT, limits=(1, 2**24)),
-    Field("smp", "Older form of O(config[].sockets), which takes precedence.", INT, default=1, limits=(1, 4096)),
     Field("shares", "Weight of the VM for automatic ballooning.", INT, default=1000, limits=(0, 50000)),
     Field("allow-ksm", "Let the node merge identical memory pages.", BOOL, default=True, since=(9, 0)),
     Field("keephugepages", "Keep the hugepages reserved while the VM is off.", BOOL, default=False),

@@ -67,6 +67,9 @@ def _register(sort: Sort) -> None:
         if truth(params.get("current")):
             return _shown(guest.current)
         gone = split_list(guest.pending.pop("delete", ""))
+        for pair in guest.current.get("lxc", ()):
+            # Proxmox does not decode the file
+            pair[1] = pair[1].encode().decode("latin-1")
         return _shown({key: value for key, value in {**guest.current, **guest.pending}.items() if key not in gone})
 
     @endpoint("GET", f"{one}/pending")

@@ -55,6 +55,8 @@ EDITS = [
         config(ipconfig0="ip=10.0.0.5/24", net0="bridge=vmbr1,macaddr=BC:24:11:00:00:02,model=virtio"),
     ),
     (APP, {"features": {"nesting": True}}, config(features="fuse=1,keyctl=1,nesting=1")),
+    (APP, {"preset": "linux"}, config(features="fuse=1,keyctl=1,nesting=1", timezone="host")),
+    (APP, {"preset": "docker"}, config(features="fuse=1,keyctl=1,nesting=1", timezone="host")),
     (APP, {"features": {"fuse": None}}, config(features="keyctl=1")),
     (APP, {"mounts": {"mp0": {"ro": True}}}, config(mp0="/srv,mp=/srv,ro=1")),
     (APP, {"address": "192.168.30.6"}, interface("ip=192.168.30.6/24,gw=192.168.30.1,tag=30")),
@@ -100,6 +102,10 @@ def test_cd_drive_never_replaces_a_disk(node):
 def test_replaced_keeps_protection_firmware_and_memory(node):
     assert node.apply(ERP, state="replaced") == config(delete="cores,description,startup")
     assert node.apply(APP | {"features": {"nesting": True}}, state="replaced") == config(features="nesting=1")
+
+
+def test_implied_preset_keeps_features_with_replaced(node):
+    assert node.apply(APP, state="replaced") == []
 
 
 def test_overridden_keeps_what_a_clone_inherited(node):

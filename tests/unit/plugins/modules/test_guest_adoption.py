@@ -148,3 +148,20 @@ def test_volume_of_a_container_moves_after_its_shutdown(node):
 )
 def test_warning_about_host_keys(node, text, edit, warns):
     assert ("host keys" in str(node.has(VirtualMachine, text).attempt(edit, check=True)["warnings"])) is warns
+
+
+def test_tpm_state_moves_after_the_shutdown(node):
+    node.has(VirtualMachine, f"tpmstate0: {DISK},size=4M,version=v2.0").apply({"running": True})
+    edit = {"tpmstate": {"storage": "local"}, "move_volumes": True}
+    assert "tpmstate0 cannot move while the VM runs" in node.attempt(edit)["msg"]
+    assert node.writes == []
+    assert node.apply({**edit, "running": False})[1:] == [{"disk": "tpmstate0", "storage": "local"}]
+
+
+@pytest.mark.parametrize("text", ["smp: 2", "smp: 2\nsockets: 3"])
+def test_old_name_of_sockets_stays_out_of_the_inventory(node, text):
+    """Proxmox rewrites it with every change."""
+    item, notes = node.has(VirtualMachine, text).gather()
+    assert [one.split()[2] for one in notes] == ["smp"]
+    assert node.apply({**item, "onboot": True}) == [{"onboot": "1"}]
+    assert "smp" not in node.read(node.file)

@@ -83,3 +83,10 @@ def test_snippet_requires_its_content_type(node):
     assert (
         "`tank` does not accept snippets" in node.module(GuestSnippet, config=[{**SNIPPET, "storage": "tank"}])["msg"]
     )
+
+
+def test_raw_lines_keep_their_encoding(node):
+    mount = "lxc.mount.entry: /srv/Música srv none bind 0 0"
+    assert node.has(Container, f"{mount}\n").gather()[0]["lxc"] == [mount]
+    node.apply({"lxc": ["lxc.init.cwd: /Bücher"]})
+    assert node.read(node.file) == f"{mount}\nlxc.init.cwd: /Bücher\n"

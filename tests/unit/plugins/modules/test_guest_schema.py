@@ -26,6 +26,7 @@ LEFT_OUT = {
     "lock": "it belongs to a task",
     "bootdisk": "it belongs to the old form of the boot order",
     "cdrom": "it is another name for ide2",
+    "smp": "Proxmox VE turns it into sockets with the next change",
 }
 # For texts whose form the schema does not spell out
 TEXTS = {
