@@ -18,6 +18,12 @@ deprecated_features:
     and ``pve_ceph_config`` with ``pve_ceph_settings``. ``docs/deprecated.md`` lists all old names, which still work.
 bugfixes:
   - >-
+    ``gather.yml`` marks texts that start with ``#jinja2:`` as unsafe. With ansible-core 2.19 or later, the notes of a guest
+    could run commands on the controller. Search earlier gathered inventories for ``#jinja2:``.
+  - >-
+    An existing host gets packages although it has the enterprise repositories without a subscription. An outdated address in
+    ``/etc/hosts`` only stops a node from joining a cluster.
+  - >-
     The text ``false`` from ``-e``, INI inventories and surveys no longer counts as true. ``-e pve_allow_reinstall=false``
     could install over a running machine.
   - The validation refuses passwords and serial numbers that an INI inventory changes, such as ``12E45`` or ``1234#abc``.

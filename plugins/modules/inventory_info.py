@@ -118,6 +118,7 @@ def own(machine: Machine, ceph: Ceph | None, found: Found) -> dict[str, Any]:
     if machine.has_proxmox:
         gather_host.network(NodeNetwork(machine), found)
         gather_host.settings(machine, found)
+        gather_host.leave_out_removed(machine, found)
         gather_host.repositories(machine, about, found)
         gather_host.membership(read_membership(machine), found)
         gather_host.certificate(machine, found)
@@ -129,7 +130,7 @@ def own(machine: Machine, ceph: Ceph | None, found: Found) -> dict[str, Any]:
         gather_host.backup_repository(machine, about, found)
     if ceph is not None:
         gather_ceph.osds(machine, ceph, found)
-    return gather_host.who(about)
+    return gather_host.who(about, found)
 
 
 def gather(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:

@@ -92,6 +92,17 @@ def settings(machine: Machine, found: Found) -> None:
             found.notes.append(f"pve_host_{name}: the role has its own file, so {', '.join(files)} is not gathered")
 
 
+def leave_out_removed(machine: Machine, found: Found) -> None:
+    """The files of a setting outlast its package, which the role would install again."""
+    given = {name.removeprefix("pve_host_"): value for name, value in found.variables.items()}
+    required = _settings.required_packages(given)
+    installed = machine.packages(list(required.values()))
+    for name, package in required.items():
+        if not installed[package]:
+            del found.variables[f"pve_host_{name}"]
+            found.notes.append(f"pve_host_{name}: {package} is not installed, so it is left out")
+
+
 def _files_with(machine: Machine, patterns: Sequence[str], start: str) -> list[str]:
     return [
         f"/{path.relative_to(machine.root)}"
@@ -118,7 +129,6 @@ def _read_settings(machine: Machine) -> dict[str, Any]:
     )
     swappiness = kernel.pop("vm.swappiness") if kernel.get("vm.swappiness", "").isdecimal() else None
     arc = dict(re.findall(r"\b(zfs_arc_(?:min|max))=(\d+)", machine.read(kernel_settings.ZFS) or ""))
-    watchdog = re.findall(r"^\s*WATCHDOG_MODULE=(\S+)", machine.read(_settings.HA_DEFAULTS) or "", re.MULTILINE)
     swap = read_content(machine, kernel_settings.SWAP)
     # without those that Debian has generated
     initiator = re.search(
@@ -136,7 +146,7 @@ def _read_settings(machine: Machine) -> dict[str, Any]:
         "swap": "off" if swap == Symlink("/dev/null") else "",
         "zfs_arc_max": arc.get("zfs_arc_max"),
         "zfs_arc_min": arc.get("zfs_arc_min"),
-        "watchdog": watchdog[-1].strip("\"'") if watchdog else "",
+        "watchdog": _settings.watchdog_module(machine.read(_settings.HA_DEFAULTS) or ""),
         "unattended_upgrades": "security" if machine.read(_settings.UNATTENDED) else "",
         "iscsi_initiator": initiator[1] if initiator else "",
         "multipath_wwids": [line.strip("/") for line in _lines(machine, _settings.MULTIPATH)],
@@ -202,6 +212,9 @@ def _repository(
     own = [entry for entry in entries if set(entry[2]) & set(known)]
     fits = len(own) == 1 and len(own[0][2]) == 1 and own[0][1] == release
     name, url = known[next(iter(own[0][2]))] if fits else ("none", "")
+    # the role would replace it with the name that this release has for it
+    if name == "test" and next(iter(own[0][2])).endswith("-test") == (release == "bookworm"):
+        name = "none"
     if name == "none" or (strange and name != "enterprise"):
         seen = "; ".join(f"{uri} {suite} {' '.join(sorted(parts))}" for uri, suite, parts in [*own, *strange]) or "none"
         found.notes.append(f"{role}_repository: expected one of Proxmox's, found {seen}; apt's files are left alone")
@@ -277,11 +290,16 @@ def certificate(machine: Machine, found: Found) -> None:
         found.notes.append("pve_certificate_pem: the node has a certificate for its interface; it stays as it is")
 
 
-def who(about: Mapping[str, Any]) -> dict[str, Any]:
+def who(about: Mapping[str, Any], found: Found) -> dict[str, Any]:
     """What the inventory may have to say of the name: {hostname, domain, resolves_to}."""
     name, _dot, domain = str(about["fqdn"]).partition(".")
+    resolved = [one for one in about["resolves_to"] if not one.startswith("fe80:")]
+    outdated = [one for one in resolved if one not in about["addresses"] and _reachable(one)]
+    if outdated:
+        problem = f"{about['hostname']} resolves to {', '.join(outdated)}, which this host does not have"
+        found.notes.append(f"the host name {problem}. Check /etc/hosts")
     return {
         "hostname": about["hostname"],
         "domain": domain if name == about["hostname"] else "",
-        "resolves_to": [one for one in about["resolves_to"] if not one.startswith("fe80:")],
+        "resolves_to": sorted(resolved, key=outdated.__contains__),
     }

@@ -44,7 +44,7 @@ _MARKED = ("install", "kernel", "ceph", "backup_server")
 # dpkg(1), package states
 UNFINISHED = re.compile(r"^Status: \S+ \S+ (?:half-installed|unpacked|half-configured|triggers-\w+)$", re.MULTILINE)
 
-_LOCALHOST = re.compile(r"^127\.0\.0\.1[^#\n]*[ \t]localhost(?:\s|$)", re.MULTILINE)
+_LOCALHOST = re.compile(r"^[ \t]*127\.0\.0\.1[^#\n]*[ \t]localhost(?:[\s#]|$)", re.MULTILINE)
 
 # ENOTCONN: the state of /etc/pve after a crash of pmxcfs. Not ECONNABORTED, which a read returns when pmxcfs stops: part of
 # the data would be from before

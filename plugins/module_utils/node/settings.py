@@ -141,6 +141,12 @@ def ntp_servers(servers: Sequence[str], on: Context) -> Iterable[Setting]:
     yield Setting("ntp_servers", files, refresh=[RESTART_CHRONY])
 
 
+def watchdog_module(text: str) -> str:
+    """The module that HA_DEFAULTS names. Empty for the default."""
+    found = re.findall(r"""^[ \t]*WATCHDOG_MODULE=[ \t"']*([^\s"']*)""", text, re.MULTILINE)
+    return str(found[-1]) if found else ""
+
+
 def watchdog(module: str, on: Context) -> Iterable[Setting]:
     """pve-docs, ha-manager.adoc. watchdog-mux loads the module at its start. It is never restarted here, as it may be armed."""
     if not MODULE.fullmatch(module):
@@ -150,8 +156,7 @@ def watchdog(module: str, on: Context) -> Iterable[Setting]:
         raise InputError("watchdog: Proxmox VE is not installed.")
     lines = (text or "").splitlines()
     assigned = [number for number, line in enumerate(lines) if re.match(r"\s*WATCHDOG_MODULE=", line)]
-    current = lines[assigned[-1]].partition("=")[2].strip("\"' ") if assigned else "softdog"
-    if current == module:
+    if (watchdog_module(text or "") or "softdog") == module:
         new = text
     else:
         lines = [line for number, line in enumerate(lines) if number not in assigned]
@@ -218,6 +223,19 @@ def multipath_wwids(wwids: Sequence[str], on: Context) -> Iterable[Setting]:
 
 
 Given = Mapping[str, Any]
+
+
+def required_packages(given: Given) -> dict[str, str]:
+    """By the option that requires them."""
+    needed = {
+        ("ntp_servers", "chrony"): "ntp_servers" in given,
+        ("timezone", "tzdata"): "timezone" in given,
+        ("unattended_upgrades", "unattended-upgrades"): given.get("unattended_upgrades") == "security",
+        ("iscsi_initiator", "open-iscsi"): "iscsi_initiator" in given,
+        ("multipath_wwids", "multipath-tools"): bool(given.get("multipath_wwids")),
+    }
+    return dict(pair for pair, is_needed in needed.items() if is_needed)
+
 
 # options that share a setting, and its function, in the order of execution
 _BUILDERS: dict[tuple[str, ...], Callable[[Given, Context], Iterable[Setting]]] = {

@@ -59,5 +59,8 @@ def host_findings(
     elif node["proxmox"]["installed"] and node["hostname"] != name:
         problem = f"expected '{node['hostname']}', found '{name}'"
         findings.append(Finding(f"{prefix}_name", problem, "Proxmox VE nodes cannot be renamed"))
-    findings.append(_address_finding(f"{prefix}_address", address, node.get("addresses") or []))
+    # an installed host also works with an outdated entry in /etc/hosts, but cannot join a cluster with it
+    kept = node.get("resolves_to", []) if installed and (found or not cluster_name) else []
+    owned = node.get("addresses") or []
+    findings.append(_address_finding(f"{prefix}_address", address, [address] if address in kept else owned))
     return [str(replace(finding, host=host)) for finding in findings if finding]

@@ -127,9 +127,14 @@ def missing(host: Host, names: Sequence[str]) -> list[str]:
 
 
 def installing(host: Host, names: Sequence[str]) -> Work:
-    """Right after the repositories, because a new one is tried at once."""
-    if names or host.result(LAST).get("changed"):
-        yield Call({"name": names, "update": True}, [Change("install", name, new={"package": name}) for name in names])
+    """Right after the repositories, because a new one is tried at once.
+
+    The installer enables the enterprise repositories, and many hosts keep them without a subscription.
+    """
+    new = bool(host.result(LAST).get("changed"))
+    if names or new:
+        changes = [Change("install", name, new={"package": name}) for name in names]
+        yield Call({"name": names, "update": True, "subscribed": new}, changes)
 
 
 def stopped(host: Host, services: Sequence[str]) -> list[str]:

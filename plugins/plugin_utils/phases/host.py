@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.core.effects import Change
+from ...module_utils.node.settings import required_packages
 from ..decisions.host_upgrade_due import host_upgrade_due
 from . import debian, ha
 from .context import Data, Host
@@ -57,18 +58,8 @@ def config(host: Host) -> Data:
 
 def _tools(host: Host) -> list[str]:
     """The packages that settings and local storages require."""
-    given = config(host)
-    needed = {
-        "chrony": "ntp_servers" in given,
-        "tzdata": "timezone" in given,
-        "unattended-upgrades": given.get("unattended_upgrades") == "security",
-        "open-iscsi": "iscsi_initiator" in given,
-        "multipath-tools": bool(given.get("multipath_wwids")),
-    }
     types = {one.get("type") for one in host.values["pve_storage_local"]}
-    return [name for name, is_needed in needed.items() if is_needed] + [
-        tool for kind, tool in _DISK_TOOLS.items() if kind in types
-    ]
+    return [*required_packages(config(host)).values(), *(tool for kind, tool in _DISK_TOOLS.items() if kind in types)]
 
 
 def _microcode(host: Host) -> list[str]:

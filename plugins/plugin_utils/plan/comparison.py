@@ -175,9 +175,11 @@ def collect(run: Run) -> list[Line]:
 
 
 def _only_for_changes(run: Run, one: Line) -> bool:
-    """Whether it installs a library that reading does not need. A node gets these with its first change."""
-    library = one["id"] in ("host.libraries", "host.packages") and one["subject"] in debian.PYTHON_PACKAGES
-    return library and one["subject"] not in run.host(one["host"]).values.get("pve_host_packages", ())
+    """Whether it installs a library that reading does not need. A host gets these with its first change."""
+    steps = ("host.libraries", "host.packages", "backup_server.packages")
+    library = one["id"] in steps and one["subject"] in debian.PYTHON_PACKAGES
+    listed = "pve_host_packages" if one["id"].startswith("host.") else "pbs_server_packages"
+    return library and one["subject"] not in run.host(one["host"]).values.get(listed, ())
 
 
 def _with_conversions(lines: list[Line]) -> Iterator[Line]:

@@ -115,3 +115,11 @@ def test_enterprise_needs_a_subscription_that_a_bare_machine_cannot_have():
 
 def test_without_a_cluster_in_the_inventory_any_cluster_will_do():
     assert host_findings(installed(1, cluster__name="lab"), "h", "pve1", "10.99.0.11", "", URL, ["trixie"]) == []
+
+
+@pytest.mark.parametrize(("wanted", "found", "refused"), [("", None, 0), ("prod", "prod", 0), ("prod", None, 1)])
+def test_outdated_address_in_etc_hosts_only_stops_a_join(wanted, found, refused):
+    moved = installed(1, cluster__name=found)
+    moved["addresses"] = ["10.98.0.11"]
+    assert len(host_findings(moved, "h", "pve1", "10.99.0.11", wanted, URL, ["trixie"])) == refused
+    assert len(host_findings(moved, "h", "pve1", "10.99.0.12", wanted, URL, ["trixie"])) == 1

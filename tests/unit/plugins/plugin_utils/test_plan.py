@@ -10,6 +10,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import debian
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, tasks
@@ -136,3 +137,16 @@ def test_ha_and_templates_depend_on_guests_but_not_on_users():
         set(running({"resources.cluster": ["pve1"], f"resources.cluster {kind}": ["pve1"]})) for kind in ("user", "vm")
     )
     assert guest - user == {"ha.resources", "guests.keys", "templates.finish"}
+
+
+@pytest.mark.parametrize("packages", [[], ["python3-requests"]])
+def test_libraries_of_a_backup_server_wait_for_the_first_change(packages):
+    lines = [line(STEPS["backup_server.packages"], "pve1", Change("install", "python3-requests"))]
+    variables = {"__pve_compared": {"planned": [], "declared": lines}, "ansible_play_hosts_all": ["pve1"]}
+    assert comparison.collect(run(pbs_server_packages=packages, **variables)) == (lines if packages else [])
+
+
+@pytest.mark.parametrize("changed", [False, True])
+def test_only_a_new_repository_requires_a_subscription(changed):
+    (call,) = debian.installing(run(__pve_result={"changed": changed}).own, ["python3-proxmoxer"])
+    assert call.arguments.get("subscribed", True) is changed

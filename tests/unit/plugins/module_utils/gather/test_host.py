@@ -284,3 +284,36 @@ def test_ha_of_proxmox_8_and_what_has_no_word() -> None:
         },
     ]
     assert [note.split("'")[1] for note in found.notes] == ["off", "alone", "empty"]
+
+
+@pytest.mark.parametrize("value", ["", "ipmi_watchdog # of the BMC", '"ipmi_watchdog" '])
+def test_default_of_ha_leaves_the_watchdog_of_a_gathered_node(host: Host, value: str) -> None:
+    host.put("/etc/default/pve-ha-manager", f"WATCHDOG_MODULE={value}\n")
+    gather_host.settings(host.machine, found := Found())
+    assert host.settings(True, watchdog=found.variables.get("pve_host_watchdog", "softdog"))["changed"] is False
+
+
+def test_files_of_removed_packages_are_left_out(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(host.machine, "packages", lambda names: dict.fromkeys(names) | {"tzdata": "2026a"})
+    kept = {"pve_host_timezone": "UTC", "pve_host_swappiness": 1}
+    found = Found(
+        {**kept, "pve_host_multipath_wwids": ["3600a"], "pve_host_iscsi_initiator": "iqn.2026-01.org.example"}
+    )
+    gather_host.leave_out_removed(host.machine, found)
+    assert (found.variables, len(found.notes)) == (kept, 2)
+
+
+def test_test_repository_of_another_release_is_left_alone(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    host.put("/etc/apt/sources.list.d/proxmox.sources", PVE.format(OFFICIAL, "pvetest"))
+    monkeypatch.setattr(host.machine, "packages", dict.fromkeys)
+    about = {"debian": {"release": "trixie"}, "cpu": {"vendor": "GenuineIntel", "virtual": True}, "container": False}
+    gather_host.repositories(host.machine, about, found := Found())
+    assert found.variables == {"pve_host_repository": "none"}
+
+
+def test_outdated_addresses_of_the_name() -> None:
+    about = {"hostname": "oak", "fqdn": "oak", "resolves_to": ["192.0.2.9", "192.0.2.11"], "addresses": ["192.0.2.11"]}
+    found = Found()
+    assert gather_host.who(about, found)["resolves_to"] == ["192.0.2.11", "192.0.2.9"]
+    (note,) = found.notes
+    assert "oak resolves to 192.0.2.9, which this host does not have" in note

@@ -49,6 +49,8 @@ def test_a_bare_machine(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> No
     assert host["localhost"] is False
     write(machine, "/etc/hosts", "127.0.1.1 pve1\n127.0.0.1\tlocalhost.localdomain localhost # as Debian has it\n")
     assert machine.host()["localhost"] is True
+    write(machine, "/etc/hosts", "  127.0.0.1 localhost#loopback\n")
+    assert machine.host()["localhost"] is True
     assert host["fqdn"] == "pve1.example"
     assert host["resolves_to"] == ["127.0.1.1"]
     assert host["debian"] == {"release": "trixie", "version": "13.1"}
