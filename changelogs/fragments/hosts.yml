@@ -10,6 +10,8 @@ breaking_changes:
     ``pve_allow_reinstall``.
   - >-
     pve_host, pbs_server - a mirror with its own key needs ``pve_host_keyring_checksum`` or ``pbs_server_keyring_checksum``.
+  - >-
+    pve_ha - no longer replaces a hardware watchdog with ``softdog`` by default. Set ``pve_ha_watchdog`` to change it.
 minor_changes:
   - >-
     pve_host - enables services of Proxmox VE that are disabled at boot, and starts ``pvescheduler``.

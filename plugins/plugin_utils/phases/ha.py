@@ -27,7 +27,7 @@ def datacenter_options(host: Host) -> Data:
 
 @FENCING.step("node_settings", leaf=True)
 def watchdog(host: Host) -> Work:
-    if wanted(host):
+    if wanted(host) and host.values.get("pve_ha_watchdog"):
         yield Call({"config": {"watchdog": host.values["pve_ha_watchdog"]}}, comparison={"reboots": False})
 
 
@@ -40,12 +40,15 @@ def read(host: Host) -> Work:
 @FENCING.step(leaf=True)
 def check(host: Host) -> Work:
     if wanted(host):
-        found = ha_fencing({host.name: host.node["watchdogs"]}, {host.name: host.values["pve_ha_watchdog"]})
+        found = ha_fencing(
+            {host.name: host.node["watchdogs"]}, {host.name: host.values.get("pve_ha_watchdog") or "softdog"}
+        )
         # Proxmox VE loads the watchdog, and may not be installed yet
         early = not host.node["proxmox"]["installed"] if host.run.planning else host.run.check_mode
         if host.values["pve_ha_watchdog_check"] and not early:
             yield from map(Problem, found["findings"])
-        yield from map(Note, found["notes"])
+        if host.values.get("pve_ha_watchdog"):
+            yield from map(Note, found["notes"])
 
 
 @PHASE.step("resources", once=True, leaf=True, after=guest.CHANGED)

@@ -56,7 +56,8 @@ argument_specs:
         type: str
         description: >-
           Kernel module of the watchdog that resets a node without quorum, such as C(ipmi_watchdog). A change takes effect at
-          the next boot. Defaults to C(pve_host_watchdog), or C(softdog).
+          the next boot. Without one, a node keeps its watchdog, which is C(softdog) after the installation. Defaults to
+          C(pve_host_watchdog).
       pve_ha_watchdog_check:
         type: bool
         default: true
