@@ -112,6 +112,13 @@ def test_firewall_of_a_new_guest_on_another_node(cluster: rig.Rig, tmp_path: Pat
     assert [file.name for file in (cluster.pve / "firewall").iterdir()] == ["130.fw"]
     text = (cluster.pve / "firewall/130.fw").read_text()
     assert text == "[OPTIONS]\n\nenable: 1\n\n[RULES]\n\nIN ACCEPT -p tcp -dport 443\n\n"
+    play(
+        cluster,
+        tmp_path,
+        pve_guests=[{**guest, "firewall": firewall, "state": "absent"}],
+        pve_guest_remove=["130 walled"],
+    )
+    assert list(cluster.pve.glob("**/130.*")) == []
 
 
 def test_downloads_of_a_killed_run(cluster: rig.Rig, server: FileServer, tmp_path: Path) -> None:

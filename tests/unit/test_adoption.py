@@ -139,6 +139,14 @@ def test_setting_whose_default_would_change_the_host_is_kept():
     assert "pve_host_repository: later" in draft.files()["group_vars/pve/host.yml"]
 
 
+def test_item_on_a_node_that_was_not_gathered_is_kept():
+    storage = {"storage": "far", "type": "dir", "path": "/srv", "nodes": ["oak2"]}
+    draft = Draft({"pve": [machine(1, CLUSTER, {"pve_storage_definitions": [storage]})]})
+    (note,) = make_valid(draft, DataLoader())
+    assert note.startswith("the inventory needs a correction: oak1: pve_storage_definitions[far].nodes: no node `oak2`")
+    assert "oak2" in draft.files()["group_vars/pve/storage.yml"]
+
+
 def test_text_of_a_host_is_no_template(gather, tmp_path):
     text = f"{{{{ lookup('pipe', 'touch {tmp_path}/evaluated') }}}}"
     read, notes = gather(machine(1, {}, {"pve_access_groups": [{"groupid": "a", "comment": text}]}))

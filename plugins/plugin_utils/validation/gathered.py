@@ -31,8 +31,10 @@ def make_valid(draft: Draft, loader: DataLoader, omit: object = None) -> list[st
         source = _source(draft.files(), loader, omit)
         errors = [one for one in validate(source).findings if not one.warning] if source.hosts else []
         # Leaving an item out may expose those that are built on it. If no error names an item, its variable goes.
-        more = [note for one in errors for note in _leave_out(draft, one, source.hosts, whole=False)]
-        more = more or [note for one in errors for note in _leave_out(draft, one, source.hosts, whole=True)]
+        # What names a node that was not gathered is right: the node has to be added.
+        final = [one for one in errors if not one.pending]
+        more = [note for one in final for note in _leave_out(draft, one, source.hosts, whole=False)]
+        more = more or [note for one in final for note in _leave_out(draft, one, source.hosts, whole=True)]
         if not more:
             return [*notes, *dict.fromkeys(f"the inventory needs a correction: {one}" for one in errors)]
         notes += more
