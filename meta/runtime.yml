@@ -30,6 +30,7 @@ action_groups:
     - hardware_mapping
     - inventory_info
     - metric_server
+    - node_dns
     - node_options
     - notification_matcher
     - notification_target
@@ -165,6 +166,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     metric_server:
       action_plugin: baremetal.proxmox.node_module
+    node_dns:
+      action_plugin: baremetal.proxmox.node_module
     node_facts:
       action_plugin: baremetal.proxmox.node_module
     node_info:
@@ -236,6 +239,8 @@ plugin_routing:
     storage_ceph_conf:
       action_plugin: baremetal.proxmox.node_module
     storage_pbs_info:
+      action_plugin: baremetal.proxmox.node_module
+    storage_shared_lvm:
       action_plugin: baremetal.proxmox.node_module
     subscription:
       action_plugin: baremetal.proxmox.node_module

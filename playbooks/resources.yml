@@ -86,6 +86,14 @@
       when: lookup('baremetal.proxmox.due', 'storage') and lookup('baremetal.proxmox.due', 'storage.survey')
       tags: [storage]
 
+    - name: Use the LUNs of the SAN
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_storage
+        tasks_from: shared
+        apply: {tags: [storage]}
+      when: lookup('baremetal.proxmox.due', 'storage.shared')
+      tags: [storage]
+
     - name: Connect the cluster to its backup servers
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_backup

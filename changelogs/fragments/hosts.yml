@@ -12,6 +12,8 @@ breaking_changes:
     pve_host, pbs_server - a mirror with its own key needs ``pve_host_keyring_checksum`` or ``pbs_server_keyring_checksum``.
 minor_changes:
   - >-
+    ``pve_datacenter_node_dns`` and the module ``node_dns`` set the search domains and DNS servers of a node.
+  - >-
     pve_host - enables services of Proxmox VE that are disabled at boot, and starts ``pvescheduler``.
 bugfixes:
   - >-

@@ -4,6 +4,9 @@ major_changes:
     ``pve_storage_local`` creates ZFS, LVM and file systems on empty disks, and replaces failed ZFS disks. ``pve_host``
     configures iSCSI and multipath.
   - >-
+    ZFS pools are imported with ``pve_storage_allow_import`` and extended with ``pve_storage_allow_extend``.
+    ``pve_storage_shared`` creates shared LVM on a SAN. ``gather.yml`` reads both kinds of storage.
+  - >-
     ``pve_ceph_rgw`` provides S3 storage, and ``ceph_upgrade.yml`` upgrades Ceph to another release.
 breaking_changes:
   - >-

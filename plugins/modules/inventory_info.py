@@ -21,7 +21,7 @@ extends_documentation_fragment:
 options:
   gather:
     description:
-      - V(host) reads the machine's own settings, network and Ceph disks. It requires that the module runs on the node.
+      - V(host) reads the machine's own settings, network and disks. It requires that the module runs on the node.
       - V(cluster) reads the settings of the whole Proxmox VE cluster from any of its nodes.
       - V(backup_server) reads a Proxmox Backup Server. With O(api_host), it cannot be combined with other values.
       - Products that are not installed are skipped.
@@ -86,14 +86,17 @@ from ..module_utils.api.client import CONNECTION_SPEC, Client, asking
 from ..module_utils.api.connection import Api
 from ..module_utils.api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT, Product
 from ..module_utils.ceph.connection import Ceph
+from ..module_utils.ceph.osd.disks import Disks
 from ..module_utils.cluster.membership import read_membership
 from ..module_utils.core import errors
 from ..module_utils.core.masking import Module
 from ..module_utils.gather import ceph as gather_ceph
 from ..module_utils.gather import host as gather_host
 from ..module_utils.gather import resources
+from ..module_utils.gather import storage as gather_storage
 from ..module_utils.gather.resources import Found
 from ..module_utils.network.node import NodeNetwork
+from ..module_utils.node.hardware.devices import Devices
 from ..module_utils.node.machine import Machine, require_root
 
 
@@ -144,8 +147,12 @@ def gather(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
             products.append("pve")
             if "host" in asked:
                 resources.read(api, "node", host)
+                if here:
+                    gather_storage.local(api, Disks(machine), host)
             if "cluster" in asked:
                 resources.cluster(api, cluster)
+                if here:
+                    gather_storage.shared(api, machine, Devices(machine), cluster)
                 if ceph is not None:
                     gather_ceph.cluster(machine, api, ceph, cluster)
     if "backup_server" in asked:

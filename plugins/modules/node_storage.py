@@ -15,9 +15,11 @@ description:
   - The module checks all disks before it changes any, and fails if one of them is not empty. It never wipes a disk.
   - Replaces disks of ZFS pools that have failed. In O(config), put the new disk in the place of the old one. The module starts
     the resilver and does not wait for it. The role C(pve_verify) shows its progress.
+  - Imports the ZFS pools in O(allow_import), and extends those in O(allow_extend).
 notes:
   - Otherwise, existing pools, volume groups and file systems are not changed, except that log, cache and special devices are
     added.
+  - A run that imports a pool does not change its disks. The next run compares them.
   - A new disk of a pool that the node boots from also gets the partitions of the other disks, and a boot loader.
   - A disk without partitions, file systems or other signatures counts as empty, even if it has encrypted data without a header.
   - On several nodes, run the task with C(throttle=1), because they change the same storage.
@@ -50,6 +52,11 @@ options:
         description: RAID level of a ZFS pool or Btrfs, which only has the first three. Defaults to V(single).
         type: str
         choices: [single, mirror, raid10, raidz, raidz2, raidz3, draid, draid2, draid3]
+      vdevs:
+        description:
+          - Number of mirror or RAIDZ vdevs of a ZFS pool. O(config.devices) is split into as many equal groups, in its order.
+          - Defaults to V(1).
+        type: int
       draid:
         description: Layout of a dRAID pool.
         type: dict
@@ -86,6 +93,27 @@ options:
         description: Compression of a ZFS pool. Proxmox VE uses V(on) by default.
         type: str
         choices: ['on', 'off', gzip, lz4, lzjb, zle, zstd]
+  allow_import:
+    description:
+      - Names of ZFS pools to import if they are on the listed disks. Without this, such disks are refused.
+      - A pool that another host or an earlier installation has not exported also needs O(force_import).
+    type: list
+    elements: str
+    default: []
+  force_import:
+    description:
+      - Names of ZFS pools to import even if another host has not exported them. Includes O(allow_import).
+      - If that host still uses the pool, the import destroys it.
+    type: list
+    elements: str
+    default: []
+  allow_extend:
+    description:
+      - Names of ZFS pools that get the additional empty disks in O(config), as further disks of a mirror or as further vdevs.
+      - A new vdev has the level and width of the others. Adding it cannot be undone.
+    type: list
+    elements: str
+    default: []
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -106,11 +134,24 @@ EXAMPLES = r"""
         type: zfs
         raidlevel: mirror
         devices: [/dev/disk/by-id/nvme-SAMSUNG_S5Y1NX0, /dev/disk/by-id/nvme-SAMSUNG_S5Y1NX7]
+
+- name: Add a second mirror
+  baremetal.proxmox.node_storage:
+    config:
+      - name: tank
+        type: zfs
+        raidlevel: raid10
+        devices:
+          - /dev/disk/by-id/nvme-SAMSUNG_S5Y1NX0
+          - /dev/disk/by-id/nvme-SAMSUNG_S5Y1NX7
+          - /dev/disk/by-id/nvme-SAMSUNG_S5Y1NX8
+          - /dev/disk/by-id/nvme-SAMSUNG_S5Y1NX9
+    allow_extend: [tank]
 """
 
 RETURN = r"""
 changes:
-  description: What was created, added (C(action=add)) or replaced (C(action=replace)), in this order.
+  description: What was created, and other changes with their C(action), V(add), V(replace), V(import), V(attach) or V(extend).
   returned: success
   type: list
   elements: dict

@@ -35,8 +35,8 @@ options:
             M(baremetal.proxmox.ceph_rgw), M(baremetal.proxmox.cluster), M(baremetal.proxmox.cluster_links),
             M(baremetal.proxmox.certificate), M(baremetal.proxmox.cluster_gate), M(baremetal.proxmox.guest_system),
             M(baremetal.proxmox.node_network),
-            M(baremetal.proxmox.node_settings), M(baremetal.proxmox.node_storage), M(baremetal.proxmox.pbs_disk) and
-            M(baremetal.proxmox.subscription).
+            M(baremetal.proxmox.node_settings), M(baremetal.proxmox.node_storage), M(baremetal.proxmox.pbs_disk),
+            M(baremetal.proxmox.storage_shared_lvm) and M(baremetal.proxmox.subscription).
         type: dict
         default: {}
       work:
@@ -178,6 +178,7 @@ NODE = {
     "ceph_rgw": True,
     "node_storage": False,
     "pbs_disk": False,
+    "storage_shared_lvm": False,
 }
 
 
@@ -215,6 +216,8 @@ def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, An
     elif name == "node_storage":
         from ..module_utils.resources.disks import STORAGE_ARGUMENTS as ARGUMENTS
         from ..module_utils.resources.disks import converge_storages as converge
+    elif name == "storage_shared_lvm":
+        from ..module_utils.resources.shared_lvm import ARGUMENTS, converge
     else:
         from ..module_utils.resources.disks import DATASTORE_ARGUMENTS as ARGUMENTS
         from ..module_utils.resources.disks import converge_datastores as converge

@@ -3,6 +3,8 @@
 The API is the stand-in in the same process, because installing its packages takes an emulated machine ten minutes.
 
     node_storage_here.py '{"config": […], "check": false}'
+
+Further keys are options of the module. `"shared": true` runs storage_shared_lvm instead. `"gather": true` prints the variables.
 """
 
 from __future__ import annotations
@@ -22,8 +24,12 @@ os.environ["PYTHONPATH"] = os.pathsep.join(sys.path[:2])
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import disk_health  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.disks import Disks  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ProxmoxError  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources, storage  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine  # noqa: E402
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import shared_lvm  # noqa: E402
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.disks import converge_storages  # noqa: E402
 from pvestandin import dispatch, registry  # noqa: E402
 
@@ -55,13 +61,24 @@ def prepare() -> None:
     registry.load()
 
 
+def gathered() -> dict[str, Any]:
+    api, disks, found = Api(Client(Here(), local=True)), Disks(Machine()), resources.Found()
+    storage.local(api, disks, found)
+    storage.shared(api, disks.machine, disks.devices, found)
+    return {**found.variables, "notes": found.notes}
+
+
 def main() -> None:
     given, warnings = json.loads(sys.argv[1]), []
     prepare()
-    module = SimpleNamespace(params={"config": given["config"]}, check_mode=given["check"], warn=warnings.append)
+    if given.get("gather"):
+        print(json.dumps(gathered()))
+        return
+    converge = shared_lvm.converge if given.get("shared") else converge_storages
+    module = SimpleNamespace(params=given, check_mode=given["check"], warn=warnings.append)
     with contextlib.redirect_stdout(io.StringIO()):
         try:
-            result = converge_storages(module, lambda: Client(Here(), local=True))
+            result = converge(module, lambda: Client(Here(), local=True))
         except ProxmoxError as error:
             result = {"failed": True, "msg": str(error)}
         machine = Machine()

@@ -49,8 +49,8 @@ def disk(site: Site, index: int) -> str:
     return qemu.by_id(site.rack.spec.nodes[0], index)
 
 
-def storage(site: Site, *config: dict[str, Any], check: bool = False) -> dict[str, Any]:
-    given = json.dumps({"config": config, "check": check})
+def storage(site: Site, *config: dict[str, Any], check: bool = False, **options: Any) -> dict[str, Any]:
+    given = json.dumps({"config": config, "check": check, **options})
     return json.loads(site.run(NODE, ["python3", "/root/node_storage_here.py", given]))
 
 
@@ -103,3 +103,63 @@ def test_a_failed_disk_of_a_mirror_is_replaced(site: Site) -> None:
     assert site.run(NODE, ["zpool", "list", "-H", "-o", "health", "tank"]).strip() == "ONLINE"
     assert mirror(new).get("changes") == []
     site.run(NODE, ["sh", "-c", "sha256sum < /tank/data | cmp - /root/sum"])
+
+
+def pool(site: Site, name: str, *indexes: int, **more: Any) -> dict[str, Any]:
+    return {"name": name, "type": "zfs", "devices": [disk(site, index) for index in indexes], **more}
+
+
+def converged(site: Site, item: dict[str, Any], **options: Any) -> list[str]:
+    """The actions of a run that check mode has predicted, and that leaves nothing to do."""
+    predicted = storage(site, item, check=True, **options)
+    done = storage(site, item, **options)
+    assert done.get("changes") == predicted.get("changes") is not None, (predicted, done)
+    assert storage(site, item).get("changes") == []
+    return [one.get("action", "create") for one in done["changes"]]
+
+
+def test_a_pool_of_two_raidz_vdevs_is_created_and_extended(site: Site) -> None:
+    both = pool(site, "wide", *range(8, 14), raidlevel="raidz", vdevs=2)
+    for steps in ([both], [pool(site, "wide", 8, 9, 10, raidlevel="raidz"), both]):
+        assert [action for one in steps for action in converged(site, one, allow_extend=["wide"])] == [
+            "create",
+            "extend",
+        ]
+        assert both in storage(site, gather=True)["pve_storage_local"]
+        site.run(NODE, ["zpool", "destroy", "wide"])
+        wipe = 'for disk; do wipefs -aq "$disk-part1" "$disk"; done; udevadm settle'
+        site.run(NODE, ["sh", "-ec", wipe, "sh", *both["devices"]])
+
+
+def test_a_single_disk_becomes_two_mirrors(site: Site) -> None:
+    assert converged(site, pool(site, "grow", 8)) == ["create"]
+    site.run(NODE, ["sh", "-c", "head -c 16M /dev/urandom | tee /grow/data | sha256sum > /root/grow"])
+    larger = pool(site, "grow", 8, 9, 10, 11, raidlevel="raid10")
+    assert "set pve_storage_allow_extend: [grow]" in storage(site, larger)["msg"]
+    used = pool(site, "grow", 8, 4, raidlevel="mirror")
+    assert "is not empty" in storage(site, used, allow_extend=["grow"])["msg"]
+    assert converged(site, larger, allow_extend=["grow"]) == ["attach", "extend"]
+    site.run(NODE, ["zpool", "wait", "-t", "resilver", "grow"])
+    assert site.run(NODE, ["zpool", "status", "grow"]).count("mirror-") == 2
+
+
+def test_a_pool_is_imported(site: Site) -> None:
+    item = pool(site, "grow", 8, 9, 10, 11, raidlevel="raid10")
+    site.run(NODE, ["zpool", "export", "grow"])
+    assert "set pve_storage_allow_import: [grow]" in storage(site, item)["msg"]
+    assert converged(site, item, allow_import=["grow"]) == ["import"]
+
+    # as after a new installation: another host ID, and no export
+    site.run(NODE, ["sh", "-ec", "zpool set cachefile=none grow; zgenhostid -f 0badcafe; sync"])
+    site.rack.reboot(NODE)
+    assert "set pve_storage_force_import: [grow]" in storage(site, item, check=True, allow_import=["grow"])["msg"]
+    assert converged(site, item, force_import=["grow"]) == ["import"]
+    site.run(NODE, ["sh", "-c", "sha256sum < /grow/data | cmp - /root/grow"])
+
+
+def test_gathered_storage_changes_nothing(site: Site) -> None:
+    found = storage(site, gather=True)
+    items = {one["name"]: one for one in found["pve_storage_local"]}
+    assert items.keys() >= {"thin", "fast", "plain", "grow"}, found
+    assert (items["fast"]["raidlevel"], items["grow"]["raidlevel"]) == ("mirror", "raid10")
+    assert storage(site, *items.values()).get("changes") == []

@@ -9,6 +9,7 @@ from rack import processes
 from rack.rack import Rack
 from rack.spec import parse_spec
 from site_under_test import Site
+from test_disks import archive, storage
 
 SPEC = {"backend": "metal", "networks": {"management": {"cidr": "10.99.0.0/24"}}, "nodes": [{"name": "pve1"}]}
 INITIATOR = "iqn.2026-01.org.example:pve1"
@@ -45,6 +46,11 @@ def test_a_lun_with_two_paths(site: Site) -> None:
     assert (named["failed"], named["changed"], named["reboot_required"]) == (False, True, []), named
     site.run("pve1", ["sh", "-c", LOGIN])
 
+    site.rack.exec("pve1", ["tar", "-xzC", "/root"], check=True, input=archive())
+    site.run("pve1", ["udevadm", "settle", "--timeout=600"])
+    group = {"name": "guests", "wwid": WWID}
+    assert "2 paths, but no multipath device" in storage(site, group, shared=True)["msg"]
+
     config = {"iscsi_initiator": INITIATOR, "multipath_wwids": [WWID]}
     predicted = site.module("pve1", "node_settings", check=True, config=config)
     result = site.module("pve1", "node_settings", config=config)
@@ -56,5 +62,12 @@ def test_a_lun_with_two_paths(site: Site) -> None:
 
     processes.wait_until(paths, 120, "the LUN has two paths")
     site.run("pve1", ["udevadm", "settle", "--timeout=600"])
-    site.run("pve1", ["vgcreate", "guests", f"/dev/mapper/{WWID}"])
+    planned = storage(site, group, shared=True, check=True)
+    created = storage(site, group, shared=True)
+    assert created.get("changes") == planned["changes"] != [], created
+    assert site.run("pve1", ["vgs", "--noheadings", "-o", "pv_name", "guests"]).split() == [f"/dev/mapper/{WWID}"]
+    site.run("pve1", ["lvcreate", "-L", "8M", "-n", "vm-100-disk-0", "guests"])
+    assert storage(site, group, shared=True).get("changes") == []
+    assert "is not empty" in storage(site, {"name": "other", "wwid": WWID}, shared=True)["msg"]
+    assert storage(site, gather=True)["pve_storage_shared"] == [group]
     assert not site.module("pve1", "node_settings", config=config)["changed"]

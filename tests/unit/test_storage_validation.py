@@ -85,3 +85,34 @@ def test_documented_recovery_validates_without_backup_jobs(example):
     assert json.loads(extra) == {"pve_backup_jobs": []}
     skipped = [f"--skip-tags={tag}" for tag in tags.split(",")]
     assert judge(root / "inventories" / example, json.loads(extra), skipped).errors == []
+
+
+SHARED = {"name": "guests", "wwid": f"3{WWN}"}
+DEFINED = {"storage": "guests", "type": "lvm", "vgname": "guests"}
+
+
+@pytest.mark.parametrize(
+    ("variables", "problem"),
+    [
+        ({"pve_storage_definitions": [DEFINED], "pve_backup_jobs": []}, None),
+        ({"pve_storage_definitions": [DEFINED], "pve_storage_state": "replaced"}, "with another shared"),
+        ({"pve_storage_definitions": [DEFINED | {"vgname": "pve"}]}, "with another vgname"),
+        ({"pve_storage_shared": [SHARED, SHARED | {"name": "more"}]}, f"[more].wwid: 3{WWN} is listed twice"),
+        ({"pve_storage_shared": [SHARED | {"wwid": "/dev/sdb"}]}, "[guests].wwid: expected a WWID"),
+        ({"pve_storage_shared": [{"name": "guests"}]}, "wwid: required"),
+        ({"pve_storage_shared": [SHARED | {"name": "thin"}], **local("by-id/a")}, "also a name in pve_storage_local"),
+        ({"pve_storage_allow_extend": ["thin"], **local("by-id/a")}, "no ZFS pool `thin` in pve_storage_local"),
+        ({"pve_storage_force_import": True}, "pve_storage_force_import"),
+        ({"pve_datacenter_node_dns": {"servers": ["dns"]}}, "pve_datacenter_node_dns.servers: expected the IP address"),
+    ],
+)
+def test_shared_groups_and_consents(verdict, variables, problem):
+    each = {"pve_storage_shared": [SHARED], **variables}
+    errors = verdict(pve1=each, pve2=each, pve3=each).errors
+    assert [problem in one for one in errors] == ([True] if problem else []), errors
+
+
+def test_shared_lun_is_no_local_disk(verdict):
+    shared = {"pve_storage_shared": [SHARED]}
+    (error,) = verdict(pve1=shared, pve2=shared | local(f"by-id/wwn-0x{WWN}"), pve3=shared).errors
+    assert "pve_storage_shared[guests].wwid: the same LUN as in pve_storage_local[thin].devices on pve2" in error

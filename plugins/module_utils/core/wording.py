@@ -116,7 +116,7 @@ def _change(one: Mapping[str, Any], module: str) -> Change:
         return _on_disk(one, action)
     item = str(one["item"])
     # of some there is only one, which is called like its module
-    kind = "" if item.replace(" ", "_") == module or module == "cluster_gate" else module
+    kind = "" if item.replace(" ", "_") == module or module in ("cluster_gate", "storage_shared_lvm") else module
     options = tuple(str(option) for key in ("set", "unset") for option in one.get(key) or ())
     return Change(action, " ".join(filter(None, (kind, item))), options=options if action == "update" else ())
 
@@ -132,6 +132,12 @@ def _on_disk(one: Mapping[str, Any], action: str) -> Change:
     """Steps of M(baremetal.proxmox.ceph_osd), M(baremetal.proxmox.node_storage) and M(baremetal.proxmox.pbs_disk)."""
     if "replaces" in one:
         return Change("replace", f"disk {one['replaces']} of ZFS pool {one['name']}")
+    if "mirrors" in one:
+        return Change("attach", f"disk {one['devices'][0]} to ZFS pool {one['name']}")
+    if "vdev" in one:
+        return Change("extend", f"ZFS pool {one['name']} by a {one['vdev']} of {', '.join(one['devices'])}")
+    if "forced" in one:
+        return Change("import", f"ZFS pool {one['name']}, even if another host has not exported it")
     if "class" in one:
         return Change("add", f"{one['class']} device to ZFS pool {one['name']}")
     if "filesystem" in one:

@@ -21,6 +21,7 @@ from .machine import Machine
 # Vdev properties exist since OpenZFS 2.2, which Proxmox VE 8 has
 IDENTITIES = Command(("zpool", "get", "-Hp", "-o", "name,property,value", "guid,path"), ("pool", "vdevs"))
 PARTITION = re.compile(r"(/dev/disk/.+)-part\d+|(/dev/(?:[hsv]|xv)d[a-z]+)\d+|(/dev/nvme\d+n\d+)p\d+")
+LEVEL = re.compile(r"mirror|raidz[123]|draid[123]")
 NO_ERRORS = "No known data errors"
 
 
@@ -52,6 +53,27 @@ class Member:
         """The path without a partition."""
         match = PARTITION.fullmatch(self.path)
         return match[match.lastindex or 0] if match else self.path
+
+
+@dataclass(frozen=True)
+class Vdev:
+    """A top-level vdev. C(level): as the option raidlevel, in which each pair of raid10 is a mirror."""
+
+    name: str
+    level: str
+    members: tuple[Member, ...]
+
+
+def vdevs(pool: Mapping[str, Any], section: str = "") -> list[Vdev]:
+    """Of one class, by default those with the data."""
+    tree, *classes = pool.get("children") or [{}]
+    top = next((one for one in classes if one["name"] == section), {}) if section else tree
+    found = []
+    for one in top.get("children") or ():
+        level = LEVEL.match(one["name"])
+        name = level[0].removesuffix("1") if level else "single"
+        found.append(Vdev(one["name"], name, tuple(_leaves(one, section))))
+    return found
 
 
 def members(pool: Mapping[str, Any]) -> list[Member]:

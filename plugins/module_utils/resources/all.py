@@ -23,6 +23,7 @@ from .ceph.flags import Flag
 from .ceph.pools import CephPool
 from .ceph.rgw import S3Bucket, S3User
 from .datacenter import DatacenterOptions, NodeOptions
+from .dns import NodeDns
 from .firewall.objects import Alias, IpSet, SecurityGroup
 from .firewall.options import FirewallNodeOptions, FirewallOptions
 from .firewall.rule_lists import ClusterRules, NodeRules
@@ -85,6 +86,7 @@ RESOURCES: tuple[type[Resource], ...] = (
     HaResource,
     HaRule,
     MetricServer,
+    NodeDns,
     NodeOptions,
     NotificationTarget,
     NotificationMatcher,

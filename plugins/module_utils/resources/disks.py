@@ -23,8 +23,8 @@ from ..core.changes import refuse
 from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
 from ..node.machine import Machine
-from . import btrfs, luns, zpool
-from .file_systems import DATASTORE_SPEC, MOUNTS, NODE_MOUNTS, STORAGE_SPEC, FileSystem, check, unusable
+from . import btrfs, luns, zpool, zpool_import
+from .file_systems import CONSENTS, DATASTORE_SPEC, MOUNTS, NODE_MOUNTS, STORAGE_SPEC, FileSystem, check, unusable
 
 if TYPE_CHECKING:
     from ..core.options import Options
@@ -38,6 +38,7 @@ def _arguments(spec: dict[str, Any]) -> dict[str, Any]:
 
 
 DATASTORE_ARGUMENTS, STORAGE_ARGUMENTS = map(_arguments, (DATASTORE_SPEC, STORAGE_SPEC))
+STORAGE_ARGUMENTS |= {name: {"type": "list", "elements": "str", "default": []} for name in CONSENTS}
 
 # Rows of GET /storage by name
 Storages = Mapping[str, Mapping[str, Any]]
@@ -45,10 +46,10 @@ Storages = Mapping[str, Mapping[str, Any]]
 
 @dataclass(frozen=True)
 class Plan:
-    """C(missing) do not exist yet. C(steps) change ZFS pools."""
+    """C(missing) do not exist yet. C(steps) import and change ZFS pools."""
 
     missing: list[FileSystem]
-    steps: list[zpool.Step]
+    steps: list[zpool.AnyStep | zpool_import.Import]
     warnings: list[Finding]
 
 
@@ -56,24 +57,31 @@ def plan(api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Sto
     """C(api) is None before the installation. Raises C(Refused) with every finding."""
     refuse([one.inside("config") for one in check(wanted)])
     existing = _existing(api, wanted)
-    steps: list[zpool.Step] = []
+    steps: list[zpool.AnyStep | zpool_import.Import] = []
     findings: list[Finding] = []
+    missing = []
     for one in wanted:
+        if one.name not in existing and zpool_import.waiting(disks, one):
+            for entry in zpool_import.plan(disks, one):
+                (findings if isinstance(entry, Finding) else steps).append(entry)
+            continue
         wrong = list((_misplaced if one.name in existing else _taken)(disks, one))
         findings += wrong
         if one.name not in existing:
+            missing.append(one)
             steps += zpool.added(one)
         elif api and one.kind == "zfs" and not wrong:
             for found in zpool.compare(api.get(f"{_API}/zfs/{one.name}"), disks, one):
-                (steps if isinstance(found, zpool.Step) else findings).append(found)
+                (findings if isinstance(found, Finding) else steps).append(found)
     findings = [one.inside("config") for one in [*findings, *_other_type(wanted, known or {})]]
     refuse([one for one in findings if not one.warning])
-    return Plan([one for one in wanted if one.name not in existing], steps, findings)
+    return Plan(missing, steps, findings)
 
 
 def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
     for number, one in enumerate(missing):
-        paths = [disks.real(device) for device in one.devices]
+        # the API creates one vdev
+        paths = [disks.real(device) for device in (one.layout[1][0] if one.vdevs else one.devices)]
         # Proxmox Backup Server wants the names of disks
         server = one.mounts == MOUNTS
         names = [path.rpartition("/")[2] for path in paths] if server else paths
@@ -211,7 +219,7 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
             raise NotInstalled(f"{product.title} is not installed on this host.", hint=hint)
         api = Api(client) if client.installed else None
         present = Disks(machine or Machine())
-        wanted = [FileSystem.from_config(one) for one in module.params["config"]]
+        wanted = [FileSystem.from_config(one, module.params) for one in module.params["config"]]
         known = storages(api, wanted)
         planned = plan(api, present, wanted, known)
         for warning in planned.warnings:
@@ -224,7 +232,8 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
         }
         added = unlisted(client.node if api else "", [one for one in wanted if one.name not in boot], known)
         if api:
-            joined = [one for one in wanted if one.name in known and one in (*added, *planned.missing)]
+            imported = [step.pool for step in planned.steps if isinstance(step, zpool_import.Import)]
+            joined = [one for one in wanted if one.name in known and one in (*added, *planned.missing, *imported)]
             refuse(
                 [found.inside("config") for one in joined for found in luns.taken(api, present, one, known[one.name])]
             )

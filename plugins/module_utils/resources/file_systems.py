@@ -29,6 +29,12 @@ RAID = {
 # The disks that a pool survives the loss of. A mirror has one less than disks.
 PARITY = {"single": 0, "raid10": 1, "raidz": 1, "raidz2": 2, "raidz3": 3, "draid": 1, "draid2": 2, "draid3": 3}
 BTRFS_RAID = ("single", "mirror", "raid10")
+# Levels of which a pool can have several vdevs. raid10 is that by itself.
+STRIPED = ("mirror", "raidz", "raidz2", "raidz3")
+# Options of the module that name ZFS pools
+CONSENTS = ("allow_import", "force_import", "allow_extend")
+# Packages by type. Proxmox VE does not depend on them.
+TOOLS = {"btrfs": "btrfs-progs", "xfs": "xfsprogs", "zfs": "zfsutils-linux"}
 # Devices of a ZFS pool that do not hold its data, by option
 CLASSES = ("log", "cache", "special")
 # Of Proxmox Backup Server and Proxmox VE
@@ -48,6 +54,7 @@ STORAGE_SPEC = {
     **_NAMED,
     "type": {"type": "str", "choices": ["zfs", "lvmthin", "lvm", "ext4", "xfs", "btrfs"], "required": True},
     "raidlevel": {"type": "str", "choices": list(RAID)},
+    "vdevs": {"type": "int"},
     "draid": {"type": "dict", "options": {"data": {"type": "int"}, "spares": {"type": "int"}}},
     "ashift": {"type": "int"},
     "compression": {"type": "str", "choices": ["on", "off", "gzip", "lz4", "lzjb", "zle", "zstd"]},
@@ -57,7 +64,10 @@ STORAGE_SPEC = {
 
 @dataclass(frozen=True)
 class FileSystem:
-    """One item of C(config). C(mounts): where the product mounts file systems. C(options): of a ZFS pool."""
+    """One item of C(config). C(mounts): where the product mounts file systems. C(options): of a ZFS pool.
+
+    C(consents): those of C(CONSENTS) that name it.
+    """
 
     name: str
     devices: tuple[str, ...]
@@ -67,16 +77,32 @@ class FileSystem:
     options: Mapping[str, Any] = field(default_factory=dict)
     classes: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     replace_healthy: bool = False
+    vdevs: int | None = None
+    consents: frozenset[str] = frozenset()
 
     @classmethod
-    def from_config(cls, item: Mapping[str, Any]) -> FileSystem:
+    def from_config(cls, item: Mapping[str, Any], consents: Mapping[str, Any] | None = None) -> FileSystem:
         kind = item.get("type") or item.get("filesystem") or "ext4"
         raidlevel = item.get("raidlevel") or ("single" if kind in ("zfs", "btrfs") else None)
         options = {name: item[name] for name in ("ashift", "compression", "draid") if item.get(name) is not None}
         classes = {name: tuple(item[name]) for name in CLASSES if item.get(name)}
         mounts = NODE_MOUNTS if item.get("type") else MOUNTS
         healthy = bool(item.get("replace_healthy"))
-        return cls(item["name"], tuple(item["devices"]), kind, raidlevel, mounts, options, classes, healthy)
+        given = frozenset(name for name in CONSENTS if item["name"] in ((consents or {}).get(name) or ()))
+        devices, vdevs = tuple(item["devices"]), item.get("vdevs")
+        return cls(item["name"], devices, kind, raidlevel, mounts, options, classes, healthy, vdevs, given)
+
+    @property
+    def layout(self) -> tuple[str, list[tuple[str, ...]]]:
+        """The level of the data vdevs of a ZFS pool, and the disks of each."""
+        pairs = self.raidlevel == "raid10"
+        width = 2 if pairs else len(self.devices) // (self.vdevs or 1)
+        groups = [self.devices[first : first + width] for first in range(0, len(self.devices), width)]
+        return "mirror" if pairs else str(self.raidlevel), groups
+
+    def consent(self, option: str) -> str:
+        """How to give it, for a hint."""
+        return f"set pve_storage_{option}: [{self.name}] (option {option} of the module)"
 
     @property
     def groups(self) -> dict[str, tuple[str, ...]]:
@@ -147,11 +173,14 @@ def check(wanted: Sequence[FileSystem]) -> Iterator[Finding]:
 def _options(one: FileSystem) -> Iterator[Finding]:
     raidlevel = ["raidlevel"] if one.raidlevel and one.kind != "btrfs" else []
     replace_healthy = ["replace_healthy"] if one.replace_healthy else []
-    for option in [*raidlevel, *one.options, *one.classes, *replace_healthy]:
+    vdevs = [] if one.vdevs is None else ["vdevs"]
+    for option in [*raidlevel, *one.options, *one.classes, *replace_healthy, *vdevs]:
         if one.kind != "zfs":
             yield one.finding(option, "only valid for zfs")
         elif option == "draid" and not str(one.raidlevel).startswith("draid"):
             yield one.finding(option, "only valid for the raidlevels draid, draid2 and draid3")
+        elif option == "vdevs" and one.raidlevel not in STRIPED:
+            yield one.finding(option, f"only valid for the raidlevels {listed(STRIPED)}")
 
 
 def _count(one: FileSystem) -> Iterator[Finding]:
@@ -162,6 +191,12 @@ def _count(one: FileSystem) -> Iterator[Finding]:
     layout, count = str(one.raidlevel or one.kind), len(one.devices)
     if one.kind not in ("zfs", "btrfs"):
         layout = one.kind
+    each = ""
+    if one.vdevs not in (None, 1) and one.kind == "zfs" and layout in STRIPED:
+        if not one.vdevs or one.vdevs < 0 or count % one.vdevs:
+            yield one.finding("vdevs", f"{count} disks cannot be split into {one.vdevs} equal vdevs")
+            return
+        count, each = count // one.vdevs, " in each vdev"
     draid = one.options.get("draid") or {}
     least = max(
         RAID.get(layout, 1), PARITY.get(layout, 0) + int(draid.get("data") or 0) + int(draid.get("spares") or 0)
@@ -169,7 +204,7 @@ def _count(one: FileSystem) -> Iterator[Finding]:
     if count < least or (least == 1 and count > 1) or (layout == "raid10" and count % 2):
         number = "one disk" if least == 1 else f"at least {least} disks"
         even = ", in pairs" if layout == "raid10" else ""
-        yield one.finding("devices", f"expected {number} for {layout}{even}, found {count}")
+        yield one.finding("devices", f"expected {number} for {layout}{even}{each}, found {count}")
     # without it, the pool is lost
     special, needed = len(one.classes.get("special", ())), PARITY.get(layout, count - 1) + 1
     if special and one.kind == "zfs" and special != needed:

@@ -16,9 +16,10 @@ from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..node.commands import Command
 from ..node.machine import Machine
-from ..node.zfs import Member, guid, members
+from ..node.zfs import Member, guid, members, vdevs
 from .boot_disk import MARK, BootDisk
-from .file_systems import FileSystem, unusable
+from .file_systems import NODE_MOUNTS, FileSystem, unusable
+from .zpool_extension import Attachment, Extension, NewVdev
 
 # Options, and what C(zpool status) calls their devices
 SECTIONS = {"devices": "", "log": "logs", "cache": "cache", "special": "special"}
@@ -61,24 +62,36 @@ class Step:
             raise
 
 
-def added(pool: FileSystem) -> list[Step]:
+AnyStep = Step | NewVdev | Attachment
+
+
+def added(pool: FileSystem) -> list[AnyStep]:
     """To a new pool."""
-    return [Step(pool, option, devices) for option, devices in pool.classes.items()]
+    level, groups = pool.layout
+    further = [NewVdev(pool, level, group) for group in groups[1:]] if pool.vdevs else []
+    return [*further, *(Step(pool, option, devices) for option, devices in pool.classes.items())]
 
 
-def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator[Step | Finding]:
+def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator[AnyStep | Finding]:
     """What differs between a pool and its item. C(tree): see node/zfs.py."""
     found = [one for one in members(tree) if not one.leaving]
     model = boot_disk(tree, disks)
     begun = [device for device in pool.devices if model and model.begun(disks.machine, disks.find(device))]
     for option, devices in pool.groups.items():
         own = [one for one in found if one.section == SECTIONS[option]]
-        new, others, unlisted = _match(disks, pool, devices, own, begun) if own else (list(devices), [], [])
+        new, others, unlisted, known = _match(disks, pool, devices, own, begun) if own else (list(devices), [], [], {})
         refused = list(unusable(disks, pool, option, [device for device in new if device not in begun]))
         if refused:
             yield from refused
         elif not own or option == "cache":
             yield from [Step(pool, option, tuple(new))] if new else []
+        elif len(new) > len(unlisted) and pool.mounts == NODE_MOUNTS:
+            yield from unusable(disks, pool, option, others)
+            if unlisted:
+                problem = f"the list has more disks than the pool, but lacks {listed(one.disk for one in unlisted)}"
+                yield pool.finding(option, problem, "Replace disks and extend the pool in separate runs")
+            elif not others:
+                yield from Extension(pool, option, disks, vdevs(tree, SECTIONS[option]), known, model).plan(tree)
         else:
             # those that have failed first
             unlisted.sort(key=lambda one: one.healthy)
@@ -86,13 +99,17 @@ def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator
             if any(not one.healthy for one in unlisted[len(new) :]):
                 # a degraded pool does not stop the run
                 yield from (replace(one, warning=True) for one in unusable(disks, pool, option, others))
+            elif len(devices) > len(own):
+                # they may be meant to extend the pool
+                warning = "allow_extend" not in pool.consents
+                yield from (replace(one, warning=warning) for one in unusable(disks, pool, option, others))
 
 
 def _match(
     disks: Disks, pool: FileSystem, devices: Sequence[str], own: Sequence[Member], begun: Sequence[str]
-) -> tuple[list[str], list[str], list[Member]]:
-    """New disks, disks that do not exist or have left the pool, and disks of the pool that are not listed."""
-    new, others, rest = [], [], list(own)
+) -> tuple[list[str], list[str], list[Member], dict[str, Member]]:
+    """New disks, disks that do not exist or have left the pool, disks of the pool that are not listed, and those that are."""
+    new, others, rest, matched = [], [], list(own), {}
     for device in devices:
         disk = disks.find(device)
         # a dead disk may still be listed, and a new one may have its name if that is the one of a slot
@@ -101,9 +118,10 @@ def _match(
         )
         if known:
             rest.remove(known)
+            matched[device] = known
         else:
             (others if disk is None or pool.on(disk) else new).append(device)
-    return new, others, rest
+    return new, others, rest, matched
 
 
 def _holds(disks: Disks, disk: Disk, member: Member) -> bool:

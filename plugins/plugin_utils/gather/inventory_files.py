@@ -28,7 +28,7 @@ _NAMED_BY = {"pve": "pve_host", "pbs": "pbs_server"}
 _NAMES = [f"{role}_{fact}" for role in _NAMED_BY.values() for fact in ("name", "domain", "address")]
 _HOST_VARIABLES = (
     *_NAMES, "pve_network_interfaces", "pve_cluster_links", "pve_ceph_osds", "pve_datacenter_node_options",
-    "pve_firewall_node_options", "pve_firewall_node_rules",
+    "pve_firewall_node_options", "pve_firewall_node_rules", "pve_storage_local",
 )  # fmt: skip
 # What inventory_info reports of a host and of its cluster. Any other variable could redirect other hosts or name files on the
 # controller, so a host that reports one is not trusted.
@@ -36,9 +36,11 @@ _ANY = r"pve_ceph_(?:release|repository(?:_url)?)"
 _REPORTED = {
     "host": re.compile(
         rf"pve_network_interfaces|pve_host_(?!keyring)[a-z_]+|pve_cluster_(?:name|links|votes)|pve_ceph_osds|{_ANY}"
-        r"|pbs_server_repository(?:_url)?"
+        r"|pbs_server_repository(?:_url)?|pve_storage_local"
     ),
-    "cluster": re.compile(rf"pve_ceph_(?:mons|mgrs|mds|rgw|mgr_modules|(?:cluster_)?network)|pve_ha_[a-z_]+|{_ANY}"),
+    "cluster": re.compile(
+        rf"pve_ceph_(?:mons|mgrs|mds|rgw|mgr_modules|(?:cluster_)?network)|pve_ha_[a-z_]+|{_ANY}|pve_storage_shared"
+    ),
 }
 _TABLES = {
     "host": {one.variable for part in ("node", "backup_server") for one in resources.of(part)},

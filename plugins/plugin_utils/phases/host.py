@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.core.effects import Change
+from ...module_utils.resources import file_systems
 from ..decisions.host_upgrade_due import host_upgrade_due
 from . import debian, ha
 from .context import Data, Host
@@ -17,8 +18,6 @@ from .model import Call, Phase, Work
 KERNEL_MARK = "/var/lib/baremetal-proxmox/kernel"
 # pve-docs, firmware-updates.adoc
 _MICROCODE = {"GenuineIntel": "intel-microcode", "AuthenticAMD": "amd64-microcode"}
-# For pve_storage_local. Proxmox VE does not depend on them.
-_DISK_TOOLS = {"btrfs": "btrfs-progs", "xfs": "xfsprogs", "zfs": "zfsutils-linux"}
 # For new nodes only: existing ones may use another mail server or time service
 _DEFAULT_PACKAGES = ("postfix", "open-iscsi", "chrony")
 _SERVICES = ("pve-cluster", "pvedaemon", "pveproxy", "pvestatd")
@@ -67,7 +66,7 @@ def _tools(host: Host) -> list[str]:
     }
     types = {one.get("type") for one in host.values["pve_storage_local"]}
     return [name for name, is_needed in needed.items() if is_needed] + [
-        tool for kind, tool in _DISK_TOOLS.items() if kind in types
+        tool for kind, tool in file_systems.TOOLS.items() if kind in types
     ]
 
 

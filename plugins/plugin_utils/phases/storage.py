@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...module_utils.resources.file_systems import CONSENTS
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -25,6 +26,7 @@ def _elsewhere(host: Host) -> Iterator[str]:
     values = host.values
     local = [one for name in {host.name, *host.run.nodes} for one in host.run.host(name).values["pve_storage_local"]]
     yield from sorted(one["name"] for one in (*values["pve_ceph_pools"], *values["pve_ceph_filesystems"], *local))
+    yield from (one["name"] for one in values["pve_storage_shared"])
     for variable in ("pve_ceph_external", "pve_backup_storages", "pve_backup_jobs"):
         yield from (one["storage"] for one in values.get(variable, ()) if one.get("storage"))
 
@@ -33,7 +35,8 @@ def _elsewhere(host: Host) -> Iterator[str]:
 def survey(host: Host) -> Work:
     """In check mode."""
     if config := host.values["pve_storage_local"]:
-        yield Call({"config": config})
+        consents = {name: pools for name in CONSENTS if (pools := host.values[f"pve_storage_{name}"])}
+        yield Call({"config": config, **consents})
 
 
 @PHASE.step(reads=True)
@@ -51,3 +54,17 @@ def luns(host: Host) -> Work:
 def disks(host: Host) -> Work:
     if host.run.planning or host.result(_DISKS).get("changes"):
         yield from survey(host)
+
+
+@PHASE.step("storage", once=True, part_of="storage.shared", checkable=False)
+def targets(host: Host) -> Work:
+    """Ahead of the other storages, whose lines in the plan they share: the node logs in when it defines them."""
+    config = [one for one in host.values.get("pve_storage_definitions") or () if one.get("type") == "iscsi"]
+    if config and host.values["pve_storage_state"] != "deleted":
+        yield Call({"config": config})
+
+
+@PHASE.step("storage_shared_lvm", once=True)
+def shared(host: Host) -> Work:
+    if config := host.values["pve_storage_shared"]:
+        yield Call({"config": config})

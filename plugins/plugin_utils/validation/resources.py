@@ -242,8 +242,9 @@ def _name(target: Resource, row: Mapping[str, Any]) -> str:
 
 
 def _on_nodes(inventory: Inventory) -> set[str]:
-    """Names of the storages on the disks of single nodes."""
-    return {str(row.get("name")) for host in inventory for _place, row in host.items("pve_storage_local")}
+    """Names of the storages on the disks of single nodes, and on shared LUNs."""
+    variables = ("pve_storage_local", "pve_storage_shared")
+    return {str(row.get("name")) for host in inventory for name in variables for _place, row in host.items(name)}
 
 
 def _other_storages(host: Host) -> set[str]:

@@ -35,3 +35,6 @@ argument_specs:
         type: list
         elements: dict
         description: Replication jobs, in the format of C(config) of the module M(baremetal.proxmox.replication_job).
+      pve_datacenter_node_dns:
+        type: dict
+        description: DNS resolvers, in the format of C(config) of the module M(baremetal.proxmox.node_dns).

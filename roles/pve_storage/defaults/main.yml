@@ -1,4 +1,8 @@
 ---
 pve_storage_definitions: "{{ pve_storage_config | default([]) }}"
 pve_storage_local: []
+pve_storage_allow_import: []
+pve_storage_force_import: []
+pve_storage_allow_extend: []
+pve_storage_shared: []
 pve_storage_state: merged

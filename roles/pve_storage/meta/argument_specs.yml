@@ -36,6 +36,9 @@ argument_specs:
             type: str
             choices: [single, mirror, raid10, raidz, raidz2, raidz3, draid, draid2, draid3]
             description: RAID level of a ZFS pool or Btrfs, which only has the first three. Defaults to V(single).
+          vdevs:
+            type: int
+            description: Number of mirror or RAIDZ vdevs. C(devices) is split into as many equal groups. Defaults to V(1).
           draid:
             type: dict
             description: Layout of a dRAID pool.
@@ -69,6 +72,42 @@ argument_specs:
             type: bool
             default: false
             description: Whether to also replace disks of a ZFS pool that have not failed.
+      pve_storage_allow_import:
+        type: list
+        elements: str
+        default: []
+        description: ZFS pools of O(pve_storage_local) to import if they are on the listed disks.
+      pve_storage_force_import:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          ZFS pools to import even if another host or an earlier installation has not exported them. If a host still uses
+          the pool, this destroys it.
+      pve_storage_allow_extend:
+        type: list
+        elements: str
+        default: []
+        description: ZFS pools that get the additional disks in O(pve_storage_local). Adding a vdev cannot be undone.
+      pve_storage_shared:
+        type: list
+        elements: dict
+        default: []
+        description: >-
+          Volume groups on LUNs of a SAN, as in C(config) of the module M(baremetal.proxmox.storage_shared_lvm). Each becomes a
+          shared storage of all nodes.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the storage.
+          wwid:
+            type: str
+            required: true
+            description: WWID of the LUN. It has to be empty, or to hold the volume group.
+          vgname:
+            type: str
+            description: Name of the volume group. Defaults to C(name).
       pve_storage_state:
         type: str
         choices: [merged, replaced, overridden, deleted]

@@ -3,6 +3,10 @@
   ansible.builtin.include_tasks: disks.yml
   when: lookup('baremetal.proxmox.due', 'storage.survey')
 
+- name: Use the LUNs of the SAN
+  ansible.builtin.include_tasks: shared.yml
+  when: lookup('baremetal.proxmox.due', 'storage.shared')
+
 - name: Configure storages
   baremetal.proxmox.step: {name: resources.cluster, only: [storage]}
   run_once: true

@@ -18,3 +18,9 @@ nodes:
       - {size: 1G}
       - {size: 1G}
       - {size: 1G}
+      - {size: 1G}
+      - {size: 1G}
+      - {size: 1G}
+      - {size: 1G}
+      - {size: 1G}
+      - {size: 1G}

@@ -39,6 +39,7 @@ COMMON = (
     "pve_ha_placement",
     "pve_ha_shutdown_policy",
     "pve_sdn_apply_pending",
+    "pve_storage_shared",
     *ceph.COMMON,
     *resources.COMMON,
 )

@@ -9,12 +9,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from ....module_utils.core.findings import Finding
-from ....module_utils.resources import luns
-from ....module_utils.resources.file_systems import CLASSES, FileSystem, check
+from ....module_utils.core.findings import Finding, missing
+from ....module_utils.resources import luns, shared_lvm
+from ....module_utils.resources.file_systems import CLASSES, CONSENTS, FileSystem, check
+from ....module_utils.resources.storage import Storage
 from ...common.findings import Place
 from ...storage import disk_claims
 from ..inventory import Host, Inventory
+from ..resources import readable
 
 
 def checked(host: Host, variable: str) -> tuple[list[FileSystem], list[Finding]]:
@@ -52,4 +54,49 @@ def shared_disks(inventory: Inventory) -> Iterator[Finding]:
                 yield place.finding(problem, luns.HINT, warning=osds or not wwn)
 
 
-RULES = (local_storages, shared_disks)
+def consents(inventory: Inventory) -> Iterator[Finding]:
+    """One list may serve all hosts, so a name only has to be a pool of one of them."""
+    items = [one for host in inventory for _place, one in host.items("pve_storage_local")]
+    pools = {str(one.get("name")) for one in items if one.get("type") == "zfs"}
+    for host in inventory:
+        for place, name in (entry for option in CONSENTS for entry in host.items(f"pve_storage_{option}")):
+            if name not in pools:
+                yield place.finding(f"{missing('ZFS pool', name, pools)} in pve_storage_local")
+
+
+def shared_groups(inventory: Inventory) -> Iterator[Finding]:
+    """Shared LUNs are nobody's own disks, and other variables do not define their storages differently."""
+    claimed = {
+        luns.wwn(device): f"{path} on {host.name}"
+        for host in inventory.all()
+        for path, device in disk_claims.claims(host.values)
+    }
+    local = {one.get("name") for host in inventory for _place, one in host.items("pve_storage_local")}
+    for host in inventory:
+        items = [one for _place, one in host.items("pve_storage_shared") if {"name", "wwid"} <= one.keys()]
+        wanted = list(map(shared_lvm.Group.from_config, items))
+        findings = list(shared_lvm.check(wanted))
+        for one in wanted:
+            if (wwn := luns.wwn(f"dm-uuid-mpath-{one.wwid}")) and wwn in claimed:
+                findings.append(one.finding("wwid", f"the same LUN as in {claimed[wwn]}"))
+            if taken := sorted(local & {one.name, one.vgname}):
+                findings.append(one.finding("name", f"{taken[0]} is also a name in pve_storage_local"))
+            findings += _defined(host, one)
+        yield from (replace(finding.inside("pve_storage_shared"), host=host.name) for finding in findings)
+
+
+def _defined(host: Host, group: shared_lvm.Group) -> Iterator[Finding]:
+    item, state = readable(host, Storage()).get(group.name), host.get("pve_storage_state", "merged")
+    if item is None:
+        return
+    needed = {"type": "lvm", "vgname": group.vgname, "shared": True, "base": None}
+    # only merged leaves the storage shared without being told
+    given = {**needed, **({} if state == "merged" else {"shared": False}), **item}
+    if state == "deleted":
+        yield group.finding("name", "pve_storage_definitions removes this storage")
+    elif wrong := [option for option, value in needed.items() if given[option] != value]:
+        hint = f"It needs type: lvm, vgname: {group.vgname} and shared: true, without base"
+        yield group.finding("name", f"pve_storage_definitions has this storage with another {wrong[0]}", hint)
+
+
+RULES = (local_storages, shared_disks, consents, shared_groups)

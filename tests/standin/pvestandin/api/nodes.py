@@ -99,6 +99,19 @@ def dns(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     }
 
 
+@endpoint("PUT", "/nodes/{node}/dns")
+def set_dns(ctx: Context, params: dict[str, Any]) -> None:
+    """All domains and servers are replaced, and come before the other lines (PVE/INotify.pm)."""
+    path = paths.at("/etc/resolv.conf")
+    old = path.read_text().splitlines(keepends=True) if path.exists() else []
+    servers = dict.fromkeys(params.get(f"dns{number}") for number in (1, 2, 3))
+    lines = [f"search {params['search']}\n"] if params["search"] else []
+    lines += [f"nameserver {server}\n" for server in servers if server and server != "0.0.0.0"]
+    lines += [line for line in old if not re.match(r"(search|domain|nameserver)\s", line)]
+    path.unlink(missing_ok=True)
+    path.write_text("".join(lines))
+
+
 @endpoint("GET", "/nodes/{node}/time")
 def read_time(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     """localtime is the local wall clock written as if it were UTC, as Proxmox has it."""

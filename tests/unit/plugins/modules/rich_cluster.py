@@ -99,6 +99,7 @@ LISTS: dict[str, Any] = {
         "description": "Rack 4\nRow 2",
         "mac_prefix": "BC:24:11",
     },
+    "pve_datacenter_node_dns": {"search": ["example.org"], "servers": ["192.0.2.53"]},
     "pve_datacenter_node_options": {"description": "Unit 12", "startall_onboot_delay": 30},
     "pve_datacenter_metric_servers": [
         {

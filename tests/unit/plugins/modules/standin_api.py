@@ -19,6 +19,8 @@ from urllib.parse import unquote
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, AuthError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import Repeated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import dns
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
@@ -79,6 +81,7 @@ class StandIn:
         monkeypatch.setenv("PVE_STANDIN_ROOT", str(root))
         monkeypatch.setenv("PVE_STANDIN_NODE", NODE)
         monkeypatch.setattr(tasks, "start", _at_once)
+        monkeypatch.setattr(dns, "Machine", lambda: Machine(root))
         # as far as SDN comes by it; nothing is reloaded on this machine
         monkeypatch.setattr(network, "has_ifupdown2", lambda: True)
         monkeypatch.setattr(network, "reload_work", network_sdn.generate)

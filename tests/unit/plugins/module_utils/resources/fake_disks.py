@@ -131,3 +131,36 @@ def tree(pool: str, *vdevs: dict[str, Any], state: str = "ONLINE", **classes: li
         "errors": "No known data errors",
         "children": [vdev(pool, *vdevs, state=state), *named],
     }
+
+
+def link(letter: str) -> str:
+    return f"/dev/disk/by-id/ata-{letter}"
+
+
+class Shelf(FakeDisks):
+    """Any number of disks by letter. C(pooled) are in the pool tank, whose GUID is 77."""
+
+    def __init__(self, pooled: str = "", empty: str = "", root: Path = Path("/nowhere")) -> None:
+        super().__init__(root=root)
+        for letter in empty:
+            self.put(letter)
+        for letter in pooled:
+            self.put(letter, {"what": "zfs", "text": "ZFS, pool tank", "pool": "tank", "uuid": "77"})
+        self.cli.answers["zpool get"] = "".join(f"{x}\tguid\t{ord(x)}\n{x}\tpath\t{link(x)}-part1\n" for x in pooled)
+
+    def put(self, letter: str, *contents: dict[str, Any], **facts: Any) -> None:
+        path = self.real(link(letter))
+        entries = [{"device": f"{path}1", **entry} for entry in contents]
+        self.all[path] = Disk(path, {**disk(A, *entries).facts, "stable_id": link(letter), **facts}, ())
+
+    def real(self, path: str) -> str:
+        return path.replace(link(""), "/dev/sd").replace("/dev/disk/by-id/wwn-", "/dev/sd").replace("-part", "")
+
+
+def layout(*groups: str) -> list[dict[str, Any]]:
+    """Vdevs from texts such as C(mirror:AB), or C(A) for a single disk."""
+    found = []
+    for number, (level, _colon, letters) in enumerate(group.rpartition(":") for group in groups):
+        leaves = [vdev(f"{link(letter)}-part1") for letter in letters]
+        found += [vdev(f"{level}-{number}", *leaves)] if level else leaves
+    return found

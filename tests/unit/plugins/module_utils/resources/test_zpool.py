@@ -116,8 +116,8 @@ def test_what_stands_against_a_replacement():
         "config[tank].devices: the pool is SUSPENDED, so no disk can be replaced. Check 'zpool status tank'"
     ]
     assert refusal(api, FakeDisks(in_pool(B), disk(C)), A, B, C) == [
-        f"config[tank].devices: {C} is not part of the pool, and all disks of the pool are listed."
-        " This module replaces disks, but does not extend pools"
+        "config[tank].devices: the pool is DEGRADED, so it cannot be extended."
+        " To replace a disk, put the new one in its place. Extend the pool when it is healthy"
     ]
 
 

@@ -32,3 +32,12 @@ def test_lun_as_an_osd_of_all_hosts():
     for host in HOSTS:
         rack.facts[host]["disks"][1].update(transport="sas", wwn=f"0x{WWN}")
     assert rack.found() == [("fail", host, "disk_unique") for host in HOSTS]
+
+
+def test_disks_of_a_pool_to_import_pass():
+    rack = Rack()
+    contents = [{"device": "/dev/sdb1", "what": "zfs", "text": "ZFS, pool tank", "pool": "tank"}]
+    rack.facts["pve1"]["disks"][1].update(empty=False, contents=contents)
+    pool = {"name": "tank", "type": "zfs", "devices": ["/dev/disk/by-path/pci-sdb"]}
+    rack.declared["pve1"]["disks"] = {"pve_storage_local": [pool]}
+    assert rack.found() == []
