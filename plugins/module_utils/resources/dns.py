@@ -130,6 +130,9 @@ class NodeDns(Settings):
         for change in changes:
             if _linked(api):
                 yield change.finding("", f"{FILE} is a link, so another program manages it", "Configure that program")
+            elif _lines(api, r"[ \t]+nameserver"):
+                problem = f"{FILE} has an indented nameserver line, which Proxmox reads but never replaces"
+                yield change.finding("servers", problem, "Remove the line or its indentation")
             elif "servers" not in change.goal.values and (lost := _unwritable(api)):
                 problem = f"Proxmox would remove the server {listed(lost)} from {FILE}"
                 yield change.finding("servers", problem, "List the servers that the node should use")

@@ -92,6 +92,11 @@ def test_server_that_proxmox_would_drop(api, servers):
     assert f"would remove the server {servers[-1]}" in refusal(api, {"search": ["c.example"]})
 
 
+def test_line_that_proxmox_would_keep(api):
+    api.file.write_text(f"{FILE}  nameserver 192.0.2.3\n")
+    assert "indented nameserver line" in refusal(api, {"servers": ["192.0.2.9"]})
+
+
 def test_link_is_not_replaced(api):
     api.file.symlink_to(api.file.rename(api.file.with_name("stub")))
     assert gathered(api) == (None, [f"{NodeDns.variable}: /etc/resolv.conf is a link, so another program manages it"])
