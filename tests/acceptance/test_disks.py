@@ -24,6 +24,7 @@ def archive() -> bytes:
     """The collection and the stand-in, with what both need of Ansible."""
     parts = [
         *("-C", Path(ansible.__file__).parents[1], "ansible/__init__.py", "ansible/release.py", "ansible/module_utils"),
+        "ansible/_vendor",
         *(
             "-C",
             ROOT,
@@ -79,6 +80,32 @@ def test_a_used_disk_is_refused_with_its_bytes_unchanged(site: Site) -> None:
     assert site.run(NODE, ["sha256sum", used]) == before
 
 
+def pool(site: Site, name: str, *indexes: int, **more: Any) -> dict[str, Any]:
+    return {"name": name, "type": "zfs", "devices": [disk(site, index) for index in indexes], **more}
+
+
+def converged(site: Site, item: dict[str, Any], **options: Any) -> list[str]:
+    """The actions of a run that check mode has predicted, and that leaves nothing to do."""
+    predicted = storage(site, item, check=True, **options)
+    done = storage(site, item, **options)
+    assert done.get("changes") == predicted.get("changes") is not None, (predicted, done)
+    assert storage(site, item).get("changes") == []
+    return [one.get("action", "create") for one in done["changes"]]
+
+
+def test_a_pool_of_two_raidz_vdevs_is_created_and_extended(site: Site) -> None:
+    both = pool(site, "wide", *range(5, 11), raidlevel="raidz", vdevs=2)
+    for steps in ([both], [pool(site, "wide", 5, 6, 7, raidlevel="raidz"), both]):
+        assert [action for one in steps for action in converged(site, one, allow_extend=["wide"])] == [
+            "create",
+            "extend",
+        ]
+        assert both in storage(site, gather=True)["pve_storage_local"]
+        site.run(NODE, ["zpool", "destroy", "wide"])
+        wipe = 'for disk; do wipefs -aq "$disk-part1" "$disk"; done; udevadm settle'
+        site.run(NODE, ["sh", "-ec", wipe, "sh", *both["devices"]])
+
+
 def test_a_failed_disk_of_a_mirror_is_replaced(site: Site) -> None:
     first, second, new = (disk(site, index) for index in (5, 6, 7))
 
@@ -105,32 +132,6 @@ def test_a_failed_disk_of_a_mirror_is_replaced(site: Site) -> None:
     site.run(NODE, ["sh", "-c", "sha256sum < /tank/data | cmp - /root/sum"])
 
 
-def pool(site: Site, name: str, *indexes: int, **more: Any) -> dict[str, Any]:
-    return {"name": name, "type": "zfs", "devices": [disk(site, index) for index in indexes], **more}
-
-
-def converged(site: Site, item: dict[str, Any], **options: Any) -> list[str]:
-    """The actions of a run that check mode has predicted, and that leaves nothing to do."""
-    predicted = storage(site, item, check=True, **options)
-    done = storage(site, item, **options)
-    assert done.get("changes") == predicted.get("changes") is not None, (predicted, done)
-    assert storage(site, item).get("changes") == []
-    return [one.get("action", "create") for one in done["changes"]]
-
-
-def test_a_pool_of_two_raidz_vdevs_is_created_and_extended(site: Site) -> None:
-    both = pool(site, "wide", *range(8, 14), raidlevel="raidz", vdevs=2)
-    for steps in ([both], [pool(site, "wide", 8, 9, 10, raidlevel="raidz"), both]):
-        assert [action for one in steps for action in converged(site, one, allow_extend=["wide"])] == [
-            "create",
-            "extend",
-        ]
-        assert both in storage(site, gather=True)["pve_storage_local"]
-        site.run(NODE, ["zpool", "destroy", "wide"])
-        wipe = 'for disk; do wipefs -aq "$disk-part1" "$disk"; done; udevadm settle'
-        site.run(NODE, ["sh", "-ec", wipe, "sh", *both["devices"]])
-
-
 def test_a_single_disk_becomes_two_mirrors(site: Site) -> None:
     assert converged(site, pool(site, "grow", 8)) == ["create"]
     site.run(NODE, ["sh", "-c", "head -c 16M /dev/urandom | tee /grow/data | sha256sum > /root/grow"])
@@ -149,9 +150,8 @@ def test_a_pool_is_imported(site: Site) -> None:
     assert "set pve_storage_allow_import: [grow]" in storage(site, item)["msg"]
     assert converged(site, item, allow_import=["grow"]) == ["import"]
 
-    # as after a new installation: another host ID, and no export
-    site.run(NODE, ["sh", "-ec", "zpool set cachefile=none grow; zgenhostid -f 0badcafe; sync"])
-    site.rack.reboot(NODE)
+    # as after a new installation: another host ID, and -F leaves the pool marked as active
+    site.run(NODE, ["sh", "-ec", "zpool export -F grow; zgenhostid -f 0badcafe"])
     assert "set pve_storage_force_import: [grow]" in storage(site, item, check=True, allow_import=["grow"])["msg"]
     assert converged(site, item, force_import=["grow"]) == ["import"]
     site.run(NODE, ["sh", "-c", "sha256sum < /grow/data | cmp - /root/grow"])

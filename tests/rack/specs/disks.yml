@@ -22,5 +22,3 @@ nodes:
       - {size: 1G}
       - {size: 1G}
       - {size: 1G}
-      - {size: 1G}
-      - {size: 1G}
