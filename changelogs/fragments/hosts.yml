@@ -14,6 +14,8 @@ breaking_changes:
     pve_ha - no longer replaces a hardware watchdog with ``softdog`` by default. Set ``pve_ha_watchdog`` to change it.
 minor_changes:
   - >-
+    ``pve_datacenter_node_dns`` and the module ``node_dns`` set the search domains and DNS servers of a node.
+  - >-
     pve_host - enables services of Proxmox VE that are disabled at boot, and starts ``pvescheduler``.
 bugfixes:
   - >-

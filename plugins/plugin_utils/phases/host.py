@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from ...module_utils.core.effects import Change
 from ...module_utils.node.settings import required_packages
+from ...module_utils.resources import file_systems
 from ..decisions.host_upgrade_due import host_upgrade_due
 from . import debian, ha
 from .context import Data, Host
@@ -18,8 +19,6 @@ from .model import Call, Phase, Work
 KERNEL_MARK = "/var/lib/baremetal-proxmox/kernel"
 # pve-docs, firmware-updates.adoc
 _MICROCODE = {"GenuineIntel": "intel-microcode", "AuthenticAMD": "amd64-microcode"}
-# For pve_storage_local. Proxmox VE does not depend on them.
-_DISK_TOOLS = {"btrfs": "btrfs-progs", "xfs": "xfsprogs", "zfs": "zfsutils-linux"}
 # For new nodes only: existing ones may use another mail server or time service
 _DEFAULT_PACKAGES = ("postfix", "open-iscsi", "chrony")
 _SERVICES = ("pve-cluster", "pvedaemon", "pveproxy", "pvestatd")
@@ -59,7 +58,8 @@ def config(host: Host) -> Data:
 def _tools(host: Host) -> list[str]:
     """The packages that settings and local storages require."""
     types = {one.get("type") for one in host.values["pve_storage_local"]}
-    return [*required_packages(config(host)).values(), *(tool for kind, tool in _DISK_TOOLS.items() if kind in types)]
+    disks = [tool for kind, tool in file_systems.TOOLS.items() if kind in types]
+    return [*required_packages(config(host)).values(), *disks]
 
 
 def _microcode(host: Host) -> list[str]:

@@ -21,7 +21,11 @@ from .validate import Source, validate
 
 _RESOURCES = {one.variable: one for one in HELD}
 # Without any other variable, a default would apply and change the hosts
-_OPTIONAL = {*_RESOURCES, INTERFACES, LINKS, "pve_ceph_osds", "pve_ha_guests", "pve_ha_placement"}
+_OPTIONAL = {
+    *_RESOURCES,
+    *(INTERFACES, LINKS, "pve_ceph_osds", "pve_ha_guests", "pve_ha_placement"),
+    *("pve_storage_local", "pve_storage_shared"),
+}
 
 
 def make_valid(draft: Draft, loader: DataLoader, omit: object = None) -> list[str]:

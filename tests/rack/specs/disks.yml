@@ -18,3 +18,7 @@ nodes:
       - {size: 1G}
       - {size: 1G}
       - {size: 1G}
+      - {size: 1G}
+      - {size: 1G}
+      - {size: 1G}
+      - {size: 1G}
