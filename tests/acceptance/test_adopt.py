@@ -47,6 +47,8 @@ def test_page(tmp_path):
         inventory = yaml.safe_load(hosts.replace("192.0.2.", "10.99.0."))
         connection = json.loads(run(ROOT / "inventories/rack/hosts.sh"))["all"]["vars"]
         inventory["all"]["vars"] |= {name: one for name, one in connection.items() if name.startswith("ansible_")}
+        # containers have none
+        inventory["all"]["vars"]["pve_ha_watchdog_check"] = False
         (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
         gather, validate, plan, *change = map(shlex.split, documentation.commands(PAGE, "ansible-playbook"))
 

@@ -11,6 +11,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.plan import plan_interfaces
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_sources, debian_archive
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather.inventory_files import Draft, Machine
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.gathered import make_valid
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
 from validate_in_process import judge
@@ -145,6 +147,23 @@ def test_item_on_a_node_that_was_not_gathered_is_kept():
     (note,) = make_valid(draft, DataLoader())
     assert note.startswith("the inventory needs a correction: oak1: pve_storage_definitions[far].nodes: no node `oak2`")
     assert "oak2" in draft.files()["group_vars/pve/storage.yml"]
+
+
+@pytest.mark.parametrize(
+    ("version", "resolves_to", "calls"),
+    [
+        ("4.1", ["127.0.1.1"], 0),
+        ("4.1", ["127.0.1.1", "10.7.0.9"], 0),
+        ("4.1", ["10.7.0.8"], 1),
+        (None, ["127.0.1.1"], 1),
+    ],
+)
+def test_existing_backup_server_keeps_its_loopback_name(version, resolves_to, calls):
+    node = {"hostname": "safe", "resolves_to": resolves_to, "localhost": True, "proxmox": {"installed": False}}
+    node |= {"packages": {"proxmox-backup-server": version}, "unfinished": {"backup_server": False}}
+    variables = {"inventory_hostname": "safe", "inventory_hostname_short": "safe", "ansible_host": "10.7.0.9"}
+    run = Run({**variables, "ansible_play_hosts": ["safe"], SEEN: {"node": node}}, DataLoader())
+    assert len(task(run, "backup_server.name").calls) == calls
 
 
 def test_text_of_a_host_is_no_template(gather, tmp_path):

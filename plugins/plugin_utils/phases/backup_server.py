@@ -65,7 +65,12 @@ def check(host: Host) -> Work:
 
 @PHASE.step("node_settings")
 def name(host: Host) -> Work:
-    return PBS.naming(host)
+    """Unlike a node, a backup server works with a name that resolves to nothing but the loopback address."""
+    node = host.node
+    unresolved = all(one.startswith(("127.", "fe80:")) or one == "::1" for one in node["resolves_to"])
+    usable = unresolved or PBS.value(host, "address") in node["resolves_to"]
+    kept = usable and not _unfinished(host) and node["hostname"] == PBS.value(host, "name")
+    return () if kept else PBS.naming(host)
 
 
 @PHASE.step("packages")
