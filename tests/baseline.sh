@@ -114,7 +114,10 @@ tables() {
 tables & tables=$!
 
 on pve1 "pveceph init --network ${storage[pve1]%.*}.0/24" >/dev/null
-for host in "${nodes[@]}"; do on "$host" "pveceph mon create" >/dev/null; done
+for host in "${nodes[@]}"; do
+  # on a busy machine, the monitors may still be electing
+  on "$host" "pveceph mon create || { timeout 120 ceph mon stat && pveceph mon create; }" >/dev/null
+done
 for host in pve2 pve3; do on "$host" "pveceph mgr create" >/dev/null; done
 step 'monitors and managers'
 on pve1 "ceph config set osd osd_memory_target 1G; ceph config set global mon_warn_on_slow_ping_time 10000" >/dev/null
