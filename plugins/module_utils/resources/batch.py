@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from .all import RESOURCES  # noqa: F401  # pylint: disable=unused-import
     from .sdn.run import SdnModule  # noqa: F401  # pylint: disable=unused-import
 
+_ALL = frozenset(DEFINITIONS)
 HA = {
     "guests": {"type": "list", "elements": "dict"},
     "placement": {"type": "list", "elements": "dict"},
@@ -36,7 +37,7 @@ def _imported(place: str) -> Any:
     return getattr(importlib.import_module(f"..{file}", __name__.rpartition(".")[0]), name)
 
 
-def runners(names: Container[str] = DEFINITIONS) -> dict[str, ResourceModule]:
+def runners(names: Container[str] = _ALL) -> dict[str, ResourceModule]:
     """By name of the module, in the order in which resources are created. Only these are imported."""
     found: dict[str, ResourceModule] = {}
     for name in (one for one in DEFINITIONS if one in names):
@@ -58,7 +59,7 @@ def written(config: Any) -> tuple[Any, dict[str, Any]]:
     return config, given
 
 
-def spec(names: Container[str] = DEFINITIONS) -> dict[str, Any]:
+def spec(names: Container[str] = _ALL) -> dict[str, Any]:
     """All options that can hold secrets."""
     parts = {name: {"type": "dict", "options": one.options()} for name, one in runners(names).items()}
     return {"type": "dict", "options": parts}

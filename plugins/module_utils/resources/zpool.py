@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, TypeAlias
 
 from ..ceph.osd.disks import Disk, Disks
 from ..core.effects import MOVES_DATA, Declared
@@ -62,7 +62,7 @@ class Step:
             raise
 
 
-AnyStep = Step | NewVdev | Attachment
+AnyStep: TypeAlias = "Step | NewVdev | Attachment"
 
 
 def added(pool: FileSystem) -> list[AnyStep]:

@@ -120,7 +120,7 @@ class Extension:
             else:
                 yield NewVdev(self.pool, level, group)
             return
-        vdev = next(one for one in self.vdevs if old[0] in one.members)
+        vdev, *_others = [one for one in self.vdevs if old[0] in one.members]
         if set(old) != set(vdev.members):
             actual = "; ".join(f"{one.level} of {listed(disk.disk for disk in one.members)}" for one in self.vdevs)
             hint = "List the disks vdev by vdev, and set raidlevel and vdevs to match"

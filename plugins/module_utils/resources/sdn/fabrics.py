@@ -25,7 +25,7 @@ from ..cluster import Node
 from . import fabric_values as values
 from .common import PATH, Row, SdnObject
 
-Form = dict[str, str | Repeated]
+Form = dict[str, "str | Repeated"]
 
 _FIRST_92 = (9, 2)
 _HEAD = ("id", "fabric_id", "node_id", "protocol")
