@@ -13,6 +13,7 @@ breaking_changes:
   - >-
     pve_ha - no longer replaces a hardware watchdog with ``softdog`` by default. Set ``pve_ha_watchdog`` to change it.
 minor_changes:
+  - pve_preflight - in ``site.yml``, too little hardware on a node that is in use is a warning.
   - >-
     ``pve_datacenter_node_dns`` and the module ``node_dns`` set the search domains and DNS servers of a node.
   - >-

@@ -22,6 +22,7 @@ SPEC = {
     "probe": {"type": "str", "required": True},
     "ceph_fsids": {"type": "list", "elements": "str", "default": []},
     "brief": {"type": "bool", "default": False},
+    "in_service": {"type": "list", "elements": "str", "default": []},
     "artifact": {"type": "str", "default": ""},
 }
 # for a host that could not be read
@@ -49,7 +50,7 @@ class ActionModule(ActionBase):
             }
         ceph_hosts = [name for name in arguments["rack"] if hostvars[name].get("pve_ceph_osds")]
         machines = verdict.machines(results, ceph_hosts, arguments["ceph_fsids"])
-        outcome = verdict.judge(machines)
+        outcome = verdict.judge(machines, arguments["in_service"])
         summaries = {machine.name: report.summary(machine) for machine in machines}
         answer = {**outcome.as_dict(), "machines": summaries}
         if arguments["artifact"]:

@@ -44,6 +44,11 @@ options:
     description: List disks and NICs only for hosts that do not have Proxmox VE yet.
     type: bool
     default: false
+  in_service:
+    description: Hosts that are in use. For them, too little hardware is a warning, unless they are to get another OSD.
+    type: list
+    elements: str
+    default: []
   artifact:
     description: Path of a JSON file on the controller for the complete result. It is also written in check mode.
     type: str

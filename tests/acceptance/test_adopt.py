@@ -49,6 +49,8 @@ def test_page(tmp_path):
         inventory["all"]["vars"] |= {name: one for name, one in connection.items() if name.startswith("ansible_")}
         # containers have none
         inventory["all"]["vars"]["pve_ha_watchdog_check"] = False
+        # the autoscaler is still at work on the new pools
+        inventory["all"]["vars"]["pve_ceph_health_accept"] = ["POOL_TOO_MANY_PGS", "POOL_TOO_FEW_PGS"]
         (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
         gather, validate, plan, *change = map(shlex.split, documentation.commands(PAGE, "ansible-playbook"))
 

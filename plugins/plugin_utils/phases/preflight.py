@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ..decisions.preflight_targets import preflight_targets
 from ..validation.raw import plain
-from .context import Host
+from .context import SEEN, Host
 from .model import Call, Phase, Work
 
 PHASE = Phase("preflight")
@@ -62,4 +62,8 @@ def verdict(host: Host) -> Work:
     fsids = sorted({fsid for one in answers if (fsid := one.get("node", {}).get("ceph", {}).get("fsid"))})
     options = host.values.pick(**{name: f"pve_preflight_{name}" for name in ("members", "rack", "artifact")})
     options["brief"] = "__pve_site" in host.run.variables
+    seen = {name: host.run.host(name).result(SEEN).get("node") for name in options["members"] if options["brief"]}
+    options["in_service"] = [
+        name for name, node in seen.items() if node and (node["cluster"]["member"] or node["guests"])
+    ]
     yield Call({**options, "facts": _FACTS, "probe": "__pve_preflight_probe", "ceph_fsids": fsids})

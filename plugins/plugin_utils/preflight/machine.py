@@ -141,6 +141,17 @@ def osds(machine: Machine) -> Iterator[Finding]:
                 yield _used(machine, name, disk)
 
 
+def sizing(machine: Machine) -> set[str]:
+    """The checks of what a running node has, without those of Ceph if it is to get another OSD."""
+    found = [find(machine, osd.get("device")) for osd in machine.osds]
+    ceph = (
+        {"ceph_memory", "ceph_nodes", "ceph_network_speed"}
+        if all(one and _own(machine, one) for one in found)
+        else set()
+    )
+    return {"cpu_virtualization", "kvm_usable", "memory", *ceph}
+
+
 def _used(machine: Machine, name: str, disk: dict[str, Any]) -> Finding:
     shown = name if name == disk["device"] else f"{name} ({disk['device']})"
     if disk["empty"] is None:

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
@@ -95,12 +95,15 @@ def _problem(host: str, result: Mapping[str, Any]) -> Finding | None:
     return None
 
 
-def judge(found: Sequence[Machine]) -> Verdict:
+def judge(found: Sequence[Machine], in_service: Collection[str] = ()) -> Verdict:
+    """C(in_service): hosts whose size is only a warning, because this run asks no more of them."""
+    sized = {one.name: machine_checks.sizing(one) for one in found if one.facts and one.name in in_service}
     rules = {machine.name: _rules(machine) for machine in found}
     errors = list(dict.fromkeys(error for each in rules.values() for error in each.errors))
     verdict = Verdict(errors, [], [], [])
     for finding in dict.fromkeys(_all(found)):
-        level = rules[finding.host].level(finding)
+        tolerated = finding.warning or finding.path in sized.get(finding.host, ())
+        level = rules[finding.host].level(dataclasses.replace(finding, warning=tolerated))
         if level == OFF:
             continue
         final = dataclasses.replace(finding, warning=level == WARN)

@@ -42,6 +42,7 @@ def arguments(*members: str, artifact: str = "", rack: tuple[str, ...] = ()) -> 
         "ceph_fsids": [],
         "artifact": artifact,
         "brief": False,
+        "in_service": [],
     }
 
 
