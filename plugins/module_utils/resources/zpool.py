@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, TypeAlias
+from typing import Any
 
 from ..ceph.osd.disks import Disk, Disks
 from ..core.effects import MOVES_DATA, Declared
@@ -62,7 +62,7 @@ class Step:
             raise
 
 
-AnyStep: TypeAlias = "Step | NewVdev | Attachment"
+AnyStep = Step | NewVdev | Attachment  # pylint: disable=unsupported-binary-operation
 
 
 def added(pool: FileSystem) -> list[AnyStep]:
