@@ -19,6 +19,7 @@ action_groups:
     - firewall_options
     - firewall_rule
     - group
+    - guest_backup
     - guest_firewall
     - guest_image
     - guest_migrate
@@ -50,6 +51,7 @@ action_groups:
     - vm
   backup_server:
     - pbs_acl
+    - pbs_backup_info
     - pbs_datastore
     - pbs_info
     - pbs_namespace
@@ -141,11 +143,17 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     group:
       action_plugin: baremetal.proxmox.node_module
+    guest_backup:
+      action_plugin: baremetal.proxmox.node_module
+    guest_drill:
+      action_plugin: baremetal.proxmox.node_module
     guest_firewall:
       action_plugin: baremetal.proxmox.node_module
     guest_image:
       action_plugin: baremetal.proxmox.node_module
     guest_migrate:
+      action_plugin: baremetal.proxmox.node_module
+    guest_restore:
       action_plugin: baremetal.proxmox.node_module
     guest_rollback:
       action_plugin: baremetal.proxmox.node_module
@@ -196,6 +204,8 @@ plugin_routing:
     packages:
       action_plugin: baremetal.proxmox.node_module
     pbs_acl:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_backup_info:
       action_plugin: baremetal.proxmox.node_module
     pbs_datastore:
       action_plugin: baremetal.proxmox.node_module

@@ -11,12 +11,16 @@
   vars:
     awx_organization: Default
     awx_project: Proxmox
+    awx_drill_schedule: DTSTART:20260104T060000Z RRULE:FREQ=WEEKLY;INTERVAL=1;BYDAY=SU
     awx_templates:
       - {name: validate, playbook: validate}
       - {name: preflight, playbook: preflight}
       - {name: plan, playbook: plan}
       - {name: deploy, playbook: site, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true, ask_tags_on_launch: true}}
       - {name: verify, playbook: verify}
+      - {name: restore guests, playbook: restore, job: {ask_job_type_on_launch: true, extra_vars: {pve_restore_site: false}}}
+      - {name: restore the whole site, playbook: restore, survey: false, job: {ask_job_type_on_launch: true}}
+      - {name: drill, playbook: drill}
       - {name: upgrade, playbook: upgrade}
       - {name: upgrade to Proxmox VE 9, playbook: upgrade, job: {extra_vars: {pve_upgrade_to: 9, pbs_server_upgrade_to: 4}}}
   tasks:
@@ -58,7 +62,16 @@
           # Facts of a compromised node must not outlive the job
           use_fact_cache: false
         __awx_survey: >-
-          {{ {'survey_enabled': true, 'survey_spec': awx_surveys[item.playbook]} if item.playbook in awx_surveys else {} }}
+          {{ {'survey_enabled': true, 'survey_spec': awx_surveys[item.playbook]}
+             if item.survey | default(item.playbook in awx_surveys) else {} }}
+
+    - name: Schedule the drill
+      awx.awx.schedule:
+        name: Drill
+        organization: "{{ awx_organization }}"
+        unified_job_template: "{{ awx_project }}: drill"
+        rrule: "{{ awx_drill_schedule }}"
+      when: awx_drill_schedule | length > 0 and awx_templates | selectattr('name', 'eq', 'drill') | list | length > 0
 
     - name: Create the workflow
       awx.awx.workflow_job_template:

@@ -66,6 +66,20 @@
             msg: The addresses of guests cannot be compared.
           run_once: true
 
+    - name: Look for the backups of a lost cluster
+      block:
+        - name: Ask the backup servers that the cluster does not know yet
+          baremetal.proxmox.step: {name: compare.backups, item: "{{ item }}"}
+          loop: "{{ query('baremetal.proxmox.decided', 'compare.backups') }}"
+          delegate_to: "{{ item }}"
+          run_once: true
+          register: __pve_survivors
+      rescue:
+        - name: Go on without an answer
+          ansible.builtin.debug:
+            msg: The backup servers do not tell whether new guests have backups.
+          run_once: true
+
     - name: Compare
       block:
         - name: Compare the host with the inventory

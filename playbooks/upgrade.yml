@@ -21,6 +21,10 @@
         name: baremetal.proxmox.pve_upgrade
         tasks_from: look
 
+    - name: Require recent backups
+      baremetal.proxmox.step: {name: upgrade.backups}
+      run_once: true
+
     - name: Look for guests that have not returned
       baremetal.proxmox.node_maintenance:
         state: absent

@@ -471,6 +471,8 @@ def variables(resources: Sequence[Any], specs: Mapping[str, str]) -> str:
 QUESTIONS = {
     "upgrade": ("pve_upgrade_reboot", "pve_upgrade_quorum", "pve_upgrade_patience"),
     "plan": ("pve_plan_fail",),
+    "restore": ("pve_restore_guests", "pve_restore_before", "pve_restore_replace"),
+    "drill": ("pve_drill_guests", "pve_drill_count"),
 }
 
 
@@ -488,7 +490,8 @@ def question(variable: str) -> dict[str, Any]:
     option = next(one[variable] for one in options if variable in one)
     text = re.sub(r"\b[VCO]\(([^)]*)\)", r"\1", " ".join(as_list(option["description"])))
     answers = ["true", "false"] if option["type"] == "bool" else option.get("choices", [])
-    kind = {"type": "multiplechoice", "choices": answers} if answers else {"type": {"int": "integer"}[option["type"]]}
+    field = {"int": "integer", "str": "text", "list": "text"}
+    kind = {"type": "multiplechoice", "choices": answers} if answers else {"type": field[option["type"]]}
     text += " Without an answer, the inventory decides."
     return {"question_name": variable, "question_description": text, "variable": variable, "required": False, **kind}
 

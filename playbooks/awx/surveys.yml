@@ -42,3 +42,40 @@ awx_surveys:
         choices:
           - 'true'
           - 'false'
+  restore:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_restore_guests
+        question_description: Guests to restore. A VMID or a name may stand for an item. Node and state default to what
+          pve_guests says. Without this variable, the whole site is restored. Without an answer, the inventory decides.
+        variable: pve_restore_guests
+        required: false
+        type: text
+      - question_name: pve_restore_before
+        question_description: Take the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. Without
+          a zone, it is UTC. Without an answer, the inventory decides.
+        variable: pve_restore_before
+        required: false
+        type: text
+      - question_name: pve_restore_replace
+        question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. They lose their
+          data. Without an answer, the inventory decides.
+        variable: pve_restore_replace
+        required: false
+        type: text
+  drill:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_drill_guests
+        question_description: VMIDs or names of the guests to test. By default, those that were tested longest ago. Without
+          an answer, the inventory decides.
+        variable: pve_drill_guests
+        required: false
+        type: text
+      - question_name: pve_drill_count
+        question_description: Number of guests to test without pve_drill_guests. Without an answer, the inventory decides.
+        variable: pve_drill_count
+        required: false
+        type: integer

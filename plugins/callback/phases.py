@@ -252,6 +252,11 @@ class CallbackModule(Default):
             super().v2_runner_item_on_ok(result)
         else:
             self._ok(result, _result(result))
+            if "progress" in _result(result):
+                # items that take long are shown as they end
+                running = self.running.task
+                self._flush()
+                self.running.task = running
 
     def _ok(self, result: Any, told: Mapping[str, Any]) -> None:
         task = _task(result)
@@ -259,7 +264,7 @@ class CallbackModule(Default):
             message = told["msg"]
             lines = [str(line) for line in (message if isinstance(message, list) else str(message).splitlines())]
         elif task.action == STEP and "done" in told:
-            lines = list(told["done"])
+            lines = [f"{line} ({told['progress']})" if "progress" in told else line for line in told["done"]]
         else:
             lines = list(changes(told, task.action.rpartition(".")[2])) or [title(task)]
         if told.get("changed"):

@@ -263,6 +263,8 @@ class View:
 class Line(NamedTuple):
     change: Change
     kind: str = "change"
+    # it changes nothing
+    note: bool = False
 
 
 def compare(module: _Module) -> dict[str, Any]:
@@ -302,7 +304,10 @@ def _changes(
     others = {name: options for name, options in modules.items() if name not in own}
     if others and not module.params["stopped"]:
         with errors.collected(failures):
-            yield from map(Line, changes_in(batch.Batch(others, given, connections).survey(failures)))
+            result = batch.Batch(others, given, connections).survey(failures)
+            yield from map(Line, changes_in(result))
+            notes = (text for part in result["modules"].values() for text in part.get("restorable", ()))
+            yield from (Line(Change("", text), "unknown", note=True) for text in notes)
     yield from (Line(Change("", text), "problem") for text in dict.fromkeys([*problems, *_texts(failures)]))
 
 
@@ -322,7 +327,8 @@ def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots:
 def _item(module: _Module, step: Mapping[str, Any], line: Line) -> dict[str, Any]:
     effects = [name for name in line.change.effects if not (step["new"] and name == MOVES_DATA)]
     place = {"step": step["step"], "id": step["id"], "host": module.params["host"]}
-    return {**place, **line.change.as_dict(), "kind": line.kind, "effects": effects}
+    note = {"action": "note"} if line.note else {}
+    return {**place, **line.change.as_dict(), **note, "kind": line.kind, "effects": effects}
 
 
 def main() -> None:

@@ -98,6 +98,12 @@ guests:
         - Latest backup with C(storage), C(time) (seconds since 1970), C(size) in bytes, and C(verified), which is null before the
           first verification. Null without a backup.
       type: dict
+    drill:
+      description:
+        - The C(time) of the last run of M(baremetal.proxmox.guest_drill), and its C(error) or null. Of the last one that passed,
+          its time C(passed), the C(seconds) for the restore, and whether the copy was seen to boot, C(booted).
+        - Null without a drill, and with O(api_host).
+      type: dict
 errors:
   description: Storages whose backups could not be listed, with the reason.
   returned: success
@@ -107,6 +113,7 @@ errors:
 
 from collections.abc import Callable, Iterator
 from contextlib import closing
+from dataclasses import asdict
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -115,12 +122,17 @@ from ..module_utils.api.client import CONNECTION_SPEC, Client
 from ..module_utils.core import errors
 from ..module_utils.core.errors import ProxmoxError
 from ..module_utils.core.masking import Module
+from ..module_utils.node.machine import Machine
+from ..module_utils.resources.backups.journal import Journal, State
 
 Row = dict[str, Any]
 
 
-def usage(client: Client) -> dict[str, Any]:
-    rows = client.get("/cluster/resources")
+def usage(client: Client, journal: State | None = None) -> dict[str, Any]:
+    """Without the temporary copies of drills."""
+    journal = journal or State()
+    copies = {vmid for vmid, one in journal.restores.items() if one.mark}
+    rows = [row for row in client.get("/cluster/resources") if row.get("vmid") not in copies]
     of = {kind: [row for row in rows if row["type"] == kind] for kind in ("node", "storage")}
     backups, problems = _backups(client, of["storage"])
     unscheduled = {int(row["vmid"]) for row in client.get("/cluster/backup-info/not-backed-up")}
@@ -128,7 +140,11 @@ def usage(client: Client) -> dict[str, Any]:
         "nodes": sorted(map(_node, of["node"]), key=lambda one: one["node"]),
         "storages": [_storage(group) for group in _storages(of["storage"])],
         "guests": sorted(
-            (_guest(row, unscheduled, backups) for row in rows if row["type"] in ("qemu", "lxc")),
+            (
+                {**_guest(row, unscheduled, backups), "drill": _drill(row, journal)}
+                for row in rows
+                if row["type"] in ("qemu", "lxc")
+            ),
             key=lambda one: one["vmid"],
         ),
         "errors": problems,
@@ -187,6 +203,14 @@ def _guest(row: Row, unscheduled: set[int], backups: dict[int, Row]) -> Row:
     }
 
 
+def _drill(row: Row, journal: State) -> Row | None:
+    """An earlier guest may have had its VMID. The list has no name for a new guest, and makes one up for a guest without."""
+    found = journal.drills.get(int(row["vmid"]))
+    if found is None or (found.name and row.get("name") not in (None, found.name)):
+        return None
+    return {key: value for key, value in asdict(found).items() if key != "name"}
+
+
 def _backups(client: Client, rows: list[Row]) -> tuple[dict[int, Row], list[str]]:
     """The latest backup of each guest, and which storages did not answer."""
     latest: dict[int, Row] = {}
@@ -218,7 +242,9 @@ def run(connect: Callable[[AnsibleModule], Client] = _reader) -> None:
 
     def gather(module: AnsibleModule) -> dict[str, Any]:
         with closing(connect(module)) as client:
-            found = usage(client) if client.installed else {"nodes": [], "storages": [], "guests": [], "errors": []}
+            found = {"nodes": [], "storages": [], "guests": [], "errors": []}
+            if client.installed:
+                found = usage(client, None if module.params["api_host"] else Journal(Machine()).read())
         return {"changed": False, **found}
 
     errors.run(module, gather)

@@ -442,6 +442,14 @@ options:
     type: list
     elements: str
     default: []
+  protect_backups:
+    description: If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise, backups
+      of the empty guest push it out of the retention.
+    type: bool
+    default: false
+  require_backup:
+    description: Only remove a guest that has a backup younger than this, such as V(12h) or V(7d).
+    type: str
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list
@@ -558,6 +566,11 @@ created:
   elements: int
   sample:
     - 120
+restorable:
+  description: With O(protect_backups), a sentence for each new guest that could be restored instead.
+  returned: if there are any
+  type: list
+  elements: str
 """
 
 from ..module_utils.resources.guests.common import GuestModule

@@ -71,6 +71,12 @@ def test_templates_and_their_workflow(awx: Awx, collections: Path) -> None:
     plan = awx.related[templates["Proxmox: plan"]["related"]["survey_spec"]]
     assert [question["variable"] for question in plan["spec"]] == ["pve_plan_fail"]
     assert len(awx.related[templates["Proxmox: deploy"]["related"]["credentials"]]) == 2
+    (schedule,) = awx.items["schedules"].values()
+    assert schedule["unified_job_template"] == templates["Proxmox: drill"]["id"]
+    assert "FREQ=WEEKLY" in schedule["rrule"]
+    # an unanswered survey must not restore everything
+    assert json.loads(templates["Proxmox: restore guests"]["extra_vars"]) == {"pve_restore_site": False}
+    assert not templates["Proxmox: restore the whole site"].get("survey_enabled")
     nodes = {row["identifier"]: row for row in awx.items["workflow_job_template_nodes"].values()}
     following = {name: awx.related.get(row["related"]["success_nodes"], []) for name, row in nodes.items()}
     assert following == {

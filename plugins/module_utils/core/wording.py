@@ -125,7 +125,8 @@ def _of_guest(one: Mapping[str, Any]) -> Change:
     """Of M(baremetal.proxmox.guest_migrate), M(baremetal.proxmox.guest_rollback) and M(baremetal.proxmox.node_maintenance)."""
     action = one.get("action") or ("migrate" if "to" in one else "roll back")
     names = [str(one[key]) for key in ("vmid", "name") if one.get(key)]
-    return Change(str(action), " ".join(["guest", *names, *([f"to {one['to']}"] if one.get("to") else [])]))
+    ends = [f"{word} {one[key]}" for word, key in (("to", "to"), ("from", "backup")) if one.get(key)]
+    return Change(str(action), " ".join(["guest", *names, *ends]))
 
 
 def _on_disk(one: Mapping[str, Any], action: str) -> Change:

@@ -32,6 +32,8 @@ GATED = {
     "ceph_upgrade",
     "cluster_gate",
     "cluster_links",
+    "guest_drill",
+    "guest_restore",
     "node_maintenance",
     "node_remove",
     "node_upgrade",

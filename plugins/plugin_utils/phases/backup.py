@@ -40,6 +40,11 @@ def _inventory(host: Host) -> dict[str, Any]:
     }
 
 
+def inventory_of(host: Host) -> dict[str, Any]:
+    """The arguments of C(backup_plan.read)."""
+    return {**_inventory(host), "cluster": str(host.values.get("pve_cluster_name") or host.name)}
+
+
 def _state(host: Host) -> dict[str, Any]:
     """The comparison does not try to log in: a storage that is active can, and C(check) says so of the others."""
     if not host.run.planning:

@@ -46,7 +46,12 @@ def items(host: Host) -> Data:
 
 def modules(host: Host) -> Data:
     values, found = host.values, items(host)
-    how = values.pick(state="pve_guest_state", allow_remove="pve_guest_remove")
+    how = values.pick(
+        state="pve_guest_state",
+        allow_remove="pve_guest_remove",
+        require_backup="pve_guest_remove_backup_max_age",
+        protect_backups="pve_guest_protect_backups",
+    )
     guests = {
         kind: {
             "config": [*found[kind], *values[f"pve_guest_{kind}s"]],
@@ -141,4 +146,5 @@ def finish(host: Host) -> Work:
     if any(late.values()) and not host.run.planning and (host.run.limited or not host.run.check_mode):
         late = _items(host, ready=list(_ready(host)))["late"]
     if any(late.values()):
-        yield Call({"config": {**{kind: {"config": late[kind]} for kind in KINDS}, **_firewalls(host, late)}})
+        how = host.values.pick(protect_backups="pve_guest_protect_backups")
+        yield Call({"config": {**{kind: {"config": late[kind], **how} for kind in KINDS}, **_firewalls(host, late)}})

@@ -14,6 +14,7 @@ from . import (
     ceph_upgrade,
     certificate,
     cluster,
+    drill,
     firewall,
     gather,
     guest,
@@ -26,6 +27,7 @@ from . import (
     qdevice,
     reboot,
     resources,
+    restore,
     storage,
     upgrade,
     verify,
@@ -67,6 +69,8 @@ OTHER: tuple[Phase, ...] = (
     ceph_upgrade.PHASE,
     install.PHASE,
     gather.PHASE,
+    restore.PHASE,
+    drill.PHASE,
 )
 
 STEPS = {name: step for phase in SITE for name, step in phase.steps.items()}

@@ -65,8 +65,13 @@ CLUSTER, NODE = Phase("resources", tags=tuple(OF_CLUSTER)), Phase("node_options"
 
 
 def _selected(host: Host, parts: Parts) -> Data:
+    """Ahead of a restore, only what a guest needs to start."""
     wanted = (part for tag, part in parts.items() if host.run.only is None or tag in host.run.only)
-    return {module: options for part in wanted for module, options in part(host).items()}
+    found = {module: options for part in wanted for module, options in part(host).items()}
+    if host.run.variables.get("__pve_before_guests") and parts is OF_CLUSTER:
+        needed = {name for tag in ("mapping", "storage", "sdn", "firewall") for name in parts[tag](host)}
+        return {name: one for name, one in found.items() if name in {*needed, "guest_image", "guest_snippet"}}
+    return found
 
 
 @CLUSTER.decision

@@ -54,6 +54,14 @@ def look(host: Host) -> Work:
     return _packages(host, "pve_upgrade")
 
 
+@PHASE.step("guest_backup", once=True)
+def backups(host: Host) -> Work:
+    due = any(_has_packages(host.run.host(name)) for name in host.run.play)
+    if due and "pve_upgrade_backup_max_age" in host.values:
+        options = host.values.pick(max_age="pve_upgrade_backup_max_age", storage="pve_upgrade_backup_storage")
+        yield Call({"running": True, "create": "storage" in options, **options})
+
+
 @PHASE.step("packages")
 def libraries(host: Host) -> Work:
     """A node that was taken over gets them with its first change."""

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +16,7 @@ from ..decisions.report import report
 from ..decisions.verify_checks import verify_checks
 from ..decisions.verify_findings import verify_findings
 from ..decisions.verify_summary import verify_summary
+from ..report import ages
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Work
 
@@ -77,7 +79,13 @@ def _details(host: Host) -> tuple[dict[str, Any], dict[str, Any]]:
 @PHASE.decision
 def own_checks(host: Host) -> bool:
     """In check mode, this run may still have to create what they look for. Without an API, there is nothing to look at."""
-    return bool(host.values["pve_verify_checks"] and not host.run.check_mode and _answering(host))
+    return bool((host.values["pve_verify_checks"] or _ages(host)) and not host.run.check_mode and _answering(host))
+
+
+def _ages(host: Host) -> dict[str, str]:
+    """The new guests of site.yml have neither backups nor drills."""
+    limits = host.values.pick(backup="pve_verify_backup_max_age", drill="pve_verify_drill_max_age")
+    return {} if host.run.variables.get("__pve_site") else limits
 
 
 def _findings(host: Host) -> list[str]:
@@ -95,6 +103,8 @@ def _findings(host: Host) -> list[str]:
             mgrs=values["pve_ceph_mgrs"] if "pve_ceph_mgrs" in host.run.variables else mons,
             **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw", accept="pve_ceph_health_accept"),
         )
+    if own_checks(host):
+        found += ages.findings(_details(host)[1], time.time(), **_ages(host))
     return found + (
         list(verify_checks(nodes, *_details(host), values["pve_verify_checks"])) if own_checks(host) else []
     )

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
-from ..phases import debian, guest, guest_system, registry, resources
+from ..phases import debian, guest, guest_system, registry, resources, survivors
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from . import approval
@@ -108,6 +108,12 @@ def addresses(host: Host) -> Work:
         yield from guest.survey(host)
 
 
+@PHASE.step("pbs_backup_info", reads=True)
+def backups(host: Host) -> Work:
+    if guests(host) and (first := _first(host.run)):
+        yield from (one for one in survivors.ask(first) if isinstance(one, Call) and host.run.host(one.on).node)
+
+
 def _work(step: Step, host: Host) -> list[Call | Problem | Note | Unknown]:
     try:
         return list(step.decide(host)) if step.phase.applies(host) else []
@@ -168,6 +174,9 @@ def collect(run: Run) -> list[Line]:
     for name in run.variables["ansible_play_hosts_all"]:
         lines += _of_host(run.host(name), next(iter(registry.STEPS.values())), "problem")
     if guests(run.own) and (first := _first(run)):
+        created = {one["subject"] for one in lines if one["action"] == "create"}
+        step = registry.STEPS["resources.cluster"]
+        lines += [remark(step, first.name, text, "unknown", "note") for text in survivors.notes(first, created)]
         lines += _of_guests(first, list(lines))
     if all(_only_for_changes(run, one) for one in lines):
         return []

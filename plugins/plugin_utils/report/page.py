@@ -8,16 +8,15 @@ from __future__ import annotations
 
 import json
 import re
-import time
 from pathlib import Path
 from typing import Any
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
+from ...module_utils.core.units import age, moment, size
+
 _DATA = re.compile(r'<script type="application/json" id="report">(.*?)</script>', re.DOTALL)
-_UNITS = ("B", "KiB", "MiB", "GiB", "TiB", "PiB")
-DAY = 86400
 
 
 def render(report: dict[str, Any], name: str) -> str:
@@ -45,25 +44,6 @@ def parse(text: str) -> dict[str, Any] | None:
     except ValueError:
         return None
     return report if isinstance(report, dict) and "problems" in report else None
-
-
-def size(value: float) -> str:
-    """Bytes with three digits: 1.86 TiB."""
-    unit = 0
-    while value >= 1000 and unit < len(_UNITS) - 1:
-        value, unit = value / 1024, unit + 1
-    return f"{value:.3g} {_UNITS[unit]}"
-
-
-def age(seconds: float) -> str:
-    for length, unit in ((DAY, "day"), (3600, "hour"), (60, "minute")):
-        if count := int(seconds // length):
-            return f"{count} {unit}{'s' if count > 1 else ''}"
-    return "less than a minute"
-
-
-def moment(seconds: float) -> str:
-    return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(seconds))
 
 
 def cell(text: Any) -> str:

@@ -118,7 +118,7 @@ class Storage:
                 f"{self.key_file} does not exist, and a new key could not be kept: {reason}."
                 " Provide the key, see docs/backup.md"
             )
-        if text is not None and _fingerprint(text) is None:
+        if text is not None and fingerprint_of(text) is None:
             raise AnsibleFilterError(f"{self.key_file} contains no Proxmox key")
         return text or "autogen"
 
@@ -296,14 +296,14 @@ def key_findings(host: str, one: Storage, known: Mapping[str, Any] | None) -> It
     except AnsibleFilterError as error:
         yield place.finding(error.message)
         return
-    if text is not None and theirs and (own := _fingerprint(text)) != str(theirs):
+    if text is not None and theirs and (own := fingerprint_of(text)) != str(theirs):
         yield place.finding(
             f"expected the cluster's encryption key {theirs}, found {own or 'no Proxmox key'}",
             "The key is never replaced, because existing backups could not be restored with another one",
         )
 
 
-def _fingerprint(key: str) -> str | None:
+def fingerprint_of(key: str) -> str | None:
     try:
         return str(json.loads(key).get("fingerprint") or 1)
     except (ValueError, AttributeError):

@@ -21,6 +21,7 @@ from ...module_utils.core.parsers import GIB, read_address, read_bytes, read_key
 from ...module_utils.network.interfaces.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
 from ..guests import items as guest_items
+from ..guests.listed import read_guests
 from .files import ambiguities
 from .raw import plain, survey
 
@@ -56,6 +57,7 @@ _FORMS: dict[str, Option] = {
     **dict.fromkeys(("pve_ceph_network", "pve_ceph_cluster_network", "pve_ceph_rgw_address"), _ADDRESS),
     "pve_guest_defaults": {"options": guest_items.FORM},
     "pve_networks": {"each": {"options": {"cidr": _ADDRESS, "gateway": _ADDRESS, "vlan": _INT, "mtu": _INT}}},
+    "pve_restore_guests": {"read": read_guests},
     "pve_install_mac": _MAC,
     "pve_install_ssh_keys": {"read": read_keys},
 }

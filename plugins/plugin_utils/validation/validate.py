@@ -32,6 +32,7 @@ from .rules import (
     guests,
     install,
     networks,
+    restore,
     sdn,
     values,
 )
@@ -199,7 +200,7 @@ def preflight(inventory: Inventory) -> Iterator[Finding]:
 RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES,
-    *sdn.RULES, *firewall.RULES, *backup.RULES, *certificates.RULES, *values.RULES,
+    *sdn.RULES, *firewall.RULES, *backup.RULES, *restore.RULES, *certificates.RULES, *values.RULES,
     preflight,
 )  # fmt: skip
 

@@ -85,6 +85,14 @@ argument_specs:
         default: []
         description: >-
           Guests that may be removed with their data, each by VMID and host name, such as V(120 dns).
+      pve_guest_remove_backup_max_age:
+        type: str
+        description: Only remove a guest that has a backup younger than this, such as V(12h) or V(7d).
+      pve_guest_protect_backups:
+        type: bool
+        default: true
+        description: >-
+          If a new guest has the VMID and name of a backup, say so, and protect the latest one from the backups of the empty guest.
       pve_guest_firewall_state:
         type: str
         choices: [merged, replaced]

@@ -47,3 +47,9 @@ argument_specs:
         type: int
         default: 600
         description: Seconds to wait for running tasks, and for Ceph to be healthy, before and after the upgrade of a node.
+      pve_upgrade_backup_max_age:
+        type: str
+        description: C(upgrade.yml) requires that every running guest has a backup younger than this, such as V(1d).
+      pve_upgrade_backup_storage:
+        type: str
+        description: With O(pve_upgrade_backup_max_age), only backups on this storage count, and missing ones are taken first.

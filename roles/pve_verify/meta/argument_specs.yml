@@ -58,3 +58,13 @@ argument_specs:
           message:
             type: str
             description: What a different result means.
+      pve_verify_backup_max_age:
+        type: str
+        description: >-
+          Fail if a guest of a backup job has no intact backup younger than this, such as V(2d). Not in C(site.yml), whose new
+          guests have none.
+      pve_verify_drill_max_age:
+        type: str
+        description: >-
+          Fail if a guest of a backup job has no successful drill younger than this, such as V(5w), or if its last drill has failed.
+          Not in C(site.yml).

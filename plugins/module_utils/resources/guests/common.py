@@ -25,6 +25,7 @@ from ...core.plan import Planner
 from ...core.resource import Item, Reference, Resource
 from ...core.wait import Deadline
 from ...lease.away import HOME_TAG
+from ..backups import guards
 from ..cluster import KINDS, Node
 from ..mappings import HardwareMapping
 from ..run import ResourceModule
@@ -50,7 +51,13 @@ class GuestModule(ResourceModule):
     def result(self, module: Any, api: Any, wanted: Any, **limits: Any) -> dict[str, Any]:
         self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
         self.resource.reads_raw = module.params["state"] == "gathered" or any("lxc" in one.values for one in wanted)
+        self.resource.predecessors = guards.Predecessors()
         found = super().result(module, api, wanted, **limits)
+        if self.resource.predecessors.found:
+            found["changes"] = [*self.resource.predecessors.changes(), *found["changes"]]
+            found["restorable"] = [one.note for one in self.resource.predecessors.found]
+            for text in found["restorable"]:
+                module.warn(f"{text}.")
         for text in self.resource.not_started if module.params["state"] != "gathered" else ():
             module.warn(f"{self.resource.name} {text}.")
         for vmid, names in sorted(found.get("pending", {}).items()):
@@ -77,7 +84,19 @@ class ManagedGuest(ExistingGuests):
             "type": "list",
             "elements": "str",
             "default": [],
-        }
+        },
+        "protect_backups": {
+            "description": (
+                "If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise, backups of the"
+                " empty guest push it out of the retention."
+            ),
+            "type": "bool",
+            "default": False,
+        },
+        "require_backup": {
+            "description": "Only remove a guest that has a backup younger than this, such as V(12h) or V(7d).",
+            "type": "str",
+        },
     }
     # copying a large disk takes hours
     patience = 6 * 3600
@@ -95,6 +114,12 @@ class ManagedGuest(ExistingGuests):
             "elements": "int",
             "sample": [120],
         },
+        "restorable": {
+            "description": "With O(protect_backups), a sentence for each new guest that could be restored instead.",
+            "returned": "if there are any",
+            "type": "list",
+            "elements": "str",
+        },
     }
 
     def __init__(self) -> None:
@@ -106,6 +131,7 @@ class ManagedGuest(ExistingGuests):
         # the items of this run as they were given, and the guests that it removes
         self._given: dict[str, Any] = {}
         self._removed: set[str] = set()
+        self.predecessors = guards.Predecessors()
 
     # -- what the subclasses know
 
@@ -361,9 +387,15 @@ class ManagedGuest(ExistingGuests):
             starts = change.present and change.to_set.get("running")
             if starts and (reason := drained.reasons.get(change.present.raw["location"])):
                 yield change.finding("running", reason, "End the maintenance first")
+        removals = [change for change in changes if change.action == "delete"]
+        if removals and api.options.get("require_backup") is not None:
+            yield from guards.unsaved(api, self.type, self.title, removals, api.options["require_backup"])
         new = [change for change in changes if change.action == "create"]
         if not new:
             return
+        if api.options.get("protect_backups"):
+            names = {int(one.key): str(one.goal.values.get(self.title) or "") for one in new}
+            yield from self.predecessors.find(api, self.type, names)
         rows = api.get("/cluster/resources")
         guests = {str(row["vmid"]): row for row in rows if row["type"] in KINDS}
         known = {*self._given, *self._removed, *(api.options.get("keep") or ())}
@@ -429,6 +461,8 @@ class ManagedGuest(ExistingGuests):
         }
 
     def write(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        if change.action == "create":
+            self.predecessors.protect(api, int(change.key))
         super().write(api, change, form)
         finished = change.action == "update" and self._unfinished(change.goal.values, change.present.values)
         if finished or change.action == "create":

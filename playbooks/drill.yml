@@ -1,0 +1,34 @@
+---
+# Restores guests under spare VMIDs, boots the copies without a network, and removes them. Then it writes the report.
+- name: Validate
+  ansible.builtin.import_playbook: validate.yml
+
+- name: Test the backups
+  hosts: "{{ pve_hosts | default('pve') }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [drill]
+  tasks:
+    - name: Run the drills
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_drill
+        tasks_from: drills
+
+- name: Report
+  ansible.builtin.import_playbook: report.yml
+
+# Last, so that the report shows a failed drill
+- name: Judge the drills
+  hosts: "{{ pve_hosts | default('pve') }}"
+  become: false
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [drill]
+  tasks:
+    - name: Fail if a drill has failed
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_drill
+        tasks_from: verdict

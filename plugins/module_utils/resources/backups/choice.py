@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which backups the items of C(guest_restore) and C(guest_drill) mean."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Mapping
+from typing import Any
+
+from ...core import units
+from ...core.findings import Invalid, listed, missing
+from ..cluster import KINDS
+from .catalog import Backup, Catalog
+from .saved import Saved
+
+Item = Mapping[str, Any]
+
+
+def label(item: Item, number: int) -> str:
+    return f"guests[{item.get('vmid') or item.get('name') or number}]"
+
+
+def vmid_of(item: Item, catalog: Catalog, names: Mapping[int, str]) -> int:
+    """C(names): those of the guests that exist. Raises Invalid."""
+    if item.get("vmid") is not None:
+        return int(item["vmid"])
+    if item.get("backup"):
+        return _named(item["backup"], [one for vmid in catalog.vmids for one in catalog.of(vmid)]).vmid
+    if not (name := item.get("name")):
+        raise Invalid("vmid, name or backup is required")
+    known = dict(names)
+    for vmid in (one for one in catalog.vmids if one not in known) if name not in names.values() else ():
+        with contextlib.suppress(Invalid):
+            known[vmid] = catalog.saved(catalog.of(vmid)[0]).name
+    found = sorted(vmid for vmid, one in known.items() if one == name)
+    if not found:
+        raise Invalid(missing("guest or readable backup with the name", name, known.values()), "Set vmid")
+    if found[1:]:
+        raise Invalid(f"the guests {listed(found)} have this name", "Set vmid")
+    return found[0]
+
+
+def _named(volume: str, backups: list[Backup]) -> Backup:
+    for one in backups:
+        if one.volume == volume:
+            return one
+    raise Invalid(missing("backup", volume, [one.volume for one in backups]), path="backup")
+
+
+def before(item: Item) -> float | None:
+    try:
+        return None if item.get("before") is None else units.read_moment(item["before"])
+    except Invalid as error:
+        raise error.inside("before") from None
+
+
+def choose(catalog: Catalog, vmid: int, item: Item) -> tuple[Backup, Saved]:
+    """Never an older one in the place of one that is damaged or unreadable: that is for the user to decide. Raises Invalid."""
+    backups, limit = catalog.of(vmid), before(item)
+    if item.get("backup") is not None:
+        if limit is not None:
+            raise Invalid("cannot be combined with backup", path="before")
+        backups = [_named(item["backup"], backups)]
+    if not backups:
+        raise Invalid(f"no storage has a backup of the VMID {vmid}")
+    if limit is not None:
+        if backups[-1].time >= limit:
+            raise Invalid(f"the oldest one is the {backups[-1]}", path="before")
+        backups = [one for one in backups if one.time < limit]
+    # a copy on another storage is as good
+    backup = min((one for one in backups if one.time == backups[0].time), key=lambda one: one.damaged)
+    if backup.damaged:
+        older = [one for one in catalog.of(vmid) if one.time < backup.time and not one.damaged]
+        hint = f"For the one before it, set backup: {older[0].volume}" if older else ""
+        raise Invalid(f"the {backup} is damaged: it has failed its verification", hint)
+    saved = catalog.saved(backup)
+    if item.get("name") and item["name"] != saved.name and item.get("backup") is None:
+        problem = f"the {backup} is of the {KINDS[backup.type]} {saved.name or 'without a name'}, not of {item['name']}"
+        raise Invalid(problem, f"If that is the same guest, set backup: {backup.volume}")
+    return backup, saved

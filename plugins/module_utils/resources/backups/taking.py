@@ -1,0 +1,186 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Backups that are taken now (PVE/API2/VZDump.pm, PVE/VZDump.pm)."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ...api.connection import Api
+from ...core import units
+from ...core.changes import judge, refuse
+from ...core.effects import INTERRUPTS, Declared
+from ...core.errors import ProxmoxError
+from ...core.findings import Finding, Invalid, missing
+from ..guests import located
+from ..guests.actions import Named, each, named
+from .catalog import Backup, Catalog
+from .saved import COPY_NOTE, is_on
+
+ARGUMENTS: dict[str, Any] = {
+    "guests": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {"vmid": {"type": "int", "required": True}},
+    },
+    "running": {"type": "bool", "default": False},
+    "storage": {"type": "str"},
+    "max_age": {"type": "str"},
+    "create": {"type": "bool", "default": True},
+    "mode": {"type": "str", "choices": ["snapshot", "suspend", "stop"], "default": "snapshot"},
+    "notes": {"type": "str"},
+    "protected": {"type": "bool"},
+}
+# Copying large disks takes hours
+PATIENCE = 24 * 3600
+
+
+def name_of(guest: Named) -> str:
+    """The list of guests is some seconds behind, and makes up names."""
+    return str(guest.config.get("hostname" if guest.row["type"] == "lxc" else "name", ""))
+
+
+@dataclass
+class Work:
+    """C(backup): the one that is young enough, or the new one once it exists."""
+
+    guest: Named
+    options: Mapping[str, Any]
+    backup: Backup | None
+
+    def __post_init__(self) -> None:
+        self.before = self.backup
+
+    @property
+    def attributes(self) -> dict[str, Any]:
+        """Those that the backup lacks."""
+        wanted = {name: self.options[name] for name in ("notes", "protected") if self.options[name] is not None}
+        now = {"notes": self.before.notes.strip(), "protected": self.before.protected} if self.before else {}
+        return {name: one for name, one in wanted.items() if now.get(name) != (one.strip() if name == "notes" else one)}
+
+    def summary(self) -> dict[str, Any]:
+        stops = not self.before and self.options["mode"] != "snapshot" and self.guest.running
+        return Declared(
+            {
+                "action": "update the backup of" if self.before else "back up",
+                "vmid": self.guest.vmid,
+                "name": name_of(self.guest),
+            },
+            [INTERRUPTS] if stops else [],
+        )
+
+    def carry_out(self, api: Api) -> None:
+        rest = self.attributes
+        if self.backup is None:
+            self.backup = self._take(api, protected=rest.pop("protected", None))
+        # notes-template would fill in what looks like a variable
+        if rest:
+            api.put(self.backup.path, **rest)
+            self.backup = replace(self.backup, **rest)
+
+    def _take(self, api: Api, protected: bool | None) -> Backup:
+        storage, vmid = self.options["storage"], self.guest.vmid
+        catalog = Catalog(api, [storage], [vmid])
+        known, on_server = set(catalog.of(vmid)), catalog.definitions[storage]["type"] == "pbs"
+        api.post(
+            f"/nodes/{self.guest.row['node']}/vzdump",
+            vmid=vmid,
+            storage=storage,
+            mode=self.options["mode"],
+            compress=None if on_server else "zstd",
+            remove=False,
+            protected=protected or None,
+            **{"notes-template": "{{guestname}}"},
+        )
+        new = [one for one in Catalog(api, [storage], [vmid]).of(vmid) if one not in known]
+        if not new:
+            # Proxmox answers OK for a guest that is on another node
+            raise ProxmoxError(f"{storage} has no new backup.", hint="If the guest has just moved, try again.")
+        return new[0]
+
+
+def converge(module: Any, api: Api) -> dict[str, Any]:
+    options = {**module.params, "storage": (module.params["storage"] or "").strip()}
+    refuse(list(_misuse(options)))
+    api.patience = PATIENCE
+    found, findings = named(api, _items(api, options))
+    catalog = Catalog(api, [options["storage"]] if options["storage"] else (), [one.vmid for one in found])
+    if options["storage"] and options["storage"] not in catalog.stores:
+        problem = missing("storage for backups", options["storage"], catalog.stores)
+        judge(module, [Finding("storage", problem, pending=True)])
+    work = [Work(guest, options, _recent(catalog, guest, options["max_age"])) for guest in found]
+    if lacking := [one.guest for one in work if not one.backup]:
+        findings += [Finding("storage", text, pending=options["create"]) for text in catalog.problems]
+        findings += [finding for guest in lacking for finding in _obstacles(catalog, guest, options)]
+    judge(module, findings)
+    due = [one for one in work if not one.backup or one.attributes]
+    changes = [one.summary() for one in due]
+    if not module.check_mode:
+        each(due, lambda one: one.carry_out(api))
+    return {
+        "changed": bool(due),
+        "changes": changes,
+        "backups": [_shown(one.backup) for one in work if one.backup],
+        "diff": {
+            "before": {one.guest.title: _shown(one.before) for one in due if one.before},
+            "after": {
+                one.guest.title: {
+                    **(_shown(one.before) if one.before else {"storage": options["storage"]}),
+                    **one.attributes,
+                }
+                for one in due
+            },
+        },
+    }
+
+
+def _misuse(options: Mapping[str, Any]) -> Iterator[Finding]:
+    if options["create"] and not options["storage"]:
+        yield Finding("storage", "required to take a backup")
+    if not options["create"] and options["max_age"] is None:
+        yield Finding("max_age", "required with create: false")
+    try:
+        if options["max_age"] is not None:
+            units.read_age(options["max_age"])
+    except Invalid as error:
+        yield error.finding.inside("max_age")
+
+
+def _items(api: Api, options: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    listed = {one["vmid"] for one in options["guests"]}
+    rows = located.guests(api).values() if options["running"] else ()
+    others = [Named(api, {}, row) for row in rows if int(row["vmid"]) not in listed and not is_on(row.get("template"))]
+    away = located.offline(api, [one.row for one in others])
+    live = [one for one in others if one.row not in away and one.running]
+    own = [one for one in live if not str(one.config.get("description", "")).startswith(COPY_NOTE)]
+    return [*options["guests"], *({"vmid": one.vmid} for one in own)]
+
+
+def _recent(catalog: Catalog, guest: Named, max_age: str | None) -> Backup | None:
+    return None if max_age is None else catalog.recent(guest.row, name_of(guest), time.time() - units.read_age(max_age))
+
+
+def _obstacles(catalog: Catalog, guest: Named, options: Mapping[str, Any]) -> Iterator[Finding]:
+    storage, node = options["storage"], guest.row["node"]
+    if not options["create"]:
+        yield guest.finding("", not_recent(catalog, guest.vmid, guest.title, options["max_age"]), "Back it up first")
+        return
+    yield from guest.locked()
+    if storage in catalog.stores and node not in catalog.nodes(storage):
+        yield guest.finding("", f"{guest.title} is on {node}, which cannot use the storage {storage}")
+
+
+def not_recent(catalog: Catalog, vmid: int, title: str, max_age: str) -> str:
+    latest = "".join(f" (the latest of its VMID is the {one})" for one in catalog.of(vmid)[:1])
+    return f"{title} has no usable backup that is younger than {max_age}{latest}"
+
+
+def _shown(backup: Backup) -> dict[str, Any]:
+    keys = ("vmid", "time", "size", "notes", "protected")
+    return {"backup": backup.volume, **{key: getattr(backup, key) for key in keys}}

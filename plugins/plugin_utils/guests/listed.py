@@ -1,0 +1,49 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The guests of an inventory as a restore needs them, and guests as people name them in a list."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ...module_utils.core.parsers import read_list
+from .items import UNKNOWN
+
+Item = Mapping[str, Any]
+_TYPES = {"container": ("lxc", "hostname"), "vm": ("qemu", "name")}
+
+
+@dataclass(frozen=True)
+class Listed:
+    vmid: int
+    type: str
+    name: str
+    item: Item
+
+    @property
+    def absent(self) -> bool:
+        return self.item.get("state") == "absent"
+
+
+def listed(items: Mapping[str, Sequence[Item]]) -> Iterator[Listed]:
+    """C(items): options of the modules C(vm) and C(container). Without guests whose VMID waits for NetBox."""
+    for module, (kind, title) in _TYPES.items():
+        for item in (
+            one for one in items[module] if int(one["vmid"]) < UNKNOWN - len(items["vm"]) - len(items["container"])
+        ):
+            yield Listed(int(item["vmid"]), kind, str(item.get(title) or item.get("name") or ""), item)
+
+
+def read_guests(value: object) -> list[object]:
+    """A VMID or a name may stand for an item."""
+
+    def item(one: object) -> object:
+        if isinstance(one, bool) or not isinstance(one, (str, int)) or not str(one).strip():
+            return one
+        return {"vmid": int(one)} if str(one).strip().isdecimal() else {"name": str(one).strip()}
+
+    return [item(one) for one in ([value] if isinstance(value, Mapping) else read_list(value))]

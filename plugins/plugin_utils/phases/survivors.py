@@ -1,0 +1,63 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Backups that have outlived their cluster, as the backup servers list them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...module_utils.resources.backups.guards import Predecessor
+from ...module_utils.resources.cluster import KINDS
+from ..decisions.backup_plan import read
+from ..guests.listed import Listed, listed
+from ..storage.backups import Storage
+from ..storage.survivors import Survivors
+from . import backup, guest
+from .context import Host, cached
+from .model import Call, Work
+
+_FOUND = "__pve_survivors"
+
+
+@cached
+def guests(host: Host) -> list[Listed]:
+    """Those of the inventory."""
+    found, values = guest.items(host), host.values
+    items = {kind: [*found[kind], *found["late"][kind], *values[f"pve_guest_{kind}s"]] for kind in guest.KINDS}
+    return list({one.vmid: one for one in listed(items)}.values())
+
+
+@cached
+def unconnected(host: Host) -> list[Storage]:
+    """The storages of pve_backup_storages that no node has."""
+    defined = {one["storage"] for name in host.run.play for one in host.run.host(name).node.get("storage", ())}
+    if all(one["storage"] in defined for one in host.values["pve_backup_storages"]):
+        return []
+    return [one for one in read(**backup.inventory_of(host)) if one.name not in defined]
+
+
+def ask(host: Host) -> Work:
+    for name in dict.fromkeys(one.server.name for one in unconnected(host)):
+        own = [one for one in unconnected(host) if one.server.name == name]
+        yield Call(
+            {"namespaces": [{"store": one.get("datastore"), "ns": one.get("namespace")} for one in own]}, on=name
+        )
+
+
+def answers(host: Host) -> Iterator[Survivors]:
+    results = {one.get("item"): one.get("namespaces", ()) for one in host.result(_FOUND).get("results", ())}
+    for storage in unconnected(host):
+        place = (storage.get("datastore"), storage.get("namespace"))
+        own = [one for one in results.get(storage.server.name, ()) if (one["store"], one["ns"]) == place]
+        yield Survivors(storage, own[0] if own else {"error": "no answer"})
+
+
+def notes(host: Host, created: set[str]) -> Iterator[str]:
+    """C(created): subjects of the plan. Once the cluster has the storage, the modules say this, and also compare the name."""
+    for found in answers(host) if host.result(_FOUND) else ():
+        latest = found.latest()
+        for one in (one for one in guests(host) if one.vmid in latest and latest[one.vmid].type == one.type):
+            if created & {f"{kind} {one.vmid}" for kind in guest.KINDS}:
+                yield Predecessor(f"{KINDS[one.type]} {one.vmid} {one.name}".strip(), latest[one.vmid]).note

@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Guests whose last backup or drill is too old. Only those that a backup job includes count."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...module_utils.core import units
+from ...module_utils.core.findings import listed
+
+
+def findings(usage: Mapping[str, Any], now: float, backup: str = "", drill: str = "") -> Iterator[str]:
+    """C(usage): the result of usage_info. C(backup) and C(drill): the maximum ages."""
+    guests = [one for one in usage.get("guests", ()) if one["scheduled"]]
+
+    def older(limit: str, times: Mapping[int, float | None]) -> str:
+        late = [one for one in guests if (times[one["vmid"]] or 0) < now - units.read_age(limit)]
+        return listed(f"{one['vmid']} {one['name']}" for one in late)
+
+    if backup:
+        whole = {
+            one["vmid"]: one["backup"] for one in guests if one["backup"] and one["backup"]["verified"] is not False
+        }
+        if names := older(backup, {one["vmid"]: whole.get(one["vmid"], {}).get("time") for one in guests}):
+            yield f"pve_verify_backup_max_age: no intact backup within {backup} of {names}"
+    if drill:
+        if names := older(drill, {one["vmid"]: (one["drill"] or {}).get("passed") for one in guests}):
+            yield f"pve_verify_drill_max_age: no successful drill within {drill} of {names}"
+        yield from failed_drills(guests)
+
+
+def failed_drills(guests: list[Mapping[str, Any]]) -> Iterator[str]:
+    for one in guests:
+        if error := (one.get("drill") or {}).get("error"):
+            yield f"The last drill of {one['vmid']} {one['name']} failed: {error}"

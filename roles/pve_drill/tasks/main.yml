@@ -1,0 +1,6 @@
+---
+- name: Test the backups
+  ansible.builtin.import_tasks: drills.yml
+
+- name: Judge the drills
+  ansible.builtin.import_tasks: verdict.yml

@@ -1,0 +1,79 @@
+---
+argument_specs:
+  main:
+    short_description: Restore guests from their backups
+    description:
+      - Restores some or all guests, on several nodes at a time, and starts them in their order.
+      - C(playbooks/restore.yml) also builds the rest of the site around them.
+    options:
+      pve_restore_guests:
+        type: list
+        elements: dict
+        description: >-
+          Guests to restore. A VMID or a name may stand for an item. Node and state default to what O(pve_guests) says. Without
+          this variable, the whole site is restored.
+        options:
+          vmid:
+            type: int
+            description: VMID that the guest had.
+          name:
+            type: str
+            description: Name of the guest.
+          backup:
+            type: str
+            description: Volume ID of the backup. By default, the latest one.
+          before:
+            type: str
+            description: Take the last backup before this time, instead of O(pve_restore_before).
+          new_vmid:
+            type: int
+            description: Restore it under this VMID.
+          node:
+            type: str
+            description: Node of the guest.
+          start:
+            type: bool
+            description: Start the guest.
+          onboot:
+            type: bool
+            description: Start it with its node.
+          unique:
+            type: bool
+            description: Give it new MAC addresses.
+      pve_restore_site:
+        type: bool
+        description: >-
+          Restore all guests that are missing, and build the site. Set it to use O(pve_restore_guests) only for exceptions.
+      pve_restore_exclude:
+        type: list
+        elements: int
+        default: []
+        description: VMIDs that a restore of the whole site leaves out. Those of the inventory are then created empty.
+      pve_restore_before:
+        type: str
+        description: >-
+          Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). Without a zone, it is UTC.
+      pve_restore_replace:
+        type: list
+        elements: str
+        default: []
+        description: Existing guests that may be replaced, each by VMID and name, such as V(110 web). They lose their data.
+      pve_restore_backup_storage:
+        type: str
+        description: The only storage on which to look for backups.
+      pve_restore_storages:
+        type: dict
+        default: {}
+        description: New storages for the volumes, by the names of the old ones. V(*) stands for all others.
+      pve_restore_check_space:
+        type: bool
+        default: true
+        description: Require that the storages have room. One that compresses may need less than is reckoned.
+      pve_restore_spare_vmid:
+        type: int
+        default: 9000000
+        description: First VMID for the trial that precedes a replacement.
+      pve_restore_parallel:
+        type: int
+        default: 4
+        description: Number of nodes that restore at the same time.
