@@ -114,7 +114,7 @@ def _reboot(options: argparse.Namespace) -> int:
 
 
 def _replace(options: argparse.Namespace) -> int:
-    Rack.find(options.rack).replace(options.node)
+    Rack.find(options.rack).replace(options.node, *options.more)
     return 0
 
 
@@ -256,7 +256,8 @@ def _parser() -> argparse.ArgumentParser:
     )
     add("reboot", _reboot, "reboot a node in an orderly way", node=True).add_argument("--no-wait", action="store_true")
     add("cut", _cut, "cut a node's power", node=True)
-    add("replace", _replace, "put a new machine in the place of a node", node=True)
+    replace = add("replace", _replace, "put new machines in the place of nodes", node=True)
+    replace.add_argument("more", nargs="*", metavar="NODE")
     add("start", _start, "switch a node on", node=True).add_argument("--no-wait", action="store_true")
     _add_port(add("port", _port, "show or change the switch's ports of a metal rack"))
     add("log", _log, "console and journal of a node", node=True)

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import subprocess
 import traceback
+from collections.abc import Sequence
 from pathlib import Path
 
 from rack import cgroup, cpuinfo, disks, kernel, network
@@ -33,6 +35,15 @@ def layer(directory: Path) -> Path:
     """Where the machine's own files are: everything that differs from its image, or (as a copy) everything."""
     copied = directory / "root"
     return copied if copied.exists() else directory / "upper"
+
+
+def drop_containers(rack_dir: Path, nodes: Sequence[str]) -> None:
+    """Remove the files of containers that only these machines had. The stand-in lists them (pvestandin/containers.py)."""
+    for listing in sorted((rack_dir / CONTAINERS).glob("*/machines")):
+        if left := set(listing.read_text().split()) - set(nodes):
+            listing.write_text("\n".join(left))
+        else:
+            shutil.rmtree(listing.parent)
 
 
 def mount_root(directory: Path) -> None:

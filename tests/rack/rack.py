@@ -344,13 +344,16 @@ class Rack:
         """Power off without a word: peers hear nothing, everything in the machine is gone, its files stay."""
         self.backend.cut(self.spec.node(node))
 
-    def replace(self, node: str) -> None:
-        """A new machine in the place of a dead one, with nothing on its disks."""
-        if self.leader(node) is not None:
-            self.cut(node)
-        directory = machine.node_dir(self.directory, node)
-        disks.detach(directory)
-        shutil.rmtree(directory)
+    def replace(self, *nodes: str) -> None:
+        """New machines in the place of dead ones, with nothing on their disks. The other machines stay."""
+        for node in nodes:
+            if self.leader(node) is not None:
+                self.cut(node)
+            directory = machine.node_dir(self.directory, node)
+            disks.detach(directory)
+            shutil.rmtree(directory)
+        machine.drop_containers(self.directory, nodes)
+        self._close_ssh_masters()
         self.bring_up(self.spec)
 
     def start(self, node: str, wait: bool = True) -> None:

@@ -140,7 +140,7 @@ PACKAGES = [
     Package(
         "libpve-storage-perl",
         "Proxmox VE storage management library",
-        "libpve-access-control, libpve-cluster-perl, libpve-common-perl, pve-cluster, udev, zstd",
+        "libpve-access-control, libpve-cluster-perl, libpve-common-perl, proxmox-backup-client, pve-cluster, udev, zstd",
         ("pvesm",),
     ),
     Package(
@@ -161,7 +161,7 @@ PACKAGES = [
         "qemu-server",
         "Qemu Server Tools",
         "libpve-guest-common-perl, libpve-storage-perl, pve-cluster, pve-firewall, pve-ha-manager, pve-qemu-kvm",
-        ("/usr/sbin/qm", "/usr/sbin/qmeventd"),
+        ("/usr/sbin/qm", "/usr/sbin/qmrestore", "/usr/sbin/qmeventd"),
         ("qmeventd.service",),
     ),
     Package(
@@ -192,7 +192,7 @@ PACKAGES = [
     Package("proxmox-mini-journalreader", "Minimal systemd Journal Reader"),
     Package("proxmox-mail-forward", "Proxmox mail forward helper"),
     Package("proxmox-termproxy", "Wrapper proxy for executing programs in the system terminal"),
-    Package("proxmox-backup-client", "Proxmox Backup Client tools"),
+    Package("proxmox-backup-client", "Proxmox Backup Client tools", "python3"),
     Package("proxmox-enterprise-support-keyring", "Keyring of Proxmox's enterprise support", releases=("trixie",)),
     Package(
         "pve-manager",

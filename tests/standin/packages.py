@@ -20,6 +20,7 @@ HOME = "usr/share/pve-standin"
 BACKUP_CODE = HERE / "pbsstandin"
 BACKUP_HOME = "usr/share/pbs-standin"
 """Proxmox Backup Server has a copy of everything that it needs: it is installed without Proxmox VE, or beside it."""
+CLIENT_HOME = "usr/share/pbs-client-standin"
 APIDOC = HERE / "apidoc"
 BACKUP_SERVER = "proxmox-backup-server"
 SERVICES = {
@@ -150,6 +151,9 @@ def _contents(release: Release, name: str, package: Package, root: Path, keyring
             json.dumps({"version": release.version, "release": release.short, "repoid": release.repoid}) + "\n",
         )
         _write(root, "usr/share/perl5/PVE/pvecfg.pm", f"sub version {{ return '{release.version}' }}\n")
+    if name == "proxmox-backup-client":
+        _copy_code(root / CLIENT_HOME, CODE / "pbsclient")
+        _write(root, f"usr/bin/{name}", _WRAPPER.format(home=CLIENT_HOME, module="pbsclient.command"), 0o755)
     if name == BACKUP_SERVER:
         _backup_server(release, root)
     if name == "libpve-access-control" and (CODE / "perl").is_dir():

@@ -1,14 +1,16 @@
-"""Garbage collection: it counts the index files and has no chunks to remove (pbs-datastore, datastore.rs)."""
+"""Garbage collection: chunks that no index names go a day after their last use (pbs-datastore, datastore.rs)."""
 
 from __future__ import annotations
 
 import json
+import time
 from typing import Any
 
 from pvestandin.registry import Context
 
-from . import files, jobs, kinds, stores, tasks
+from . import chunks, files, jobs, kinds, stores, tasks
 
+_GRACE = 24 * 3600 + 300
 _ZERO = dict.fromkeys(
     (
         "index-file-count",
@@ -33,20 +35,35 @@ def start(ctx: Context, name: str) -> str:
     def work(worker: tasks.Worker) -> None:
         worker.log(f"starting garbage collection on store {name}")
         worker.log("Start GC phase1 (mark used chunks)")
-        sums = dict(_ZERO)
+        sums, used = dict(_ZERO), set[str]()
         for ns in store.namespaces():
             for group in store.groups(ns):
                 for snapshot in group.snapshots():
+                    used.update(*chunks.indexes(snapshot).values())
                     sums["index-file-count"] += 1
                     sums["index-data-bytes"] += sum(file.stat().st_size for file in snapshot.directory.iterdir())
         worker.log("Start GC phase2 (sweep unused chunks)")
-        worker.log("Removed garbage: 0 B")
-        worker.log("Removed chunks: 0")
+        _sweep(store, used, sums)
+        worker.log(f"Removed garbage: {sums['removed-bytes']} B")
+        worker.log(f"Removed chunks: {sums['removed-chunks']}")
         worker.log(f"Original data usage: {sums['index-data-bytes']} B")
         status = json.dumps({"upid": worker.task.upid, **sums}, separators=(",", ":"))
         files.replace(store.base / ".gc-status", status, 0o644, root=False)
 
     return jobs.run(ctx, jobs.GARBAGE, name, name, work)
+
+
+def _sweep(store: stores.Store, used: set[str], sums: dict[str, int]) -> None:
+    """The time of a chunk's last use is its modification time here."""
+    for file in sorted(store.base.glob(f".chunks/*/{'[0-9a-f]' * 64}")):
+        found = file.stat()
+        fate = "disk" if file.name in used else "pending" if found.st_mtime > time.time() - _GRACE else "removed"
+        sums[f"{fate}-chunks"] += 1
+        sums[f"{fate}-bytes"] += found.st_size
+        if fate == "disk":
+            file.touch()
+        elif fate == "removed":
+            file.unlink()
 
 
 def counted(store: stores.Store) -> dict[str, Any]:

@@ -84,7 +84,8 @@ def damage(directory: Path) -> list[str]:
         except OSError as error:
             found.append(f"{entry['filename']}: {error.strerror}")
             continue
-        if len(raw) != entry["size"]:
+        # the size of an index is that of its archive
+        if entry["filename"].endswith(".blob") and len(raw) != entry["size"]:
             found.append(f"{entry['filename']}: wrong size ({entry['size']} != {len(raw)})")
         elif hashlib.sha256(raw).hexdigest() != entry["csum"]:
             found.append(f"{entry['filename']}: wrong index checksum")

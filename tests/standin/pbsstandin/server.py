@@ -12,8 +12,9 @@ from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 from pvestandin import faults, mountunits, paths, requestlog, web
+from pvestandin.errors import ApiError
 
-from . import auth, certificate, dispatch, files, scheduler, table, tasks
+from . import auth, certificate, dispatch, files, scheduler, table, tasks, transport
 from .api import disks
 from .errors import refused
 
@@ -47,6 +48,9 @@ class Handler(web.Handler):
     def serve(self, method: str) -> None:
         url = urlsplit(self.path)
         path = unquote(url.path)
+        if path.startswith("/transport/"):
+            self._transport(method, path, url.query)
+            return
         body = self.body(_BODY_LIMIT, (400, "Request body too large"))
         match = re.fullmatch(r"/api2/(json|extjs)(/.*)?", path)
         if not match:
@@ -79,6 +83,17 @@ class Handler(web.Handler):
             raise web.Dropped
         time.sleep(unauthorized_delay(answer.status))
         self._answer(answer, extjs=match[1] == "extjs")
+
+    def _transport(self, method: str, path: str, query: str) -> None:
+        body = self.body(transport.BODY_LIMIT, (400, "Request body too large"))
+        try:
+            if injected := self.injected(faults.take(method, path)):
+                raise ApiError(*injected)
+            ctx = table.Context(self._who(method), paths.node_name())
+            status, raw = 200, transport.answer(ctx, path.rpartition("/")[2], decode_form(query), body)
+        except ApiError as error:
+            status, raw = error.status, error.message.encode()
+        self.send(status, None, raw, "application/octet-stream")
 
     def _who(self, method: str) -> str:
         return auth.identify(

@@ -1,6 +1,6 @@
 """Datastores on disk, laid out as PBS has them (docs/storage.rst; pbs-datastore):
 
-.chunks/0000 …          (65536 in PBS; here a few, since no chunk is ever written)
+.chunks/0000 …          (65536 in PBS; here a few, and more as chunks need them)
 .lock  .gc-status
 [ns/NAME/]TYPE/ID/owner
 [ns/NAME/]TYPE/ID/2026-11-21T17:00:00Z/index.json.blob

@@ -7,7 +7,7 @@ from typing import Any
 
 from pvestandin.registry import Context
 
-from . import jobs, kinds, manifests, stores, tasks
+from . import chunks, jobs, kinds, manifests, stores, tasks
 from .errors import refused
 
 _DAY = 86400
@@ -41,7 +41,7 @@ def _snapshot(store: stores.Store, snapshot: stores.Snapshot, options: dict[str,
         worker.log(f"SKIPPED: verify {store.name}:{snapshot.name} (recently verified)")
         return True
     worker.log(f"verify {store.name}:{snapshot.name}")
-    problems = manifests.damage(snapshot.directory)
+    problems = manifests.damage(snapshot.directory) + chunks.verify(store, snapshot)
     for problem in problems:
         worker.log(f"  {problem}")
     if not any(problem.startswith(manifests.NAME) for problem in problems):

@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import dispatch, requestlog, schema, tables
+from . import dispatch, requestlog, schema, tables, tasks
 
 Show = Callable[[Any], None]
 
@@ -52,6 +52,12 @@ def ask_secret(name: str, *, confirm: bool = True) -> str:
         print(f"EOF while reading {name}", file=sys.stderr)
         raise SystemExit(255)
     return line.rstrip("\n")
+
+
+def exit_with_task(upid: str) -> None:
+    """As `show` of a command whose exit code is the result of its task."""
+    if upid != "OK" and not re.match(r"OK$|WARNINGS", tasks.decode(upid).result()):
+        raise SystemExit(255)
 
 
 def run(program: str, commands: Mapping[str, Command], args: list[str]) -> int:

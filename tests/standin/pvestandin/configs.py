@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
-from . import containers, devices, guests, paths, pvefiles, usercfg
+from . import containers, devices, guests, paths, pvefiles, tasks, usercfg
 from .devices import Config
 from .errors import ApiError, Failure, bad_parameters
+from .filelock import file_lock
 from .guests import Guest
 from .storage import config as storage
-from .storage import imports
+from .storage import volumes
 from .text import split_list, truth
 
 
@@ -66,6 +68,38 @@ def require_unlocked(sort: Sort, current: Config) -> None:
         raise Failure(f"{sort.title} is locked ({current['lock']})")
 
 
+def exclusive(of: str, vmid: str, timeout: float = 10) -> AbstractContextManager[None]:
+    """lock_config: held by a task while it works on a guest. Unlike the setting `lock`, it ends with the process."""
+    name = f"/run/lock/lxc/pve-config-{vmid}.lock" if of == "lxc" else f"/var/lock/qemu-server/lock-{vmid}.conf"
+    return file_lock(name, timeout)
+
+
+def set_lock(of: str, node: str, vmid: str, lock: str) -> Config:
+    """Returns the current settings."""
+    with exclusive(of, vmid):
+        guest = guests.read(node, vmid, of)
+        require_unlocked(SORTS[of], guest.current)
+        guest.current["lock"] = lock
+        guests.write(node, vmid, guest, of)
+    return guest.current
+
+
+def remove_lock(of: str, node: str, vmid: str, lock: str) -> None:
+    with exclusive(of, vmid):
+        guest = guests.read(node, vmid, of)
+        if guest.current.get("lock") == lock:
+            del guest.current["lock"]
+            guests.write(node, vmid, guest, of)
+
+
+def owned(of: str, vmid: str, guest: Guest) -> set[str]:
+    """The volumes in its configuration that have its VMID."""
+    parts = (guest.current, guest.pending, *guest.snapshots.values())
+    slots = re.compile(rf"{SORTS[of].volume.pattern}|unused\d+|vmstate")
+    found = {devices.parse(str(part[key]))[0] for part in parts for key in part if slots.fullmatch(key)}
+    return {volid for volid in found if volumes.owner(volid) == vmid}
+
+
 def require_unprotected(current: Config, what: str) -> None:
     if truth(current.get("protection")):
         raise Failure(f"{what} - protection mode enabled")
@@ -117,6 +151,7 @@ def change(
     """What a running guest cannot take waits for its restart. C(force) destroys volumes instead of keeping them unused."""
     sort = SORTS[of]
     guest = check_change(sort, node, vmid, settings, delete, revert, digest, skiplock)
+    before = owned(of, vmid, guest)
     gone = set(split_list(guest.pending.pop("delete", ""))) - {*settings, *revert}
     for key in (*revert, *delete, *settings):
         guest.pending.pop(key, None)
@@ -134,6 +169,8 @@ def change(
 
     _apply(sort, guest, gone, ready)
     guests.write(node, vmid, guest, of)
+    for volid in before - owned(of, vmid, guest):
+        volumes.free(volid)
 
 
 def _apply(sort: Sort, guest: Guest, gone: set[str], ready: Callable[[str], bool]) -> None:
@@ -195,11 +232,17 @@ def stop(vmid: str) -> None:
     guests.switch(vmid, False)
 
 
-def destroy(of: str, node: str, vmid: str) -> None:
+def destroy(of: str, node: str, vmid: str, unreferenced: bool = False) -> None:
+    """Volumes with its VMID that its configuration does not name only go with C(unreferenced)."""
     _require_no_clones(node, vmid, of)
     guests.switch(vmid, False)
     containers.destroy(vmid)
-    imports.remove(vmid)
+    others = volumes.of_guest(vmid, SORTS[of].content[0]) if unreferenced else set()
+    for volid in sorted(owned(of, vmid, guests.read(node, vmid, of)) | others):
+        try:
+            volumes.free(volid)
+        except ApiError as error:
+            tasks.warn(f"Could not remove disk '{volid}', check manually: {error.message}")
     pvefiles.remove(guests.file(node, vmid, of))
     pvefiles.remove(f"firewall/{vmid}.fw")
     usercfg.leave_pool(vmid)

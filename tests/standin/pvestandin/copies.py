@@ -7,6 +7,7 @@ import re
 from . import configs, containers, devices, guests, pvefiles, usercfg
 from .configs import SORTS
 from .devices import Config
+from .storage import volumes
 
 _MAC = re.compile(r"(?:[0-9A-F]{2}:){5}[0-9A-F]{2}")
 _LEFT_OUT = re.compile(
@@ -37,6 +38,7 @@ def clone(
         elif SORTS[of].volume.fullmatch(key):
             taken = {str(one).partition(",")[0] for one in made.values()}
             made[key] = _copied(of, str(value), new, taken, storage, form, full)
+            _copy_data(of, str(value), made[key])
         elif not _LEFT_OUT.fullmatch(key):
             made[key] = value
     if of == "qemu":
@@ -44,10 +46,16 @@ def clone(
         made |= {"vmgenid": devices.identity()} if "vmgenid" in made else {}
     guests.write(target, new, guests.Guest({**made, **changes}), of)
     containers.clone(vmid, new)
+    containers.locate(new, target, str(made.get("rootfs", "")))
     if rules := pvefiles.read(f"firewall/{vmid}.fw"):
         pvefiles.write(f"firewall/{new}.fw", rules)
     if pool:
         usercfg.join_pool(new, pool)
+
+
+def _copy_data(of: str, source: str, target: str) -> None:
+    if of == "qemu" and source != target and "media=cdrom" not in source:
+        volumes.copy(devices.parse(source)[0], devices.parse(target)[0], devices.size_of(target))
 
 
 def _copied(of: str, value: str, new: str, taken: set[str], storage: str | None, form: str | None, full: bool) -> str:
@@ -69,9 +77,11 @@ def template(of: str, node: str, vmid: str) -> None:
     guest = guests.read(node, vmid, of)
     for key, value in guest.current.items():
         if SORTS[of].volume.fullmatch(key) and "media=cdrom" not in str(value):
+            before = devices.parse(str(value))[0]
             # subvolumes in a directory keep their name
             value = re.sub(rf"(?<=[:/])vm-(?={vmid}-disk-)", "base-", str(value))
             guest.current[key] = re.sub(rf"(?<=:)subvol-(?={vmid}-disk-)", "basevol-", value)
+            volumes.rename(before, devices.parse(guest.current[key])[0])
     guest.current["template"] = 1
     guests.write(node, vmid, guest, of)
 
@@ -81,6 +91,9 @@ def move(of: str, node: str, vmid: str, slot: str, storage: str, form: str | Non
     volid, given = devices.parse(str(guest.current[slot]))
     form = form or (volid.rpartition(".")[2] if "." in volid else None)
     guest.current[slot] = devices.join(devices.allocated(of, storage, vmid, guest.volumes, form=form), given)
-    if not delete:
+    _copy_data(of, volid, guest.current[slot])
+    if delete:
+        volumes.free(volid)
+    else:
         configs.keep_unused(guest.current, volid)
     guests.write(node, vmid, guest, of)

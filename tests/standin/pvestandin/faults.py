@@ -12,6 +12,7 @@ from __future__ import annotations
 import fcntl
 import json
 import re
+import time
 from collections.abc import Iterable
 from typing import Any
 
@@ -29,6 +30,13 @@ def task_failure(kind: str) -> str | None:
     """The error that a task of this type has to end with, or None."""
     rule = _take(kind, ("task-fail",))
     return rule.get("message", "fault injected by the rack") if rule else None
+
+
+def pause(kind: str, vmid: str) -> None:
+    """In the midst of a backup or restore: a delay that matches `TASK qmrestore 100` gives a test time to kill it."""
+    if rule := _take(f"TASK {kind} {vmid}", ("delay",)):
+        print("paused by a fault")
+        time.sleep(float(rule["seconds"]))
 
 
 def _take(subject: str, actions: Iterable[str]) -> Rule | None:

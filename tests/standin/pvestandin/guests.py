@@ -59,6 +59,11 @@ def read(node: str, vmid: int | str, kind: str = "qemu") -> Guest:
     return Guest({**_settings(kind, first), "digest": digest(raw)}, pending, sections)
 
 
+def parse(kind: str, text: str) -> Config:
+    """Settings without sections, as a backup has them."""
+    return _settings(kind, text)
+
+
 def _settings(kind: str, text: str) -> Config:
     values: Config = {}
     notes = ""
@@ -87,6 +92,8 @@ def write(node: str, vmid: int | str, guest: Guest, kind: str = "qemu") -> None:
     name = file(node, vmid, kind)
     paths.pve(name).parent.mkdir(parents=True, exist_ok=True)
     pvefiles.write(name, "\n".join(parts))
+    if kind == "lxc" and "rootfs" in guest.current:
+        containers.locate(vmid, node, str(guest.current["rootfs"]))
 
 
 def text(values: Config) -> str:

@@ -76,6 +76,9 @@ def main(vmid: str) -> None:
     """Becomes systemd-nspawn."""
     config = guests.read(paths.node_name(), vmid, "lxc").current
     root = _mount(vmid)
+    # systemd-nspawn would find systemd without it
+    if subprocess.run(["chroot", root, "test", "/sbin/init", "-ef", "/lib/systemd/systemd"], check=False).returncode:
+        sys.exit('Failed to exec "/sbin/init"')
     if not (root / containers.HOST_KEY).exists():
         _make_unique(root, containers.home(vmid) / containers.KEYS)
     _name(root, config["hostname"])
@@ -84,7 +87,7 @@ def main(vmid: str) -> None:
         *("systemd-nspawn", "--quiet", "--boot", "--settings=no", "--register=no", "--keep-unit"),
         *("--link-journal=no", "--resolv-conf=off", "--timezone=off", "--console=read-only", "--suppress-sync=yes"),
         *("--network-namespace-path=/proc/self/ns/net", "--capability=CAP_NET_ADMIN"),
-        *(f"--directory={root}", f"--machine={config['hostname']}"),
+        *(f"--directory={root}", f"--machine=ct{vmid}", f"--hostname={config['hostname']}"),
     ]
     os.execvp(command[0], command)
 

@@ -9,7 +9,7 @@ import re
 import time
 from typing import Any
 
-from . import devices, guests, paths, pvefiles
+from . import containers, devices, guests, paths, pvefiles
 from .devices import Config
 from .errors import Failure
 from .guests import Guest
@@ -154,6 +154,8 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     new = paths.pve(guests.file(target, vmid, of))
     new.parent.mkdir(parents=True, exist_ok=True)
     paths.pve(guests.file(node, vmid, of)).rename(new)
+    if of == "lxc":
+        containers.locate(vmid, target, str(guest.current.get("rootfs", "")))
     if job:
         # the replication changes its direction
         pvefiles.write("replication.cfg", job.string[: job.start(1)] + node + job.string[job.end(1) :])

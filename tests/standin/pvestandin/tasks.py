@@ -76,6 +76,15 @@ class Task:
         return (match[1] or match[2]) if match else "unexpected status"
 
 
+_warnings: list[str] = []
+
+
+def warn(message: str) -> None:
+    """In a worker: the task then ends with WARNINGS instead of OK."""
+    _warnings.append(message)
+    print(f"WARN: {message}")
+
+
 def decode(upid: str) -> Task:
     match = _UPID.fullmatch(upid)
     if not match:
@@ -169,7 +178,7 @@ def run(job: dict[str, Any]) -> None:
             raise Failure(job["fail"])
         function = getattr(import_module(job["module"]), job["function"])
         function(**job["arguments"])
-        result = "TASK OK"
+        result = f"TASK WARNINGS: {len(_warnings)}" if _warnings else "TASK OK"
     except ApiError as error:
         result = "TASK ERROR: " + error.message.replace("\n", " ")
     except Exception as error:  # the task's end must be in its log, whatever went wrong

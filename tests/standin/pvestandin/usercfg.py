@@ -109,6 +109,13 @@ def leave_pool(vmid: str) -> None:
             config.pools[pool]["vms"].discard(vmid)
 
 
+def forget_guest(vmid: str) -> None:
+    """The permissions on a guest that is removed."""
+    if f"/vms/{vmid}" in read().acl:
+        with change("access permissions cleanup failed") as config:
+            del config.acl[f"/vms/{vmid}"]
+
+
 def parse(raw: str) -> UserConfig:
     config = UserConfig(roles={name: set(held) for name, held in privileges.special_roles().items()})
     for line in filter(None, (line.strip() for line in raw.split("\n"))):

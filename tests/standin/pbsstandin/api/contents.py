@@ -147,6 +147,8 @@ def _shown(snapshot: stores.Snapshot, owner: str) -> dict[str, Any]:
     entry["size"] = sum(file["size"] for file in entry["files"])
     if unprotected.get("notes"):
         entry["comment"] = unprotected["notes"].splitlines()[0]
+    if unprotected.get("key-fingerprint"):
+        entry["fingerprint"] = unprotected["key-fingerprint"]
     if unprotected.get("verify_state"):
         entry["verification"] = unprotected["verify_state"]
     return entry

@@ -8,6 +8,7 @@ import uuid
 from typing import Any
 
 from .. import calendar, guests, pvefiles, schema, usercfg, vzdump_cron
+from ..backups import dump
 from ..errors import ApiError, Failure, bad_parameters, forbidden
 from ..formats import PROPERTY_FORMATS
 from ..permissions import Permissions
@@ -128,6 +129,55 @@ def _included(job: dict[str, Any], found: dict[str, dict[str, Any]], allowed: Pe
     else:
         chosen = set()
     return {vmid for vmid in chosen if vmid in found and job.get("node") in (None, found[vmid]["node"])}
+
+
+def guests_of(job: dict[str, Any]) -> set[str]:
+    """Those that exist."""
+    return _included(job, pvefiles.guests(), Permissions())
+
+
+@endpoint("GET", "/cluster/backup/{id}/included_volumes")
+def included_volumes(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
+    job, known, allowed = read(ctx, params), pvefiles.guests(), Permissions()
+    children: list[dict[str, Any]] = []
+    for vmid in sorted(guests_of(job) | (set(split_list(job.get("vmid"))) - known.keys()), key=int):
+        if not allowed.allowed(ctx.user, f"/vms/{vmid}", ["VM.Audit"]):
+            continue
+        if vmid not in known:
+            children.append({"id": int(vmid), "type": "unknown", "leaf": 1})
+            continue
+        kind = known[vmid]["type"]
+        config = guests.read(known[vmid]["node"], vmid, kind).current
+        rows = [
+            {"id": f"{vmid}:{slot}", "name": volid, "included": int(wanted), "reason": reason, "leaf": 1}
+            for slot, volid, wanted, reason in dump.included(kind, config)
+        ]
+        name = config.get("name" if kind == "qemu" else "hostname")
+        children.append({"id": int(vmid), "type": kind, "name": name, "children": rows, "leaf": int(not rows)})
+    return {"children": children}
+
+
+def forget_guest(vmid: str) -> None:
+    """remove_vmid_from_backup_jobs of PVE/VZDump/Plugin.pm, for jobs.cfg. A job goes with its last guest."""
+    with pvefiles.lock_file(_FILE, flat=True):
+        sections = _read()
+        listing = [(name, key) for name in _jobs(sections) for key in ("vmid", "exclude")]
+        listing = [(name, key) for name, key in listing if vmid in split_list(str(sections.ids[name].get(key, "")))]
+        for name, key in listing:
+            job = sections.ids[name]
+            if left := [one for one in split_list(str(job.pop(key))) if one != vmid]:
+                job[key] = ",".join(left)
+            elif key == "vmid":
+                del sections.ids[name]
+        if listing:
+            _write(sections)
+
+
+def check_run(ctx: Context, values: dict[str, Any]) -> None:
+    """The parameters of a single run."""
+    _check_rights(ctx, {name: values.get(name) for name in _ROOT_ONLY})
+    _verify(values, whole=True)
+    _check_pool(ctx, values)
 
 
 def _check_rights(ctx: Context, values: dict[str, Any]) -> None:

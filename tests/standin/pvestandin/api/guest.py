@@ -12,6 +12,7 @@ from ..errors import ApiError, Failure
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..text import hash_order, split_list, truth
+from . import guest_removal
 
 ABOUT = ("node", "vmid", "delete", "digest", "revert", "force", "skiplock", "background_delay")
 # The tasks are called like the commands pct and qm of old
@@ -136,16 +137,7 @@ def _register(sort: Sort) -> None:
 
     @endpoint("DELETE", one)
     def destroy(ctx: Context, params: dict[str, Any]) -> str:
-        vmid = str(params["vmid"])
-        current = guests.read(ctx.node, vmid, kind).current
-        configs.require_unprotected(current, f"can't remove {sort.title} {vmid}")
-        configs.require_unlocked(sort, current)
-        if managed(sort, vmid) and not truth(params.get("purge")):
-            raise Failure(f"unable to remove {sort.title} {vmid} - used in HA resources and purge parameter not set.")
-        if guests.running(vmid) and not truth(params.get("force")):
-            what = f"VM {vmid} is running - destroy failed"
-            raise Failure(f"unable to destroy CT {vmid} - container is running" if kind == "lxc" else what)
-        return tasks.start(ctx, f"{task}destroy", vmid, configs.destroy, of=kind, node=ctx.node, vmid=vmid)
+        return guest_removal.start(ctx, kind, params)
 
 
 for _sort in configs.SORTS.values():

@@ -9,22 +9,15 @@ import re
 from typing import Any
 
 from .. import guests
-from ..errors import Failure
 from ..registry import Context, endpoint
+from . import guest_agent
 
 _LOOPBACK = ("lo", "00:00:00:00:00:00", ["127.0.0.1/8", "::1/128"])
 
 
 @endpoint("GET", "/nodes/{node}/qemu/{vmid}/agent/network-get-interfaces")
 def agent_interfaces(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
-    vmid = str(params["vmid"])
-    config = guests.read(ctx.node, vmid).current
-    if "agent" not in config:
-        raise Failure("No QEMU guest agent configured")
-    if not guests.running(vmid):
-        raise Failure(f"VM {vmid} is not running")
-    if not re.match(r"(enabled=)?1", str(config["agent"])):
-        raise Failure("QEMU guest agent is not running")
+    config = guest_agent.require(ctx.node, str(params["vmid"]))
     found = [_LOOPBACK]
     for number in _slots(config):
         address = re.search(r"=([0-9A-F:]{17})", config[f"net{number}"])

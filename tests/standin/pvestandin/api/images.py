@@ -9,12 +9,13 @@ import re
 from typing import Any
 
 from .. import paths, tasks
-from ..errors import Failure, bad_parameters, not_implemented
+from ..errors import Failure, bad_parameters
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import Section
-from ..storage import config, files, probe
+from ..storage import config, files, probe, volumes
 from ..text import encode_text, truth
+from . import vzdump
 
 _SOURCES = {
     "download.proxmox.com": "http://download.proxmox.com/images",
@@ -116,12 +117,15 @@ def download_work(content: str, compression: str | None, **arguments: Any) -> No
 
 @endpoint("DELETE", "/nodes/{node}/storage/{storage}/content/{volume}")
 def remove(ctx: Context, params: dict[str, Any]) -> str:
-    storage, _colon, name = params["volume"].rpartition(":")
-    storage = storage or params["storage"]
+    storage = params["storage"]
+    name = params["volume"].removeprefix(f"{storage}:")
     section = config.get(config.read(), storage)
     kind, _slash, file = name.partition("/")
     if kind == "backup":
-        raise not_implemented("DELETE", f"/nodes/{params['node']}/storage/{storage}/content/{params['volume']}")
+        return vzdump.remove(ctx, params)
+    if kind not in files.LISTED and (owner := volumes.owner(f"{storage}:{name}")):
+        Permissions().check(ctx.user, f"/storage/{storage}", ["Datastore.Allocate"])
+        return tasks.start(ctx, "imgdel", f"{owner}@{storage}", volumes.free, volid=f"{storage}:{name}")
     if kind not in files.LISTED or "/" in file:
         raise Failure(f"unable to parse directory volume name '{name}'")
     Permissions().check(ctx.user, f"/storage/{storage}", ["Datastore.Allocate"])

@@ -6,10 +6,11 @@ from typing import Any
 
 from .. import configs, containers, devices, guests, paths, pvefiles, tasks, usercfg
 from ..configs import CONTAINER
-from ..errors import ApiError, Failure, forbidden, not_implemented
+from ..errors import ApiError, Failure, forbidden
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..text import truth
+from . import restore
 from .guest import ABOUT
 
 _CREATION = ("ostemplate", "storage", "password", "ssh-public-keys", "start", "restore", "pool", "bwlimit", "unique")
@@ -17,6 +18,8 @@ _CREATION = ("ostemplate", "storage", "password", "ssh-public-keys", "start", "r
 
 @endpoint("POST", "/nodes/{node}/lxc")
 def create(ctx: Context, params: dict[str, Any]) -> str:
+    if truth(params.get("restore")):
+        return restore.container(ctx, params)
     vmid = str(params["vmid"])
     allowed = Permissions()
     allowed.check(ctx.user, f"/vms/{vmid}", ["VM.Allocate"])
@@ -26,8 +29,6 @@ def create(ctx: Context, params: dict[str, Any]) -> str:
     if known and not truth(params.get("force")):
         kind = "VM" if known["type"] == "qemu" else "CT"
         raise Failure(f"{kind} {vmid} already exists on node '{known['node']}'")
-    if truth(params.get("restore")):
-        raise not_implemented("POST", f"/nodes/{ctx.node}/lxc with an archive")
     storage = params.get("storage") or "local"
     settings = {key: value for key, value in params.items() if key not in (*ABOUT, *_CREATION)}
     # Proxmox VE 8 makes privileged ones by default
@@ -52,6 +53,7 @@ def create_work(
         del current["unprivileged"]
     guests.write(node, vmid, guests.Guest(current), "lxc")
     containers.create(vmid, keys)
+    containers.locate(vmid, node, current["rootfs"])
     if pool:
         usercfg.join_pool(vmid, pool)
     guests.switch(vmid, start)

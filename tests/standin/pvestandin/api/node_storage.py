@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..backups import stores
 from ..ceph import images
 from ..errors import bad_parameters
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import Sections
-from ..storage import config, files, imports, probe
+from ..storage import config, files, imports, probe, volumes
 from ..storage.types import storage_types
 from ..text import hash_order, split_list, truth
 
@@ -90,10 +91,24 @@ def import_metadata(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 
 @endpoint("GET", f"{_ONE}/content")
 def content(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    """Images of guests on RBD, and files to create guests from in directories; nothing else is in the rack yet."""
+    """Files, backups, and those volumes of guests that are more than a name."""
     name, kind = params["storage"], params.get("content")
     section = config.get(config.read(), name)
     found = [volume for one in ([kind] if kind else files.LISTED) for volume in files.listed(name, section, one)]
     if section["type"] == "rbd" and kind in (None, "images", "rootdir"):
         found += [{**image, "content": "images"} for image in images.listed(name, section)]
+    for one in sorted(section["content"] & {"images", "rootdir"} & ({kind} if kind else section["content"]))[:1]:
+        found += [{**image, "content": one} for image in volumes.listed(name, section)]
+    if "backup" in section["content"] and kind in (None, "backup"):
+        vmid, allowed = str(params["vmid"]) if "vmid" in params else None, Permissions()
+        backups = stores.get(name, activate=True).listed(vmid)
+        found += [one for one in backups if _may_see(allowed, ctx.user, name, one.get("vmid"))]
     return [volume for volume in found if params.get("vmid") is None or str(params["vmid"]) == str(volume.get("vmid"))]
+
+
+def _may_see(allowed: Permissions, user: str, storage: str, vmid: int | None) -> bool:
+    """Who may only audit a storage sees none of its backups (check_volume_access of PVE/Storage.pm)."""
+    if allowed.allowed(user, f"/storage/{storage}", ["Datastore.Allocate"]):
+        return True
+    may_use = allowed.allowed(user, f"/storage/{storage}", ["Datastore.AllocateSpace"])
+    return may_use and vmid is not None and allowed.allowed(user, f"/vms/{vmid}", ["VM.Backup"])

@@ -6,10 +6,11 @@ from typing import Any
 
 from .. import configs, guests, pvefiles, tasks, usercfg
 from ..configs import MACHINE
-from ..errors import Failure, forbidden, not_implemented
+from ..errors import Failure, forbidden
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..text import hash_order, split_list, truth
+from . import restore
 from .guest import ABOUT, wanted_change
 
 _ONE = "/nodes/{node}/qemu/{vmid}"
@@ -18,6 +19,8 @@ _CREATION = ("start", "pool", "storage", "bwlimit", "import-working-storage")
 
 @endpoint("POST", "/nodes/{node}/qemu")
 def create(ctx: Context, params: dict[str, Any]) -> str:
+    if params.get("archive"):
+        return restore.machine(ctx, params)
     vmid = str(params["vmid"])
     allowed = Permissions()
     allowed.check(ctx.user, f"/vms/{vmid}", ["VM.Allocate"])
@@ -27,8 +30,6 @@ def create(ctx: Context, params: dict[str, Any]) -> str:
     if known:
         kind = "VM" if known["type"] == "qemu" else "CT"
         raise Failure(f"unable to create VM {vmid} - {kind} {vmid} already exists on node '{known['node']}'")
-    if params.get("archive"):
-        raise not_implemented("POST", f"/nodes/{ctx.node}/qemu with an archive")
     values = {key: value for key, value in params.items() if key not in (*ABOUT, *_CREATION)}
     configs.check_storages(MACHINE, values, ctx.node)
     about = {"start": truth(params.get("start")), "pool": params.get("pool")}

@@ -34,6 +34,10 @@ def _read() -> Sections:
     return _table().parse(pvefiles.read(_FILE), _FILE)
 
 
+def jobs_of(vmid: str) -> list[str]:
+    return [name for name in _read().ids if name.partition("-")[0] == vmid]
+
+
 def _write(sections: Sections) -> None:
     seen: dict[tuple[str, str], str] = {}
     for name, job in sections.ids.items():

@@ -7,7 +7,7 @@ import sys
 from typing import Any
 
 from .. import paths, registry
-from ..commandline import Command, run
+from ..commandline import Command, exit_with_task, run
 from .qm import commands, unlock
 
 
@@ -28,4 +28,5 @@ def main() -> int:
         command = words[3:] if words[2] == "--" else words[2:]
         os.execvp("lxc-attach", ["lxc-attach", "--name", words[1], "--", *command])
     create = Command("POST", "/nodes/{node}/lxc", ("vmid", "ostemplate"), {"node": paths.node_name()})
-    return run("pct", {**commands("lxc", _show_list), "create": create}, words)
+    restore = Command("POST", create.path, create.positional, {**create.fixed, "restore": 1}, exit_with_task)
+    return run("pct", {**commands("lxc", _show_list), "create": create, "restore": restore}, words)

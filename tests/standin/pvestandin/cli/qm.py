@@ -5,8 +5,9 @@ from __future__ import annotations
 import sys
 from typing import Any
 
-from .. import guests, paths, registry
+from .. import configs, guests, paths, registry
 from ..commandline import Command, Show, run
+from ..errors import Failure
 from ..text import encode_text
 
 _ONE = ("vmid",)
@@ -54,9 +55,14 @@ def commands(kind: str, show_list: Show) -> dict[str, Command]:
 
 def unlock(kind: str, vmid: str) -> int:
     """Only these two commands can do that, the API cannot."""
-    guest = guests.read(paths.node_name(), vmid, kind)
-    guest.current.pop("lock", None)
-    guests.write(paths.node_name(), vmid, guest, kind)
+    try:
+        with configs.exclusive(kind, vmid):
+            guest = guests.read(paths.node_name(), vmid, kind)
+            guest.current.pop("lock", None)
+            guests.write(paths.node_name(), vmid, guest, kind)
+    except Failure as error:
+        print(error.message, file=sys.stderr)
+        return error.code
     return 0
 
 

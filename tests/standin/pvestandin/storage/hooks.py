@@ -5,12 +5,12 @@ from __future__ import annotations
 import base64
 import json
 import re
-import secrets
 import sys
 from typing import Any
 
 from .. import paths, pvefiles
 from ..errors import Failure
+from ..pbsclient import crypt
 from ..section import Section
 from . import config
 
@@ -89,7 +89,7 @@ def _pbs(storage: str, section: Section, given: Secrets) -> dict[str, Any]:
             pvefiles.remove(f"priv/storage/{storage}.enc")
             section.pop("encryption-key", None)
         else:
-            text = _generated_key() if key == "autogen" else key
+            text = crypt.new_key() if key == "autogen" else key
             fingerprint = _key_fingerprint(text)
             _keep(f"priv/storage/{storage}.enc", text)
             returned["encryption-key"] = text
@@ -121,19 +121,6 @@ def _key_fingerprint(text: str) -> Any:
     except (ValueError, KeyError, TypeError) as error:
         raise Failure("Value does not seems like a valid, JSON formatted encryption key!") from error
     return key.get("fingerprint") or 1
-
-
-def _generated_key() -> str:
-    fingerprint = ":".join(re.findall("..", secrets.token_hex(8)))
-    return json.dumps(
-        {
-            "kdf": None,
-            "created": "2026-01-01T00:00:00+00:00",
-            "modified": "2026-01-01T00:00:00+00:00",
-            "data": base64.b64encode(secrets.token_bytes(32)).decode(),
-            "fingerprint": fingerprint,
-        }
-    )
 
 
 def _ceph_file(storage: str, kind: str) -> str:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
 import subprocess
 import tarfile
 import tempfile
@@ -49,13 +48,6 @@ def copy(source: str, volume: str) -> int | None:
             target.unlink(missing_ok=True)
             raise Failure(f"cannot import from '{source}' - {failure}") from failure
     return int(info["virtual-size"])
-
-
-def remove(vmid: str) -> None:
-    """The files of a guest, on all storages of this node."""
-    for section in config.read().ids.values():
-        if section.get("path"):
-            shutil.rmtree(_images(section) / vmid, ignore_errors=True)
 
 
 def _images(section: Section) -> Path:

@@ -16,7 +16,7 @@ from ..ceph import images
 from ..errors import Failure
 from ..section import Section
 from ..text import truth
-from . import config, pbs
+from . import config, pbs, space
 
 _SUBDIRS = {
     "backup": "dump",
@@ -274,6 +274,8 @@ def information(storage: str, section: Section) -> dict[str, Any]:
     """The entry in a node's list of storages, without `storage` and `used_fraction`."""
     enabled = config.enabled_here(section)
     found = status(storage, section) if enabled else Status()
+    if found.active and (free := space.free(storage)) is not None:
+        found = Status(found.used + free, free, found.used, True)
     return {
         "type": section["type"],
         "content": config.describe(config.read(), storage)["content"],
