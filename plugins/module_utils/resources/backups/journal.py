@@ -27,8 +27,8 @@ FORMAT = 1
 class Entry:
     """A restore under C(vmid) to C(storages). C(tasks), C(volumes), C(firewall): what that VMID had before, and is not ours.
 
-    C(mark): the notes of a temporary copy. C(stopped): a running guest was shut down to be replaced. C(moves): storages by slot.
-    C(restored): only its start is left.
+    C(replaced): those volumes that Proxmox destroys for it, and whose names new ones may get. C(stopped): their guest was shut
+    down. C(mark): the notes of a temporary copy. C(moves): storages by slot. C(restored): only its start is left.
     """
 
     vmid: int
@@ -39,6 +39,7 @@ class Entry:
     storages: list[str] = field(default_factory=list)
     tasks: list[str] = field(default_factory=list)
     volumes: list[str] = field(default_factory=list)
+    replaced: list[str] = field(default_factory=list)
     firewall: bool = False
     mark: str = ""
     stopped: bool = False

@@ -13,7 +13,7 @@ from __future__ import annotations
 import contextlib
 import re
 import uuid
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
 from ...api.connection import Api
@@ -168,7 +168,9 @@ class Restorer:
         elif verdict == NOTHING and entry.mark and str(entry.vmid) not in located.guests(self.api):
             self._remove_volumes(entry)
         elif verdict == ORIGINAL:
-            self._unlock(entry, "create")
+            if (self.config(entry) or Saved(entry.type, "")).settings.get("lock") == "create" and entry.replaced:
+                self._remove_volumes(entry)
+                self._unlock(entry, "create")
             if entry.stopped:
                 self.switch(entry.path, True)
         if verdict not in (UNFINISHED, WAITING):
@@ -204,13 +206,13 @@ class Restorer:
 
     def _remove_stub(self, entry: Entry) -> None:
         """Destroying it would also remove the permissions and firewall rules that wait for this VMID."""
-        self._remove_volumes(entry)
+        self._remove_volumes(entry, entry.replaced)
         for name in (*([] if entry.firewall else [_firewall(entry)]), entry.file):
             with writing(name):
                 self.machine.path(name).unlink(missing_ok=True)
 
-    def _remove_volumes(self, entry: Entry) -> None:
-        for volume in (one for one in self._volumes(entry) if one not in entry.volumes):
+    def _remove_volumes(self, entry: Entry, doomed: Collection[str] = ()) -> None:
+        for volume in (one for one in self._volumes(entry) if one not in entry.volumes or one in doomed):
             storage = volume.partition(":")[0]
             if storage in entry.storages:
                 self.api.delete(f"/nodes/{entry.node}/storage/{storage}/content/{volume}")
