@@ -37,7 +37,7 @@ _SERVER = f"""
 import json
 from pbsstandin import certificate, dispatch, server, tasks
 
-def call(method, path, **params):
+def call(method, path, /, **params):
     answer = dispatch.answer(method, path, lambda: "root@pam", lambda: (params, False))[0]
     assert answer.status == 200, answer
     return answer.data
