@@ -96,7 +96,9 @@ def _carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
         stage = f"the {job.backup} could not be restored"
         more = {"moves": dict(job.layout.moves), "start": job.start, "stopped": job.interrupts}
         entry = restorer.entry(job.vmid, job.node, job.backup, job.layout, **more)
-        entry.replaced = [one.source for one in (job.replaces.volumes if job.replaces else ()) if one.slot in job.layout.placed]
+        entry.replaced = [
+            one.source for one in (job.replaces.volumes if job.replaces else ()) if one.slot in job.layout.placed
+        ]
         restorer.journal.put(entry)
         if job.interrupts:
             restorer.stop(entry)

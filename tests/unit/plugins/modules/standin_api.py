@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import importlib
+import itertools
 import json
 import sys
 import time
@@ -33,6 +34,8 @@ from pvestandin import dispatch, faults, network_sdn, peers, registry, tasklist,
 from pvestandin.api import network  # noqa: E402
 
 NODE = "pve1"
+# Tasks within one second have different IDs. None is the start time of a process.
+_STARTS = itertools.count(10**9)
 
 
 def runner(resource: type[Resource]) -> type[ResourceModule]:
@@ -43,7 +46,7 @@ def runner(resource: type[Resource]) -> type[ResourceModule]:
 
 def _at_once(ctx: registry.Context, kind: str, ident: str, work: Callable[..., None], **arguments: Any) -> str:
     """A task that has ended when its UPID is known: a process for each takes longer than all the rest."""
-    task = tasks.Task(ctx.node, 1, 1, int(time.time()), kind, ident, ctx.user)
+    task = tasks.Task(ctx.node, 1, next(_STARTS), int(time.time()), kind, ident, ctx.user)
     task.log.parent.mkdir(parents=True, exist_ok=True)
     with task.log.open("w") as log, contextlib.redirect_stdout(log):
         tasks.run(

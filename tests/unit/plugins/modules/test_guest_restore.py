@@ -1,0 +1,289 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Restores from a directory. Those from a backup server are in tests/conformance/test_restores.py."""
+
+from __future__ import annotations
+
+import itertools
+import time
+
+import pytest
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
+    Killed,
+    fixture_site,  # noqa: F401
+)
+
+REPLACE = {"allow_replace": ["110 web"]}
+DISK = "guests/images/110/vm-110-disk-0.raw"
+
+
+def append(site, vmid, text):
+    name = f"nodes/pve1/{'qemu-server' if vmid < 120 else 'lxc'}/{vmid}.conf"
+    site.write(name, site.read(name) + text)
+
+
+def test_lost_guests_come_back_in_their_order(site):
+    web, dns = site.saved(110), site.saved(120)
+    site.lose(110, 120)
+    guests = ({"vmid": 110, "node": "pve1"}, {"name": "dns", "node": "pve2"})
+    predicted = site.restore(*guests, check=True)
+    assert (site.writes, site.guests()) == ([], {})
+    result = site.restore(*guests)
+    assert site.writes == [
+        ("POST", "/nodes/pve1/qemu", {"vmid": "110", "archive": web}),
+        ("POST", "/nodes/pve2/lxc", {"vmid": "120", "storage": "guests", "ostemplate": dns, "restore": "1"}),
+        ("POST", "/nodes/pve2/lxc/120/status/start", {}),
+        ("POST", "/nodes/pve1/qemu/110/status/start", {}),
+    ]
+    assert (result["changes"], result["diff"]) == (predicted["changes"], predicted["diff"])
+    assert site.holds(110) and not site.journal().restores
+    again = site.restore(*guests)
+    assert (again["changed"], site.writes, [one["vmid"] for one in again["kept"]]) == (False, [], [110, 120])
+
+
+def test_choice_of_the_backup(site):
+    old, middle, new = (site.saved(110, days) for days in (5, 3, 1))
+    site.lose(110)
+    limit = time.strftime("%Y-%m-%d %H:%M", time.gmtime(time.time() - 2 * 86400))
+
+    def chosen(item, **options):
+        return site.restore(item, check=True, **options)["changes"][0]["backup"]
+
+    assert [chosen(110), chosen(110, before=limit), chosen({"vmid": 110, "before": limit})] == [new, middle, middle]
+    assert chosen({"backup": old}, before=limit) == old
+
+
+def test_beside_its_original_it_stays_off(site):
+    volume, before = site.saved(110), site.guests()
+    site.restore({"name": "web", "new_vmid": 510, "node": "pve1"}, storages={"*": "other"})
+    assert site.writes == [
+        (
+            "POST",
+            "/nodes/pve1/qemu",
+            {"vmid": "510", "storage": "other", "archive": volume, "unique": "1", "onboot": "0"},
+        )
+    ]
+    assert site.holds(510, storage="other") and "BC:24:11:00:00:01" not in site.guests()[510]
+    assert site.guests()[110] == before[110]
+
+
+def test_each_volume_goes_to_its_own_storage(site):
+    append(
+        site,
+        120,
+        "mp0: other:120/vm-120-disk-1.raw,mp=/srv,backup=1,size=8G\nmp1: /mnt,mp=/mnt\ntags: back-to-pve2;x\n",
+    )
+    site.saved(120)
+    site.lose(120)
+    site.restore({"vmid": 120, "node": "pve1", "start": False})
+    assert site.writes[0][2]["storage"] == "other"
+    assert site.writes[1:] == [
+        ("POST", "/nodes/pve1/lxc/120/move_volume", {"storage": "guests", "delete": "1", "volume": "rootfs"}),
+        ("PUT", "/nodes/pve1/lxc/120/config", {"tags": "x"}),
+    ]
+    config = site.call("GET", "/nodes/pve1/lxc/120/config")
+    assert [config[slot].partition(":")[0] for slot in ("rootfs", "mp0", "mp1")] == ["guests", "other", "/mnt,mp=/mnt"]
+
+
+def test_guests_that_only_the_backups_know(site):
+    site.saved(110, days=30)
+    site.saved(120)
+    site.lose(110, 120)
+    assert [one["vmid"] for one in site.restore(all=True, exclude=[110], check=True)["changes"]] == [120, 120]
+    result = site.restore(all=True)
+    assert (sorted(site.guests()), site.running()) == ([110, 120], [120])
+    assert "onboot: 0" in site.guests()[110] and "much older" in result["warnings"][0]
+    assert not site.restore(all=True)["changed"]
+
+
+def test_guests_are_spread_and_kept_apart(site):
+    site.saved(110)
+    site.saved(120)
+    site.lose(110, 120)
+    for first, second in itertools.permutations(("pve1", "pve2")):
+        result = site.restore({"vmid": 110, "apart_from": [120]}, {"vmid": 120, "node": first}, check=True)
+        assert {one["vmid"]: one["node"] for one in result["changes"][:2]} == {120: first, 110: second}
+
+
+def test_deferred_start(site):
+    volume = site.saved(110)
+    site.lose(110)
+    site.restore(110, defer_start=True)
+    assert site.running() == []
+    assert site.restore(110, check=True, defer_start=True)["resumed"] == [
+        {"vmid": 110, "backup": volume, "start": True}
+    ]
+    assert not site.restore()["changed"]
+    assert site.restore({"vmid": 110, "backup": volume})["changes"] == [{"action": "start", "vmid": 110, "name": "web"}]
+    assert (site.running(), site.journal().restores) == ([110], {})
+
+
+@pytest.mark.parametrize(
+    ("item", "options", "text"),
+    [
+        ({"vmid": 111}, {}, "guests[111]: no storage has a backup of the VMID 111"),
+        ({"name": "wep"}, {}, "guests[wep]: no guest or readable backup with the name `wep` (did you mean `web`?)"),
+        ({"name": ""}, {}, "vmid, name or backup is required"),
+        ({"vmid": 110, "name": "shop"}, {}, "is of the VM web, not of shop"),
+        ({"vmid": 110, "backup": "backup:backup/x"}, {}, "guests[110].backup: no backup"),
+        ({"vmid": 110, "backup": ""}, {}, "guests[110].backup: no backup"),
+        ({"vmid": 110, "before": "2001-01-01"}, {}, "guests[110].before: the oldest one is the backup of"),
+        ({"vmid": 110}, {"before": "friday"}, "before: expected a time such as"),
+        ({"vmid": 110}, {"before": ""}, "before: expected a time such as"),
+        ({"vmid": 110, "new_vmid": 120}, {}, "the VMID 120 is taken by the container dns on pve1"),
+        ({"vmid": 110, "new_vmid": 120}, {"allow_replace": ["120"]}, "the VMID 120 is taken"),
+        ({"vmid": 110, "new_vmid": 120}, {"allow_replace": ["120 dns"]}, "a VM cannot replace container 120 dns"),
+        ({"vmid": 110, "new_vmid": 0}, {}, "expected a VMID from 100"),
+        ({"vmid": 110, "new_vmid": 520}, {}, "the VMID 520 is listed twice"),
+        ({"vmid": 110, "node": "pve9"}, {}, "guests[110].node: no node `pve9`"),
+        ({"vmid": 110}, {"storages": {"guests": "othr"}}, "no storage `othr` (did you mean `other`?)"),
+        ({"vmid": 110}, {"storages": {"guests": "backup"}}, "does not take the content images"),
+        ({"vmid": 110}, {"storages": {"guests": ""}}, "storages.guests: expected the name of a storage"),
+        ({"vmid": 110}, {"backup_storage": "pbs"}, "backup_storage: no storage for backups `pbs`"),
+    ],
+)
+def test_nothing_is_restored_if_anything_is_wrong(site, item, options, text):
+    site.saved(110)
+    site.saved(120)
+    site.lose(110)
+    assert text in site.restore({"vmid": 120, "new_vmid": 520}, item, **options)["msg"]
+    assert site.writes == []
+
+
+def test_full_storage(site):
+    site.saved(110)
+    site.lose(110)
+    site.write("standin-space.json", '{"guests": 0}')
+    assert "on the storage guests of pve1, which has 0 B left" in site.restore(110)["msg"]
+    assert site.writes == []
+    result = site.restore(110, check_space=False)
+    assert "could not be restored" in result["msg"] and "No space left" in result["msg"]
+    assert (sorted(site.guests()), site.volumes(), site.journal().restores) == ([120], [], {})
+
+
+def test_failure_leaves_what_the_vmid_had_before(site):
+    """A disk that has survived its configuration, and permissions and rules that wait for the guest."""
+    site.damage(site.saved(110))
+    (site.pve / "nodes/pve1/qemu-server/110.conf").unlink()
+    site.write("firewall/110.fw", "[OPTIONS]\nenable: 1\n")
+    site.write("user.cfg", "acl:1:/vms/110:root@pam:PVEVMUser:\n")
+    assert site.restore({"vmid": 110, "node": "pve1"})["failed"]
+    assert (sorted(site.guests()), site.volumes()) == ([120], [DISK]) and site.holds(110)
+    assert "enable" in site.read("firewall/110.fw") and "/vms/110" in site.read("user.cfg")
+
+
+def test_replacement_is_tried_first(site):
+    volume = site.saved(110)
+    site.disk(110).write_bytes(b"later")
+    site.call("POST", "/nodes/pve1/qemu/110/status/start")
+    assert not site.restore(110, allow_replace=["110 dns", "120 web"])["changed"]
+    result = site.restore(110, **REPLACE)
+    assert [call[:2] for call in site.writes[:2]] == [
+        ("POST", "/nodes/pve1/qemu"),
+        ("DELETE", "/nodes/pve1/qemu/9000000"),
+    ]
+    assert site.writes[2:] == [
+        ("POST", "/nodes/pve1/qemu/110/status/shutdown", {"forceStop": "1", "timeout": "60"}),
+        ("POST", "/nodes/pve1/qemu", {"vmid": "110", "archive": volume, "force": "1"}),
+        ("POST", "/nodes/pve1/qemu/110/status/start", {}),
+    ]
+    assert result["changes"][0].effects == ("destroys", "interrupts")
+    assert site.holds(110) and site.volumes() == [DISK]
+
+
+def test_damaged_backup_replaces_nothing(site):
+    site.damage(site.saved(110))
+    site.disk(110).write_bytes(b"later")
+    site.call("POST", "/nodes/pve1/qemu/110/status/start")
+    before = site.guests()
+    assert "failed, and the guest is unchanged" in site.restore(110, **REPLACE)["msg"]
+    assert (site.guests(), site.volumes(), site.running()) == (before, [DISK], [110])
+    assert site.disk(110).read_bytes() == b"later"
+
+
+@pytest.mark.parametrize(
+    ("line", "text"),
+    [
+        ("protection: 1", "container 120 dns is protected"),
+        ("template: 1", "is a template"),
+        ("lock: backup", "is locked (backup)"),
+        ("mp0: guests:120/vm-120-disk-1.raw,mp=/srv,size=1G", "mp0 of container 120 dns is not in the backup"),
+        ("unused0: guests:120/vm-120-disk-1.raw", "unused0 of container 120 dns is not in the backup"),
+    ],
+)
+def test_what_is_not_replaced(site, line, text):
+    site.saved(120)
+    append(site, 120, f"{line}\n")
+    assert text in site.restore(120, allow_replace=["120 dns"])["msg"]
+    assert site.writes == []
+
+
+def test_volume_that_was_not_backed_up_is_named(site):
+    append(site, 120, "mp0: guests:120/vm-120-disk-1.raw,mp=/srv,size=1G\n")
+    site.saved(120)
+    site.lose(120)
+    assert site.restore(120)["warnings"] == ["guests[120]: mp0 was not backed up, and comes back empty."]
+
+
+def test_one_guest_that_does_not_start_holds_up_no_other(site, monkeypatch):
+    site.saved(110)
+    site.saved(120)
+    site.lose(110, 120)
+    with monkeypatch.context() as patched:
+        patched.setattr("pvestandin.faults.task_failure", {"vzstart": "no bridge"}.get)
+        result = site.restore(110, 120)
+    assert "guest 120 dns is restored, but does not start: no bridge" in result["msg"]
+    assert (result["changed"], site.running()) == (True, [110])
+    assert site.restore(110, 120)["changes"] == [{"action": "start", "vmid": 120, "name": "dns"}]
+
+
+@pytest.mark.parametrize("options", [{}, REPLACE], ids=["lost", "replaced"])
+def test_killed_after_every_change(site, options):
+    site.saved(110)
+    site.call("POST", "/nodes/pve1/qemu/110/status/start")
+    for fuse in itertools.count():
+        if options:
+            site.disk(110).write_bytes(b"later")
+        else:
+            site.call("POST", "/nodes/pve1/qemu/110/status/stop")
+            site.lose(110)
+        site.fuse = fuse
+        try:
+            site.restore({"vmid": 110, "node": "pve1"}, **options)
+        except Killed:
+            result = site.restore({"vmid": 110, "node": "pve1"}, **options)
+            assert not result["failed"], (fuse, result)
+        assert (sorted(site.guests()), site.volumes(), site.running()) == ([110, 120], [DISK], [110]), fuse
+        assert site.holds(110) and not site.journal().restores
+        if site.fuse is not None:
+            break
+    assert fuse > 4
+
+
+@pytest.mark.parametrize(("options", "skip"), [({}, 0), (REPLACE, 0), (REPLACE, 1)], ids=["lost", "trial", "replaced"])
+def test_killed_with_its_task(site, options, skip):
+    site.saved(110)
+    if not options:
+        site.lose(110)
+    site.kill_next_task(skip)
+    with pytest.raises(Killed):
+        site.restore({"vmid": 110, "node": "pve1"}, **options)
+    assert site.volumes()
+    predicted = site.restore({"vmid": 110, "node": "pve1"}, **options, check=True)
+    result = site.restore({"vmid": 110, "node": "pve1"}, **options)
+    assert result["changes"] == predicted["changes"]
+    assert result["changes"][0]["action"] == "remove the interrupted restore of"
+    assert (sorted(site.guests()), site.volumes()) == ([110, 120], [DISK]) and site.holds(110)
+
+
+def test_guest_that_has_taken_the_place_of_a_killed_restore_stays(site):
+    site.saved(110)
+    site.lose(110)
+    site.kill_next_task()
+    with pytest.raises(Killed):
+        site.restore({"vmid": 110, "node": "pve1"})
+    site.write("nodes/pve1/qemu-server/110.conf", "name: shop\nscsi0: guests:110/vm-110-disk-0.raw,size=1M\n")
+    assert not site.restore()["changed"]
+    assert ("shop" in site.guests()[110], site.volumes(), site.journal().restores) == (True, [DISK], {})
