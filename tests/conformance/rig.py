@@ -176,6 +176,11 @@ class Rig:
             assert time.monotonic() < deadline, f"{path} still runs"
             time.sleep(0.04)
 
+    def rename_backup(self, name: str) -> None:
+        """Give the only backup in pve1's /srv/backup the name that it has in a record, without its extension."""
+        for file in list((self.root("pve1") / "srv/backup/dump").iterdir()):
+            file.rename(file.with_name(f"{name}.{file.name.partition('.')[2]}"))
+
     def root_ticket(self) -> dict[str, str]:
         """Headers of a call by root@pam itself, made as the node's own root would."""
         code = (

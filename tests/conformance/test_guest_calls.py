@@ -21,6 +21,7 @@ FAILED_THERE = {
     **dict.fromkeys((90, 92), "qemu-img did not copy yet"),
     149: "no system ran in the guest, so it did not shut down",
     176: "the kernel allowed no BPF program",
+    217: "QEMU had no backup command",
 }
 """Tasks that end here with the same error, because it is injected."""
 NOT_MADE = {
@@ -34,9 +35,9 @@ OTHERWISE = {
     **dict.fromkeys((145, 146), "no system in the guest let go of the interface"),
     219: "a backup job included all guests",
     216: "guests were started in the meantime, and LXC did not say how its containers are",
-    **dict.fromkeys((234, 238), "the container came from a backup"),
 }
 """Calls that are made, but whose answer is another one."""
+BACKUP = 228
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ2x admin@example.org"
 
 Answers = dict[int, tuple[int, str, dict[str, Any], str | None]]
@@ -65,7 +66,13 @@ def _made(cluster: rig.Rig, call: golden.Call, root: dict[str, str]) -> tuple[in
 def answers(cluster_for_guests: rig.Rig) -> Answers:
     """Every call is made once, in the order of the record, and waited for."""
     root = cluster_for_guests.root_ticket()
-    return {call.number: _made(cluster_for_guests, call, root) for call in CALLS if call.number not in NOT_MADE}
+    found = {}
+    for call in CALLS:
+        if call.number not in NOT_MADE:
+            found[call.number] = _made(cluster_for_guests, call, root)
+        if call.number == BACKUP:
+            cluster_for_guests.rename_backup("vzdump-lxc-120-2026_12_17-08_41_25")
+    return found
 
 
 @pytest.mark.parametrize("call", CALLS, ids=lambda call: call.name)

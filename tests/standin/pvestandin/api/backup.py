@@ -82,6 +82,8 @@ def _jobs(sections: Sections) -> dict[str, dict[str, Any]]:
 def _cron_jobs() -> dict[str, dict[str, Any]]:
     """They have neither a type nor a next run."""
     jobs = vzdump_cron.read().jobs
+    for job in jobs.values():
+        job["enabled"] = "1" if job["enabled"] else job["enabled"]
     return {
         name: {key: _decode("", key, value) for key, value in one.items()} | {"id": name} for name, one in jobs.items()
     }
