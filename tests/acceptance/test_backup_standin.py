@@ -1,4 +1,4 @@
-"""The stand-in's backups hold real data on a rack, and are all that a new machine needs. Set up by commands, without playbooks."""
+"""The stand-in's backups hold real data on a rack, and are all that a new machine needs."""
 
 from __future__ import annotations
 
@@ -19,7 +19,8 @@ SPEC = {
 }
 INSTALL = """set -e
 sed -i "s/^127.0.1.1/{address}/" /etc/hosts
-echo "deb [trusted=yes] {proxy}/proxmox/debian/{product} trixie {product}-no-subscription" > /etc/apt/sources.list
+wget -qO /etc/apt/trusted.gpg.d/rack.gpg {proxy}/proxmox/proxmox-archive-keyring.gpg
+echo "deb {proxy}/proxmox/debian/{product} trixie {product}-no-subscription" > /etc/apt/sources.list
 apt-get -q update
 DEBIAN_FRONTEND=noninteractive apt-get -qy install --no-install-recommends {packages}
 rm -f /etc/apt/sources.list.d/*-enterprise.sources
