@@ -12,7 +12,7 @@ from typing import Any
 
 from pvestandin.registry import Context
 
-from . import files, jobs, kinds, remote, stores, tasks, users
+from . import chunks, files, jobs, kinds, remote, stores, tasks, users
 
 
 def start_job(ctx: Context, name: str, *, scheduled: bool = False) -> str:
@@ -44,6 +44,7 @@ def _copy(source: stores.Store, target: stores.Store, job: dict[str, Any], worke
         found = [group for group in source.groups(ns) if _wanted(group.name, job.get("group-filter", []))]
         for group in found:
             _copy_group(group, target.group(below, group.type, group.id), job, worker)
+            chunks.copy(source, target, target.group(below, group.type, group.id))
         if job.get("remove-vanished"):
             names = {group.name for group in found}
             for group in target.groups(below):
