@@ -12,7 +12,7 @@ from collections.abc import Callable
 from email.utils import formatdate
 from pathlib import Path
 
-from standin.packages import build, of_backup_server, of_virtual_environment
+from standin.packages import build, of_backup_client, of_backup_server, of_virtual_environment
 
 from rack import kernel, processes, state
 from rack.errors import RackError
@@ -139,6 +139,7 @@ def assemble(directory: Path, codename: str, debs: list[Path], signer: Signer) -
     for product, components, has in (
         ("pve", COMPONENTS, of_virtual_environment),
         ("pbs", BACKUP_COMPONENTS, of_backup_server),
+        ("pbs-client", ("main",), of_backup_client),
     ):
         base = directory / "debian" / product
         pool = base / "pool"

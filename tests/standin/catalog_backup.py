@@ -11,11 +11,13 @@ VERSIONS = {
     "trixie": {
         "proxmox-backup-server": "4.2.3-1",
         "proxmox-backup-client": "4.2.3-1",
+        "proxmox-backup-client-static": "4.2.3-1",
         "proxmox-backup-docs": "4.2.3-1",
     },
     "bookworm": {
         "proxmox-backup-server": "3.4.8-1",
         "proxmox-backup-client": "3.4.8-1",
+        "proxmox-backup-client-static": "3.4.8-1",
         "proxmox-backup-docs": "3.4.8-1",
     },
 }
@@ -37,6 +39,12 @@ PACKAGES = [
         ),
         ("proxmox-backup.service", "proxmox-backup-proxy.service"),
         {"Recommends": "ifupdown2"},
+    ),
+    Package(
+        "proxmox-backup-client-static",
+        "Proxmox Backup Client tools (statically linked)",
+        "python3",
+        extra={"Conflicts": "proxmox-backup-client"},
     ),
     Package("proxmox-backup-docs", "Proxmox Backup Documentation"),
     Package("pbs-i18n", "Internationalization support for Proxmox Backup Server"),

@@ -75,6 +75,11 @@ def of_backup_server(name: str) -> bool:
     return name in catalog_backup.SHARED or name in {item.name for item in catalog_backup.PACKAGES}
 
 
+def of_backup_client(name: str) -> bool:
+    """Whether the repository for clients has it."""
+    return name.startswith("proxmox-backup-client")
+
+
 def of_virtual_environment(name: str) -> bool:
     """Whether Proxmox VE's repository has it: everything but the backup server's own."""
     return name not in {item.name for item in catalog_backup.PACKAGES}
@@ -151,9 +156,11 @@ def _contents(release: Release, name: str, package: Package, root: Path, keyring
             json.dumps({"version": release.version, "release": release.short, "repoid": release.repoid}) + "\n",
         )
         _write(root, "usr/share/perl5/PVE/pvecfg.pm", f"sub version {{ return '{release.version}' }}\n")
-    if name == "proxmox-backup-client":
+    if of_backup_client(name):
         _copy_code(root / CLIENT_HOME, CODE / "pbsclient")
-        _write(root, f"usr/bin/{name}", _WRAPPER.format(home=CLIENT_HOME, module="pbsclient.command"), 0o755)
+        _write(
+            root, "usr/bin/proxmox-backup-client", _WRAPPER.format(home=CLIENT_HOME, module="pbsclient.command"), 0o755
+        )
     if name == BACKUP_SERVER:
         _backup_server(release, root)
     if name == "libpve-access-control" and (CODE / "perl").is_dir():

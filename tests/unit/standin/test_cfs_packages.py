@@ -86,6 +86,15 @@ def test_who_ships_what(built: tuple[str, dict[str, Path]]) -> None:
     assert not any("__pycache__" in path for path in code)
 
 
+@pytest.mark.parametrize("name", ["proxmox-backup-client", "proxmox-backup-client-static"])
+def test_the_backup_client_stands_alone(built: tuple[str, dict[str, Path]], name: str, tmp_path: Path) -> None:
+    subprocess.run(["dpkg-deb", "--extract", built[1][name], tmp_path], check=True)
+    environment = {"PYTHONPATH": str(tmp_path / "usr/share/pbs-client-standin")}
+    command = [tmp_path / "usr/bin/proxmox-backup-client", "snapshot", "list"]
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (255, "Error: unable to get (default) repository\n")
+
+
 def test_the_backup_server_stands_alone(built: tuple[str, dict[str, Path]]) -> None:
     """It has all of its code, and nothing that it needs is in Proxmox VE's repository alone."""
     release, debs = built

@@ -191,7 +191,7 @@ def _create_key(given: argparse.Namespace) -> None:
 
 
 def _version(given: argparse.Namespace) -> None:
-    query = ["dpkg-query", "--show", "--showformat=${Version}", "proxmox-backup-client"]
+    query = ["dpkg-query", "--show", "--showformat=${Version}", "proxmox-backup-client*"]
     version = subprocess.run(query, capture_output=True, text=True, check=False).stdout.partition("-")[0]
     print(f"client version: {version or 'unknown'}")
 
