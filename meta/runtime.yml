@@ -119,6 +119,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     cluster_links:
       action_plugin: baremetal.proxmox.node_module
+    cluster_power:
+      action_plugin: baremetal.proxmox.node_module
     cluster_qdevice:
       action_plugin: baremetal.proxmox.node_module
     container:
@@ -180,6 +182,8 @@ plugin_routing:
     node_network:
       action_plugin: baremetal.proxmox.node_module
     node_options:
+      action_plugin: baremetal.proxmox.node_module
+    node_power:
       action_plugin: baremetal.proxmox.node_module
     node_remove:
       action_plugin: baremetal.proxmox.node_module

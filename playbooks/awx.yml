@@ -19,6 +19,8 @@
       - {name: verify, playbook: verify}
       - {name: upgrade, playbook: upgrade}
       - {name: upgrade to Proxmox VE 9, playbook: upgrade, job: {extra_vars: {pve_upgrade_to: 9, pbs_server_upgrade_to: 4}}}
+      - {name: shut down, playbook: shutdown, job: {ask_job_type_on_launch: true}}
+      - {name: start up, playbook: startup}
   tasks:
     - name: Check the variables
       ansible.builtin.assert:

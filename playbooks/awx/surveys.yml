@@ -42,3 +42,12 @@ awx_surveys:
         choices:
           - 'true'
           - 'false'
+  shutdown:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_power_confirm
+        question_description: Name of the cluster, or of a node without one. A shutdown requires it as an extra variable.
+        variable: pve_power_confirm
+        required: true
+        type: text

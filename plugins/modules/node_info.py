@@ -158,6 +158,9 @@ node:
     ceph_key_rejected:
       description: Whether C(libpve-storage-perl) is too old for the key of the cluster's own Ceph. With V(ceph).
       type: bool
+    shutdown:
+      description: True from C(shutdown.yml) until C(startup.yml) has finished, otherwise missing. With V(cluster).
+      type: bool
     dpkg_unfinished:
       description: Whether an interrupted dpkg left packages half installed. With V(packages).
       type: bool
@@ -369,7 +372,7 @@ from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-
 # isort: split
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
-from ..module_utils.node import ceph_keys
+from ..module_utils.node import ceph_keys, shutdown_record
 from ..module_utils.node.hardware import firmware
 from ..module_utils.node.machine import SERVICES, Machine, require_root
 
@@ -420,6 +423,7 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node["memory"] = _memory(machine, [vmid for vmid, where in local.guests.items() if where == machine.hostname])
         if "cluster" in asked:
             node["cluster"] = cluster_info(local, *corosync_status(machine))
+            node |= {"shutdown": True} if shutdown_record.is_open(machine) else {}
     if "packages" in asked:
         node["packages"] = machine.packages(module.params["packages"])
         node["dpkg_unfinished"] = machine.dpkg_unfinished()

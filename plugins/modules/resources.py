@@ -82,6 +82,8 @@ from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
 from ..module_utils.core.masking import Module, secrets
+from ..module_utils.node import shutdown_record
+from ..module_utils.node.machine import Machine
 from ..module_utils.resources import batch
 
 
@@ -104,6 +106,9 @@ class _Module(Module):
 
 
 def _main(module: _Module) -> dict[str, Any]:
+    if not module.params["api_host"]:
+        # it would start guests, and restore HA states and Ceph flags, out of order
+        shutdown_record.require_closed(Machine())
     with batch.Connections(module) as connections:
         return batch.Batch(module.params["config"], module.given, connections).result()
 

@@ -32,6 +32,7 @@ GATED = {
     "ceph_upgrade",
     "cluster_gate",
     "cluster_links",
+    "cluster_power",
     "node_maintenance",
     "node_remove",
     "node_upgrade",

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.core.findings import Finding
+from ...module_utils.node import shutdown_record
 
 # can be disabled if HA or the firewall is not used; all other services have to run on every node
 OPTIONAL = {"pve-firewall", "pve-ha-crm", "pve-ha-lrm"}
@@ -200,6 +201,8 @@ def verify_findings(
         else:
             problems = (_cluster(node["cluster"], cluster_name, names) if cluster_name else []) + _node(node)
         findings += [Finding("", problem, host=host) for problem in problems]
+    if any(node and node.get("shutdown") for node in nodes.values()):
+        findings.insert(0, Finding("", shutdown_record.OPEN, shutdown_record.REMEDY))
     findings += _ha(nodes, ha_guests or [])
     releases = {
         host: node["proxmox"]["release"] for host, node in nodes.items() if node and node["proxmox"]["installed"]

@@ -43,7 +43,7 @@ def _image(host: Host) -> str:
     return str(host.values.get("pve_install_media") or (file.read_text().strip() if file.exists() else ""))
 
 
-def _bmc(host: Host, **options: object) -> Data:
+def bmc_options(host: Host, **options: object) -> Data:
     names = {
         name: f"pve_install_bmc_{name}" for name in ("address", "username", "password", "validate_certs", "ca_path")
     }
@@ -101,7 +101,7 @@ def spared(host: Host) -> Work:
 def machine(host: Host) -> Work:
     """In check mode. Reports a wrong address, password or serial number before anything is changed."""
     image = _image(host)
-    yield Call(_bmc(host, media=image) if image else _bmc(host))
+    yield Call(bmc_options(host, media=image) if image else bmc_options(host))
 
 
 @PHASE.step(reads=True)
@@ -128,8 +128,8 @@ def offer(host: Host) -> Work:
 
 @PHASE.step("bmc")
 def boot(host: Host) -> Work:
-    yield Call(_bmc(host, power="off"), [Change("turn off", host.name)])
-    yield Call(_bmc(host, media=_image(host), boot="cd", power="on"), [Change("boot", "the installer")])
+    yield Call(bmc_options(host, power="off"), [Change("turn off", host.name)])
+    yield Call(bmc_options(host, media=_image(host), boot="cd", power="on"), [Change("boot", "the installer")])
 
 
 @PHASE.step("ansible.builtin.wait_for", reads=True)
@@ -174,13 +174,13 @@ def trust(host: Host) -> Work:
 
 @PHASE.step("bmc", reads=True)
 def media(host: Host) -> Work:
-    yield Call(_bmc(host))
+    yield Call(bmc_options(host))
 
 
 @PHASE.step("bmc")
 def start(host: Host) -> Work:
     wait = {} if host.result(LAST)["machine"]["media"] is None else {"wait_for": "off"}
-    options = _bmc(host, eject=True, power="on", timeout=host.values["pve_install_boot_timeout"], **wait)
+    options = bmc_options(host, eject=True, power="on", timeout=host.values["pve_install_boot_timeout"], **wait)
     yield Call(options, [Change("start", "the installed system")])
 
 

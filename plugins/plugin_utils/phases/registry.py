@@ -22,6 +22,7 @@ from . import (
     host,
     install,
     network,
+    power,
     preflight,
     qdevice,
     reboot,
@@ -67,6 +68,8 @@ OTHER: tuple[Phase, ...] = (
     ceph_upgrade.PHASE,
     install.PHASE,
     gather.PHASE,
+    power.SHUTDOWN,
+    power.STARTUP,
 )
 
 STEPS = {name: step for phase in SITE for name, step in phase.steps.items()}

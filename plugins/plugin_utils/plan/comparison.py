@@ -14,6 +14,7 @@ from ansible.errors import AnsibleError
 
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
+from ...module_utils.node import shutdown_record
 from ..phases import debian, guest, guest_system, registry, resources
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
@@ -222,6 +223,9 @@ def _of_guests(first: Host, lines: list[Line]) -> Iterator[Line]:
 @PHASE.step(reads=True)
 def plan(host: Host) -> Work:
     run = host.run
+    if any(run.host(name).result(SEEN).get("node", {}).get("shutdown") for name in run.play):
+        yield Problem(f"{host.name}: {shutdown_record.OPEN}. {shutdown_record.REMEDY} first.")
+        return
     if not (wanted(host) and useful(host)):
         return
     run.planning = True

@@ -47,6 +47,7 @@ ONLY_EXTRA = {
     "pbs_hosts": _EARLY,
     "ceph_allow_wipe": "Consent to wipe disks is given for a single run",
     "pve_allow_reinstall": "Consent to erase installed machines is given for a single run",
+    "pve_power_confirm": "Consent to shut the cluster down is given for a single run",
 }
 
 

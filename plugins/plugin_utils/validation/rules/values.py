@@ -54,10 +54,12 @@ _FORMS: tuple[tuple[str, re.Pattern[str], str], ...] = (
     ("pbs_server_keyring_checksum", _CHECKSUM, "a checksum such as sha256:DIGEST"),
     ("pve_ceph_repository_url", _URL, "a URL"),
     ("pve_ceph_health_accept", _CHECK, "a health check such as OSDMAP_FLAGS"),
+    ("pve_power_ceph_accept", _CHECK, "a health check such as OSD_DOWN"),
     ("pve_host_subscription_key", identifiers.SUBSCRIPTION, identifiers.SUBSCRIPTION_MEANING),
 )
 # vm.swappiness: Documentation/admin-guide/sysctl/vm.rst. Times: seconds
 _RANGES: tuple[tuple[str, int, int | None], ...] = (
+    ("pve_power_timeout", 1, None),
     ("pve_host_swappiness", 0, 200),
     ("pve_host_reboot_timeout", 1, None),
     ("pve_cluster_timeout", 1, None),

@@ -1,0 +1,30 @@
+---
+# Stops HA, guests, Ceph and nodes. See docs/shutdown.md.
+- name: Validate
+  ansible.builtin.import_playbook: validate.yml
+
+- name: Select the hosts
+  hosts: "{{ pve_hosts | default('pve') }}"
+  become: false
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [shutdown]
+  tasks:
+    - name: Select the hosts besides the nodes
+      ansible.builtin.import_role:
+        name: baremetal.proxmox.pve_power
+        tasks_from: others
+
+- name: Shut the cluster down
+  hosts: "{{ ([pve_hosts | default('pve')] + groups.__pve_power_others | default([])) | join(',') }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [shutdown]
+  tasks:
+    - name: Run the phase
+      ansible.builtin.import_role:
+        name: baremetal.proxmox.pve_power
+        rolespec_validate: false

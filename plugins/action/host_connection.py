@@ -1,0 +1,61 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.action import ActionBase
+
+from ..module_utils.core.errors import Timeout
+from ..module_utils.core.wait import Deadline
+
+SPEC = {
+    "wait_for": {"type": "str", "choices": ["up", "down"]},
+    "timeout": {"type": "int", "default": 900},
+    "hint": {"type": "str"},
+}
+_BOOT = Path("/proc/sys/kernel/random/boot_id")
+
+
+class ActionModule(ActionBase):
+    TRANSFERS_FILES = False
+    _supports_check_mode = True
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        given = self.validate_argument_spec(SPEC)[1]
+        wanted = None if self._task.check_mode else given["wait_for"]
+        found: dict[str, Any] = {}
+
+        def probe() -> tuple[bool, str | None]:
+            found.clear()
+            found.update(self._login())
+            return wanted in (None, "up" if found["up"] else "down"), found.get("error")
+
+        name = (task_vars or {}).get("inventory_hostname")
+        try:
+            Deadline(given["timeout"]).until(f"{name} to be {wanted}", probe, interval=2)
+        except Timeout as error:
+            error.hint = given["hint"]
+            return {"failed": True, "changed": False, "msg": str(error)}
+        return {"changed": False, **found}
+
+    def _login(self) -> dict[str, Any]:
+        try:
+            answer = self._low_level_execute_command(f"echo host $(uname -n) $(cat {_BOOT})", sudoable=False)
+        except AnsibleConnectionFailure as error:
+            return {"up": False, "error": _last_line(str(error))}
+        found = re.search(r"^host ([\w-]+)\S* ([0-9a-f-]+)\s*$", answer["stdout"], re.MULTILINE)
+        if not found:
+            return {"up": False, "error": _last_line(answer["stderr"])}
+        # a container shares it with the machine that runs it
+        own = _BOOT.read_text().strip() if _BOOT.exists() else None
+        return {"up": True, "hostname": found[1], "controller": found[2] == own}
+
+
+def _last_line(text: str) -> str:
+    return text.strip().rpartition("\n")[2]

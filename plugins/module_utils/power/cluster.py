@@ -1,0 +1,82 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What stopping and starting a cluster have in common."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+from typing import Any
+
+from ..api.connection import Api
+from ..ceph.connection import Ceph
+from ..ceph.health import CephWait
+from ..core.errors import ProxmoxError
+from ..core.options import Options
+from ..core.wait import Deadline
+from ..gate.arming import Arming
+from ..lease import lock
+from ..lease.record import Record
+from ..node.machine import Machine
+from ..node.shutdown_record import Shutdown
+
+# Flags are the administrator's business, or ours
+_FLAGS = ("OSDMAP_FLAGS", "OSD_FLAGS")
+
+
+class Cluster:
+    def __init__(self, module: Options, api: Api, machine: Machine, ceph: Ceph | None) -> None:
+        self.module, self.params, self.api, self.machine, self.ceph = module, module.params, api, machine, ceph
+        self.arming = Arming(api, Record(machine))
+        self.changes: list[dict[str, Any]] = []
+
+    @property
+    def real(self) -> bool:
+        return not self.module.check_mode
+
+    def patience(self) -> Deadline:
+        return Deadline(self.params["patience"] if self.real else 0)
+
+    @contextlib.contextmanager
+    def locked(self, reason: str) -> Iterator[None]:
+        """Errors report what has been changed before."""
+        try:
+            with lock.held(self.machine, reason) if self.real else contextlib.nullcontext():
+                yield
+        except ProxmoxError as error:
+            error.fields |= {"changed": self.real and bool(self.changes), "changes": self.changes}
+            raise
+
+    def members(self) -> tuple[str, dict[str, bool]]:
+        """The name of the cluster, or of a node without one, and whether each node is online."""
+        rows = self.api.get("/cluster/status")
+        nodes = {str(row["name"]): bool(row.get("online")) for row in rows if row["type"] == "node"}
+        name = next((str(row["name"]) for row in rows if row["type"] == "cluster"), self.machine.hostname)
+        return name, dict(sorted(nodes.items()))
+
+    def ha_states(self) -> dict[str, str]:
+        return {row["sid"]: row.get("state", "started") for row in self.api.get("/cluster/ha/resources")}
+
+    def set_ha(self, sid: str, state: str) -> None:
+        if self.real:
+            self.api.put(f"/cluster/ha/resources/{sid}", state=state)
+        self.changes.append({"action": "set", "item": f"HA resource {sid} to {state}"})
+
+    def flags(self) -> set[str]:
+        return set(self.ceph.command("osd dump")["flags"].split(",")) if self.ceph else set()
+
+    def until_healthy(self, deadline: Deadline) -> None:
+        if self.ceph:
+            waits = CephWait(self.ceph, deadline)
+            waits.manager()
+            waits.health({*self.params["accept"], *_FLAGS})
+
+    def save(self, record: Shutdown) -> None:
+        if self.real:
+            record.save(self.machine)
+
+    def result(self, **more: object) -> dict[str, Any]:
+        lines = [f"{one['action']} {one.get('item') or one['vmid']}\n" for one in self.changes]
+        return {"changed": bool(lines), "changes": self.changes, "diff": {"prepared": "".join(lines)}, **more}

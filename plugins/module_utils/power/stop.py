@@ -1,0 +1,167 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Brings a cluster to the point where its nodes can be turned off (pveceph.adoc, "Shutdown Proxmox VE + Ceph HCI Cluster").
+
+HA resources are set to ignored instead of stopped: HA knows no order, kills a guest after its timeout, and fences a node that
+boots late even for stopped resources (next_state_stopped in PVE/HA/Manager.pm). Each change is recorded before it is made.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ..core.changes import judge
+from ..core.errors import ProxmoxError, Timeout
+from ..core.findings import Finding, listed, show
+from ..core.wait import Deadline
+from ..gate import checks
+from ..gate.ceph import Daemons
+from ..lease.away import in_maintenance
+from ..lease.record import Record
+from ..node import ceph_record
+from ..node.shutdown_record import Shutdown
+from . import controller, guests
+from .cluster import Cluster
+from .guests import Guest
+
+_UNSETTLED = ("error", "fence", "recovery", "migrate", "relocate")
+_FORCE = "add its VMID to pve_power_force to turn it off without a shutdown"
+
+
+class Stop(Cluster):
+    def run(self) -> dict[str, Any]:
+        name, nodes = self.members()
+        online, record = [node for node in nodes if nodes[node]], Shutdown.read(self.machine)
+        judge(self.module, self._confirmation(name))
+        if not Record(self.machine).writable:
+            if record and record.stopped:
+                # an interrupted run has turned the other nodes off
+                return self.result(monitors=[])
+            raise ProxmoxError(f"{self.machine.hostname} has no quorum.", hint="Bring the other nodes back first.")
+        with self.locked("shutdown"):
+            record = Shutdown.read(self.machine)
+            # an interrupted run has turned nodes off, which explains an unhealthy Ceph
+            finishing = bool(record and record.stopped and nodes.keys() - {*online, *self.params["offline"]})
+            ceph_record.require_finished(self.machine)
+            busy = list(self._tasks(online, self.patience() if record else Deadline(0)))
+            found = guests.read(self.api, online)
+            running = [one for one in found if one.running]
+            problems = [*self._nodes(nodes, finishing), *busy, *self._guests(found), *self._ha()]
+            judge(self.module, problems if finishing else [*problems, *self._ceph()])
+            record = record or Shutdown()
+            record.guests = sorted({*record.guests, *(one.vmid for one in running)})
+            self._release_ha(record)
+            self._stop_guests(running)
+            if self.ceph and not finishing:
+                self._hold_ceph(record, online)
+            monitors = (
+                [one["name"] for one in self.ceph.command("mon dump")["mons"]] if self.ceph and not finishing else []
+            )
+            record.stopped = True
+            self.save(record)
+        return self.result(monitors=monitors)
+
+    def _confirmation(self, name: str) -> Iterator[Finding]:
+        given = self.params["confirm"]
+        if given != name and (self.real or given is not None):
+            problem = f"expected the name of the cluster, {show(name)}, found {show(given or '')}"
+            yield Finding("pve_power_confirm", problem, host=self.machine.hostname)
+
+    def _nodes(self, nodes: Mapping[str, bool], finishing: bool) -> Iterator[Finding]:
+        expected = self.params["nodes"]
+        for node, online in nodes.items():
+            if online and expected is not None and node not in expected:
+                yield Finding("", f"{node} is online, but this run cannot reach it, so it would stay on")
+            elif not (online or finishing or node in self.params["offline"]):
+                yield Finding("", f"{node} is offline", "If it is off, add it to pve_power_offline")
+        for node in sorted(set(expected or ()) - {node for node in nodes if nodes[node] or finishing}):
+            yield Finding("", f"{node} is on, but is not an online member of this cluster")
+        for node, why in in_maintenance(self.api, self.machine).items():
+            if nodes.get(node) and not finishing:
+                yield Finding("", f"{node} is in maintenance ({why})", "End that first")
+
+    def _tasks(self, online: Sequence[str], deadline: Deadline) -> Iterator[Finding]:
+        for node in online:
+            try:
+                checks.until_idle(self.api, node, deadline)
+            except Timeout as error:
+                yield Finding("", f"{node} has running tasks: {error.last_seen}", "Wait for them, or stop them")
+
+    def _guests(self, found: Sequence[Guest]) -> Iterator[Finding]:
+        lifelines = {*(mac.lower() for mac in self.params["controller_macs"]), *controller.next_hop(self.machine)}
+        for one in found:
+            # a hibernated VM stays as it is
+            if one.lock and (one.running or one.lock != "suspended"):
+                yield Finding("", f"{one} is locked ({one.lock})", "Wait for its task, or unlock it")
+            elif one.running and one.vmid not in self.params["force"] and guests.is_paused(self.api, one):
+                yield Finding("", f"{one} is paused, and cannot shut down", f"Resume or hibernate it, or {_FORCE}")
+            if one.macs & lifelines:
+                hint = "Run the playbook on a machine that reaches the nodes without any guest"
+                yield Finding("", f"{one} is the controller, or carries its connection", hint)
+
+    def _services(self) -> dict[str, Any]:
+        status = self.api.get("/cluster/ha/status/manager_status")["manager_status"]
+        # while HA is disarmed, the manager does not follow the configuration
+        return {} if status.get("disarm") else dict(status.get("service_status") or {})
+
+    def _ha(self) -> Iterator[Finding]:
+        for sid, service in sorted(self._services().items()):
+            if service["state"] in _UNSETTLED:
+                hint = "Wait for HA, or disable the resource if it has failed"
+                yield Finding("", f"HA resource {sid} is in state {service['state']}", hint)
+
+    def _ceph(self) -> Iterator[Finding]:
+        try:
+            self.until_healthy(Deadline(0))
+        except Timeout as error:
+            hint = "Repair it, or add the health checks to pve_power_ceph_accept"
+            yield Finding("", f"Ceph is not healthy: {error.last_seen}", hint)
+            return
+        if blocking := sorted(self.flags() & {"noup", "pauserd", "pausewr"}):
+            yield Finding("", f"Ceph would not serve the guests with the flags {listed(blocking)}", "Clear them")
+
+    def _release_ha(self, record: Shutdown) -> None:
+        """Open watchdogs would reset the last nodes when they lose quorum."""
+        managed = {sid: state for sid, state in self.ha_states().items() if state not in ("ignored", "disabled")}
+        record.ha |= managed
+        self.save(record)
+        for sid in sorted(managed):
+            self.set_ha(sid, "ignored")
+        fences = self.arming.fences()
+        if self.real:
+
+            def released() -> tuple[bool, str]:
+                left = sorted(record.ha.keys() & self._services().keys())
+                return not left, listed(left)
+
+            self.patience().until("the HA manager to release its resources", released, interval=1)
+            self.arming.disarm(self.patience())
+        if fences:
+            self.changes.append({"action": "disarm", "item": "HA"})
+
+    def _stop_guests(self, running: Sequence[Guest]) -> None:
+        for group in reversed(guests.in_order(running)):
+            if self.real and (left := guests.stop(self.api, group, self.params["force"], self.params["patience"])):
+                raise ProxmoxError(
+                    f"Not shut down: {'; '.join(left)}.",
+                    hint=f"Shut it down yourself, or {_FORCE}. Then run shutdown.yml again, or startup.yml to go back.",
+                )
+            self.changes += [one.change("shut down") for one in group]
+
+    def _hold_ceph(self, record: Shutdown, online: Sequence[str]) -> None:
+        if not self.ceph:
+            return
+        self.until_healthy(self.patience())
+        dump = self.ceph.command("osd dump")
+        up = {one["osd"] for one in dump["osds"] if one["up"]}
+        record.epoch = dump["epoch"]
+        record.osds = {node: [osd for osd in Daemons(self.ceph, node).osds if osd in up] for node in online}
+        if "noout" not in self.flags():
+            record.noout = True
+            self.save(record)
+            if self.real:
+                self.ceph.command("osd set", key="noout")
+            self.changes.append({"action": "set", "item": "the Ceph flag noout"})

@@ -1,0 +1,66 @@
+---
+argument_specs:
+  main:
+    short_description: Shut a whole cluster down, and start it again
+    description:
+      - Stops HA, the guests, Ceph and the nodes in this order. With C(tasks_from=startup), it starts them again.
+      - Run it on all nodes at once, as C(playbooks/shutdown.yml) and C(playbooks/startup.yml) do.
+    options:
+      pve_power_confirm:
+        type: str
+        description: Name of the cluster, or of a node without one. A shutdown requires it as an extra variable.
+      pve_power_force:
+        type: list
+        elements: int
+        default: []
+        description: VMIDs of guests that are turned off if they are paused or do not shut down in time. They lose unsaved data.
+      pve_power_skip:
+        type: list
+        elements: int
+        default: []
+        description: VMIDs of guests that the startup leaves stopped, although they ran before.
+      pve_power_others:
+        type: list
+        elements: str
+        default: []
+        description: Other hosts of the inventory to turn off after the nodes and on before them, such as backup servers.
+      pve_power_offline:
+        type: list
+        elements: str
+        default: []
+        description: Hosts that are off and stay off, such as a broken node.
+      pve_power_bmc:
+        type: dict
+        description: Redfish BMC of the machine. By default, that of C(pve_install_bmc_address), if any.
+        options:
+          address:
+            type: str
+            required: true
+            description: Host name or IP address, optionally with a port.
+          username:
+            type: str
+            required: true
+            description: User name.
+          password:
+            type: str
+            required: true
+            no_log: true
+            description: Password.
+          validate_certs:
+            type: bool
+            description: Whether to validate the certificate of the BMC. It is validated by default.
+          ca_path:
+            type: path
+            description: File on the controller with the CA certificates to trust, instead of those of the system.
+          serial:
+            type: str
+            description: Serial number or Dell service tag of the machine. Required if the BMC manages several.
+      pve_power_ceph_accept:
+        type: list
+        elements: str
+        default: "{{ pve_ceph_health_accept | default([]) }}"
+        description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY).
+      pve_power_timeout:
+        type: int
+        default: 900
+        description: Seconds for each wait, such as for a machine to boot or go off, for Ceph, or for a guest to start.

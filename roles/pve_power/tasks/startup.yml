@@ -1,0 +1,37 @@
+---
+- name: Check the request
+  baremetal.proxmox.step: {name: startup.selection}
+  run_once: true
+
+- name: Find the hosts that are on
+  baremetal.proxmox.step: {name: shutdown.survey}
+  register: __pve_power_found
+
+- name: Turn on the nodes with monitors, and the other hosts
+  ansible.builtin.import_tasks: turn_on.yml
+  when: lookup('baremetal.proxmox.due', 'startup.early')
+
+- name: Turn on the nodes without monitors
+  ansible.builtin.import_tasks: turn_on.yml
+  when: not lookup('baremetal.proxmox.due', 'startup.early')
+
+- name: Wait for the nodes to answer
+  baremetal.proxmox.step: {name: startup.booted}
+  register: __pve_power_found
+
+- name: Wait for the services and OSDs of the nodes
+  baremetal.proxmox.step: {name: startup.ready}
+
+- name: Wait for Ceph, clear noout, and start the guests and HA
+  baremetal.proxmox.step: {name: startup.guests}
+  register: __pve_power_started
+
+- name: Wait for the other hosts to answer
+  baremetal.proxmox.step: {name: startup.rest}
+  register: __pve_power_found
+
+- name: Let guests start at boot again, and start the other object gateways
+  baremetal.proxmox.step: {name: startup.release}
+
+- name: Show what was left alone
+  baremetal.proxmox.step: {name: startup.outcome}

@@ -1,0 +1,147 @@
+"""shutdown.yml and startup.yml on the demo. POWER_RACK names one that is deployed already."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import redfish
+from rack import processes
+from rack.rack import Rack
+from rack.spec import load_spec
+from site_under_test import ROOT, Site, kill
+
+NODES = ("pve1", "pve2", "pve3")
+RECORD = "/etc/pve/priv/baremetal-proxmox-shutdown.json"
+HOLD = "/etc/systemd/system/pve-guests.service.d/baremetal-proxmox-shutdown.conf"
+CONTAINER = 120
+
+
+@pytest.fixture(scope="module")
+def site():
+    with contextlib.ExitStack() as stack:
+        if name := os.environ.get("POWER_RACK"):
+            made = Site(Rack.find(name), callback="baremetal.proxmox.phases")
+        else:
+            rack = stack.enter_context(Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "power-test")))
+            made = Site(rack, callback="baremetal.proxmox.phases")
+            made.converge()
+        for vmid, onboot in ((901, "1"), (902, "0")):
+            if vmid not in guests(made):
+                made.run("pve2", ["pvesh", "create", "/nodes/pve2/qemu", "--vmid", str(vmid), "--onboot", onboot])
+        made.run("pve1", ["pvesh", "set", "/cluster/ha/resources/vm:110", "--state", "started"])
+        processes.wait_until(lambda: guests(made)[110][1] == "running", 60, "HA starts its guest")
+        if guests(made)[902][1] == "stopped":
+            made.run("pve2", ["pvesh", "create", "/nodes/pve2/qemu/902/status/start"])
+        yield made
+
+
+class Powered(redfish.Machine):
+    def __init__(self, rack, name):
+        super().__init__(name)
+        self.rack = rack
+
+    running = property(lambda self: self.rack.leader(self.serial) is not None, lambda _self, _value: None)
+
+    def boot(self, device, image):
+        self.rack.start(self.serial, wait=False)
+
+    def cut(self):
+        raise AssertionError("the power was cut")
+
+
+def get(site, path, *options):
+    return json.loads(site.run("pve1", ["pvesh", "get", path, *options, "--output-format", "json"]))
+
+
+def guests(site):
+    paths = [(node, f"/nodes/{node}/{kind}") for node in NODES for kind in ("qemu", "lxc")]
+    return {int(row["vmid"]): (node, row["status"]) for node, path in paths for row in get(site, path)}
+
+
+def state(site):
+    return {
+        "guests": guests(site),
+        "ha": {row["sid"]: row.get("state", "started") for row in get(site, "/cluster/ha/resources")},
+        "armed": [
+            row.get("armed-state") for row in get(site, "/cluster/ha/status/current") if row["type"] == "fencing"
+        ],
+        "flags": json.loads(site.run("pve1", ["ceph", "osd", "dump", "-f", "json"]))["flags"],
+        "left": [(node, path) for node in NODES for path in (RECORD, HOLD) if site.rack.read(node, path) is not None],
+    }
+
+
+def confirmation(site):
+    name = next(row["name"] for row in get(site, "/cluster/status") if row["type"] == "cluster")
+    return ["-e", f"pve_power_confirm={name}"]
+
+
+def inside(site, script):
+    return site.run(guests(site)[CONTAINER][0], ["pct", "exec", str(CONTAINER), "--", "sh", "-c", script])
+
+
+def on(site):
+    return [name for name in site.nodes if site.rack.leader(name)]
+
+
+def test_stop_and_start_through_bmcs(site, tmp_path):
+    checksum = inside(site, "head -c 4M /dev/urandom > /root/data; sha256sum /root/data")
+    before, confirmed = state(site), confirmation(site)
+    assert (before["guests"][901][1], before["guests"][902][1]) == ("stopped", "running")
+    assert "started" in before["ha"].values()
+    with redfish.serve(tmp_path, [Powered(site.rack, name) for name in site.nodes]) as bmc:
+        login = {"username": redfish.USER, "password": redfish.PASSWORD, "ca_path": str(tmp_path / "bmc.pem")}
+        variables = {"pve_power_bmc": {"address": bmc.address, "serial": "{{ inventory_hostname }}", **login}}
+        (tmp_path / "bmc.json").write_text(json.dumps(variables | {"pve_power_others": ["pbs1"]}))
+        given = ["-e", f"@{tmp_path}/bmc.json"]
+        print(site.converge(*given, *confirmed, playbook="shutdown.yml").output)
+        assert on(site) == []
+        assert not any(site.converge(*given, *confirmed, playbook="shutdown.yml").changed.values())
+        started = site.converge(*given, playbook="startup.yml")
+    print(started.output)
+    assert redfish.PASSWORD not in started.output
+    assert on(site) == site.nodes
+    assert state(site) == before
+    assert site.run("pve1", ["ceph", "health"]).strip() == "HEALTH_OK"
+    assert inside(site, "sha256sum /root/data") == checksum
+    site.converge(playbook="verify.yml")
+
+
+def test_refusals_and_check_mode_change_nothing(site):
+    before = state(site)
+    for arguments, message in (
+        ([], "pve_power_confirm: required"),
+        (["-e", "pve_power_confirm=other"], "expected the name of the cluster"),
+        ([*confirmation(site), "--limit", "pve1,pve2"], "--limit leaves out pve3"),
+    ):
+        run = site.play(*arguments, playbook="shutdown.yml")
+        assert run.code and message in run.output, run.output
+    shown = site.converge("--check", playbook="shutdown.yml").output
+    assert "shut down guest 902" in shown and "turn off pve3" in shown, shown
+    assert not any(site.converge(playbook="startup.yml").changed.values())
+    assert state(site) == before
+
+
+def test_killed_shutdown_is_finished_and_started_by_buttons(site):
+    site.run("pve1", ["ceph", "osd", "set", "noscrub"])
+    before, confirmed = state(site), confirmation(site)
+    process = site.start(*confirmed, playbook="shutdown.yml")
+    processes.wait_until(lambda: site.rack.read("pve1", RECORD), 120, "the record is written")
+    kill(process.pid)
+    process.communicate()
+    for playbook in ("site.yml", "verify.yml"):
+        run = site.play(playbook=playbook)
+        assert run.code and "Run startup.yml" in run.output, run.output
+    site.converge(*confirmed, playbook="shutdown.yml")
+    processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the nodes are off")
+    process = site.start(playbook="startup.yml")
+    assert any("Press its power button" in line for line in process.stdout)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(site.rack.start, NODES))
+    output = process.communicate(timeout=900)[0]
+    assert process.returncode == 0, output
+    assert state(site) == before
+    site.run("pve1", ["ceph", "osd", "unset", "noscrub"])

@@ -1,0 +1,90 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which host does what in shutdown.yml and startup.yml."""
+
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+
+NODES = ["pve1", "pve2", "pve3"]
+HOSTS = [*NODES, "pbs1", "s3"]
+BMC = {"address": "bmc1", "username": "admin", "password": "secret"}
+
+
+class Hostvars(dict):
+    raw_get = dict.__getitem__
+
+
+def run(host, off=(), play=HOSTS, **variables):
+    common = {"groups": {"pve": NODES}, "pve_ceph_mons": ["pve2"], "pve_ceph_rgw": ["s3"], **variables}
+    found = {
+        name: {"up": False, "error": "no route"} if name in off else {"up": True, "hostname": name} for name in HOSTS
+    }
+    hostvars = Hostvars(
+        {
+            name: {
+                "inventory_hostname": name,
+                "inventory_hostname_short": name,
+                "__pve_power_found": found[name],
+                **common,
+            }
+            for name in HOSTS
+        }
+    )
+    return Run({**hostvars[host], "hostvars": hostvars, "ansible_play_hosts": play}, DataLoader())
+
+
+def test_monitors_go_off_after_the_other_nodes_and_gateways_stay_on():
+    def wave(name):
+        given = {"__pve_power_wave": name, "pve_power_others": ["pbs1"]}
+        return [host for host in HOSTS if decided(run(host, **given), "shutdown.its_turn")]
+
+    assert wave("nodes without monitors") == ["pve1", "pve3"]
+    assert wave("nodes with monitors") == ["pve2"]
+    assert wave("other hosts") == ["pbs1"]
+
+
+def test_gateways_are_stopped_and_started():
+    assert decided(run("pve1"), "shutdown.others") == ["s3"]
+    assert [host for host in HOSTS if task(run(host), "shutdown.clients").calls] == [*NODES, "s3"]
+    assert [call.arguments["state"] for call in task(run("s3"), "startup.release").calls] == ["ready", "released"]
+
+
+def test_one_reachable_node_acts_for_the_cluster():
+    calls = {host: task(run(host, off=["pve2"]), "shutdown.cluster").calls for host in HOSTS}
+    assert [host for host in HOSTS if calls[host]] == ["pve1"]
+    assert calls["pve1"][0].arguments["nodes"] == ["pve1", "pve3"]
+
+
+def test_bad_requests():
+    assert task(run("pve1", play=["pve1", "s3"], pve_power_others=["pbs9"]), "shutdown.request").problems == [
+        "pve1: pve_power_others: pbs9 is not a host of the inventory.",
+        "--limit leaves out pve2, pve3. A cluster is stopped and started as a whole.",
+        "pve_power_confirm: required. To shut the cluster down, run with -e pve_power_confirm=CLUSTER_NAME.",
+    ]
+    assert task(run("pve3", pve_power_offline=["pve3"]), "shutdown.reach").problems == [
+        "pve3: pve_power_offline: this host is on."
+    ]
+
+
+def test_silence_is_not_taken_for_a_shutdown():
+    assert "No node answers" in task(run("pve1", off=NODES), "shutdown.reach").problems[0]
+    told = run("pve1", off=NODES, __pve_power_bmc={"machine": {"power": "off"}})
+    assert task(told, "shutdown.reach").problems == []
+
+
+def test_controller_is_not_turned_off():
+    given = run("pve1")
+    given.own.memory["__pve_power_found"] = {"up": True, "controller": True}
+    assert "pve1 is the controller" in task(given, "shutdown.reach").problems[0]
+
+
+def test_power_comes_from_either_bmc_or_the_button():
+    own = task(run("pve1", off=NODES, pve_power_bmc=BMC, pve_install_bmc_address="old"), "startup.power")
+    assert own.calls[0].arguments == {**BMC, "power": "on"}
+    installed = task(run("pve1", off=NODES, pve_install_bmc_address="old"), "startup.power")
+    assert installed.calls[0].arguments["address"] == "old"
+    assert "Press its power button" in task(run("pve1", off=NODES), "startup.power").notes[0]
+    assert task(run("pve1", pve_power_bmc=BMC), "startup.power").calls == []
