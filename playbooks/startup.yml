@@ -3,6 +3,18 @@
 - name: Validate
   ansible.builtin.import_playbook: validate.yml
 
+- name: Check --limit
+  hosts: all,localhost
+  become: false
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [startup]
+  tasks:
+    - name: Require all nodes
+      baremetal.proxmox.step: {name: shutdown.limit}
+      run_once: true
+
 - name: Select the hosts
   hosts: "{{ pve_hosts | default('pve') }}"
   become: false

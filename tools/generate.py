@@ -474,11 +474,11 @@ QUESTIONS = {
     "shutdown": ("pve_power_confirm",),
 }
 # No inventory can answer these
-REQUIRED = {"pve_power_confirm"}
+CONSENTS = {"pve_power_confirm"}
 
 
 def surveys() -> str:
-    """Questions have no default: AWX passes it as an extra variable, which overrides the inventory."""
+    """Questions are optional and have no default: AWX passes it as an extra variable, which overrides the inventory."""
     found = {
         name: {"name": "", "description": "", "spec": [*map(question, names)]} for name, names in QUESTIONS.items()
     }
@@ -491,10 +491,10 @@ def question(variable: str) -> dict[str, Any]:
     option = next(one[variable] for one in options if variable in one)
     text = re.sub(r"\b[VCO]\(([^)]*)\)", r"\1", " ".join(as_list(option["description"])))
     answers = ["true", "false"] if option["type"] == "bool" else option.get("choices", [])
-    types, required = {"int": "integer", "str": "text"}, variable in REQUIRED
+    types = {"int": "integer", "str": "text"}
     kind = {"type": "multiplechoice", "choices": answers} if answers else {"type": types[option["type"]]}
-    text += "" if required else " Without an answer, the inventory decides."
-    return {"question_name": variable, "question_description": text, "variable": variable, "required": required, **kind}
+    text += "" if variable in CONSENTS else " Without an answer, the inventory decides."
+    return {"question_name": variable, "question_description": text, "variable": variable, "required": False, **kind}
 
 
 # -- READMEs

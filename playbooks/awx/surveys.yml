@@ -49,5 +49,5 @@ awx_surveys:
       - question_name: pve_power_confirm
         question_description: Name of the cluster, or of a node without one. A shutdown requires it as an extra variable.
         variable: pve_power_confirm
-        required: true
+        required: false
         type: text

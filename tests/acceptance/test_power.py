@@ -145,3 +145,25 @@ def test_killed_shutdown_is_finished_and_started_by_buttons(site):
     assert process.returncode == 0, output
     assert state(site) == before
     site.run("pve1", ["ceph", "osd", "unset", "noscrub"])
+
+
+def test_last_node_goes_off_without_quorum_and_a_bmc_fails(site, tmp_path):
+    before, confirmed = state(site), confirmation(site)
+    for node in NODES:
+        assert site.module(node, "node_power", state="held")["changed"]
+    assert site.module("pve1", "cluster_power", state="stopped", confirm=confirmed[1].partition("=")[2])["changed"]
+    for wanted, nodes in (("idle", NODES), ("off", NODES[1:])):
+        assert all(site.module(node, "node_power", state=wanted)["changed"] for node in nodes)
+    processes.wait_until(lambda: on(site) == ["pve1", "pbs1"], 180, "two nodes are off")
+    site.converge(*confirmed, playbook="shutdown.yml")
+    processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the last node is off")
+    with redfish.serve(tmp_path, [Powered(site.rack, name) for name in NODES]) as bmc:
+        password = f"{{{{ 'mistyped' if inventory_hostname == 'pve2' else '{redfish.PASSWORD}' }}}}"
+        login = {"username": redfish.USER, "password": password, "ca_path": str(bmc.certificate)}
+        given = {"pve_power_bmc": {"address": bmc.address, "serial": "{{ inventory_hostname }}", **login}}
+        process = site.start("-e", json.dumps(given), playbook="startup.yml")
+        assert any("has not turned pve2 on" in line for line in process.stdout)
+        site.rack.start("pve2")
+        output = process.communicate(timeout=900)[0]
+    assert process.returncode == 0, output
+    assert state(site) == before

@@ -66,7 +66,7 @@ class Stop(Cluster):
 
     def _confirmation(self, name: str) -> Iterator[Finding]:
         given = self.params["confirm"]
-        if given != name and (self.real or given is not None):
+        if given != name and (self.real or given):
             problem = f"expected the name of the cluster, {show(name)}, found {show(given or '')}"
             yield Finding("pve_power_confirm", problem, host=self.machine.hostname)
 

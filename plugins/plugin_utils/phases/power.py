@@ -18,6 +18,7 @@ from .model import Call, Note, Phase, Problem, Work
 
 SHUTDOWN, STARTUP = Phase("shutdown"), Phase("startup")
 _FOUND, _POWER, _STOPPED, _STARTED = (f"__pve_power_{name}" for name in ("found", "bmc", "stopped", "started"))
+_STILL = "__pve_power_still"
 
 
 def _nodes(host: Host) -> list[Host]:
@@ -29,7 +30,7 @@ def _is_node(host: Host) -> bool:
 
 
 def _up(host: Host) -> bool:
-    return bool(host.result(_FOUND).get("up"))
+    return bool(host.result(_FOUND).get("up") and host.result(_STILL).get("up", True))
 
 
 def _leads(host: Host) -> bool:
@@ -73,13 +74,17 @@ def _wait(host: Host, state: str, hint: str) -> Call:
     return Call({"wait_for": state, "timeout": host.values["pve_power_timeout"], "hint": hint})
 
 
+def _left_out(host: Host, names: list[str]) -> Iterator[Problem]:
+    if left := [name for name in names if name not in host.run.play]:
+        yield Problem(f"--limit leaves out {listed(left)}. A cluster is stopped and started as a whole.")
+
+
 def _selection(host: Host) -> Iterator[Problem]:
     run, values = host.run, host.values
     for name in values["pve_power_others"]:
         if not run.knows(name):
             yield Problem(f"{host.name}: pve_power_others: {name} is not a host of the inventory.")
-    if left := [name for name in (*run.nodes, *others(host)) if name not in run.play]:
-        yield Problem(f"--limit leaves out {listed(left)}. A cluster is stopped and started as a whole.")
+    yield from _left_out(host, [*run.nodes, *others(host)])
     if not _nodes(host):
         yield Problem(f"{host.name}: pve_power_offline: no node is left.")
 
@@ -89,6 +94,12 @@ def others(host: Host) -> list[str]:
     """The hosts besides the nodes that take part: those that go off, and object gateways."""
     names = [*host.values["pve_power_others"], *host.values["pve_ceph_rgw"]]
     return [name for name in dict.fromkeys(names) if name not in host.run.nodes and host.run.knows(name)]
+
+
+@SHUTDOWN.step(reads=True)
+def limit(host: Host) -> Work:
+    """On any host, because a play without hosts succeeds."""
+    return _left_out(host, host.run.nodes)
 
 
 @SHUTDOWN.step(reads=True)
@@ -164,6 +175,13 @@ def hold(host: Host) -> Work:
         yield _machine(host, "held")
 
 
+@SHUTDOWN.step("host_connection", reads=True)
+def remaining(host: Host) -> Work:
+    """The other hosts may have been guests."""
+    if _up(host) and not _is_node(host):
+        yield Call()
+
+
 @SHUTDOWN.step("node_power")
 def clients(host: Host) -> Work:
     if _up(host) and (_is_node(host) or host.name in host.values["pve_ceph_rgw"]):
@@ -233,7 +251,7 @@ def booted(host: Host) -> Work:
 
 @STARTUP.step("node_power")
 def ready(host: Host) -> Work:
-    if _is_node(host) and _up(host):
+    if _up(host):
         yield _machine(host, "ready")
 
 
@@ -252,7 +270,6 @@ def rest(host: Host) -> Work:
 @STARTUP.step("node_power")
 def release(host: Host) -> Work:
     if _up(host):
-        yield from [] if _is_node(host) else [_machine(host, "ready")]
         yield _machine(host, "released")
 
 

@@ -78,7 +78,7 @@ def converted(name: str, option: Option, value: object) -> object:
         elif kind == "dict" and "=" in text:
             value = _pairs(text)
         else:
-            value = [] if not text and option.get("elements") in ("str", "path") else text
+            value = [] if not text and option.get("elements") in ("str", "path", "int") else text
     return tidied(_FORMS.get(name, {}), value)
 
 
@@ -87,7 +87,9 @@ def _structure(text: str) -> object:
     with contextlib.suppress(yaml.YAMLError, RecursionError):
         if found := next(ambiguities(yaml.compose(text, yaml.SafeLoader)), None):
             raise Invalid(found[1].problem, found[1].hint, found[1].path)
-    for load in (json.loads, ast.literal_eval, yaml.safe_load):
+    # for Python, the YAML list "- 100" is a negative number
+    block = re.search(r"(?m)^\s*-\s", text)
+    for load in (json.loads, yaml.safe_load) if block else (json.loads, ast.literal_eval, yaml.safe_load):
         with contextlib.suppress(ValueError, TypeError, SyntaxError, RecursionError, yaml.YAMLError):
             return load(text)
     raise Invalid("the text is neither valid JSON nor valid YAML", "With -e NAME=VALUE, quote a value with spaces")

@@ -31,6 +31,10 @@
   baremetal.proxmox.step: {name: shutdown.cluster}
   register: __pve_power_stopped
 
+- name: Find the other hosts that are still on
+  baremetal.proxmox.step: {name: shutdown.remaining}
+  register: __pve_power_still
+
 - name: Stop scheduled jobs and the other clients of Ceph
   baremetal.proxmox.step: {name: shutdown.clients}
 

@@ -19,7 +19,7 @@
   baremetal.proxmox.step: {name: startup.booted}
   register: __pve_power_found
 
-- name: Wait for the services and OSDs of the nodes
+- name: Wait for services and OSDs
   baremetal.proxmox.step: {name: startup.ready}
 
 - name: Wait for Ceph, clear noout, and start the guests and HA
@@ -30,7 +30,7 @@
   baremetal.proxmox.step: {name: startup.rest}
   register: __pve_power_found
 
-- name: Let guests start at boot again, and start the other object gateways
+- name: Let guests start at boot again
   baremetal.proxmox.step: {name: startup.release}
 
 - name: Show what was left alone

@@ -49,7 +49,8 @@ def test_monitors_go_off_after_the_other_nodes_and_gateways_stay_on():
 def test_gateways_are_stopped_and_started():
     assert decided(run("pve1"), "shutdown.others") == ["s3"]
     assert [host for host in HOSTS if task(run(host), "shutdown.clients").calls] == [*NODES, "s3"]
-    assert [call.arguments["state"] for call in task(run("s3"), "startup.release").calls] == ["ready", "released"]
+    assert [call.arguments["state"] for call in task(run("s3"), "startup.ready").calls] == ["ready"]
+    assert task(run("s3", __pve_power_still={"up": False}), "shutdown.clients").calls == []
 
 
 def test_one_reachable_node_acts_for_the_cluster():
