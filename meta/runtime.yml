@@ -121,6 +121,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     cluster_links:
       action_plugin: baremetal.proxmox.node_module
+    cluster_power:
+      action_plugin: baremetal.proxmox.node_module
     cluster_qdevice:
       action_plugin: baremetal.proxmox.node_module
     container:
@@ -188,6 +190,8 @@ plugin_routing:
     node_network:
       action_plugin: baremetal.proxmox.node_module
     node_options:
+      action_plugin: baremetal.proxmox.node_module
+    node_power:
       action_plugin: baremetal.proxmox.node_module
     node_remove:
       action_plugin: baremetal.proxmox.node_module

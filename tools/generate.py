@@ -473,7 +473,10 @@ QUESTIONS = {
     "plan": ("pve_plan_fail",),
     "restore": ("pve_restore_guests", "pve_restore_before", "pve_restore_replace"),
     "drill": ("pve_drill_guests", "pve_drill_count"),
+    "shutdown": ("pve_power_confirm",),
 }
+# No inventory can answer these
+CONSENTS = {"pve_power_confirm"}
 
 
 def surveys() -> str:
@@ -490,9 +493,9 @@ def question(variable: str) -> dict[str, Any]:
     option = next(one[variable] for one in options if variable in one)
     text = re.sub(r"\b[VCO]\(([^)]*)\)", r"\1", " ".join(as_list(option["description"])))
     answers = ["true", "false"] if option["type"] == "bool" else option.get("choices", [])
-    field = {"int": "integer", "str": "text", "list": "text"}
-    kind = {"type": "multiplechoice", "choices": answers} if answers else {"type": field[option["type"]]}
-    text += " Without an answer, the inventory decides."
+    types = {"int": "integer", "str": "text", "list": "text"}
+    kind = {"type": "multiplechoice", "choices": answers} if answers else {"type": types[option["type"]]}
+    text += "" if variable in CONSENTS else " Without an answer, the inventory decides."
     return {"question_name": variable, "question_description": text, "variable": variable, "required": False, **kind}
 
 

@@ -79,3 +79,12 @@ awx_surveys:
         variable: pve_drill_count
         required: false
         type: integer
+  shutdown:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_power_confirm
+        question_description: Name of the cluster, or of a node without one. A shutdown requires it as an extra variable.
+        variable: pve_power_confirm
+        required: false
+        type: text

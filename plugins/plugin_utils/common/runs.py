@@ -32,6 +32,7 @@ GATED = {
     "ceph_upgrade",
     "cluster_gate",
     "cluster_links",
+    "cluster_power",
     "guest_drill",
     "guest_restore",
     "node_maintenance",

@@ -23,6 +23,7 @@ from . import (
     host,
     install,
     network,
+    power,
     preflight,
     qdevice,
     reboot,
@@ -71,6 +72,8 @@ OTHER: tuple[Phase, ...] = (
     gather.PHASE,
     restore.PHASE,
     drill.PHASE,
+    power.SHUTDOWN,
+    power.STARTUP,
 )
 
 STEPS = {name: step for phase in SITE for name, step in phase.steps.items()}
