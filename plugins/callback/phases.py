@@ -281,6 +281,9 @@ class CallbackModule(Default):
     def v2_runner_on_skipped(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_on_skipped(result)
+        elif "__pve_builds" in str(_result(result).get("false_condition")):
+            # restore.yml leaves this play out
+            self.phase = ""
 
     def v2_runner_item_on_skipped(self, result: Any) -> None:
         if self.verbose:

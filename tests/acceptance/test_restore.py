@@ -1,0 +1,263 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""docs/backup.md on the demo, word by word, and with failures and kills. RESTORE_RACK names a demo that is deployed already."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import random
+import shlex
+import subprocess
+import sys
+
+import pytest
+from rack import processes
+from rack.rack import Rack
+from rack.spec import load_spec
+from site_under_test import ROOT, Site, kill
+
+sys.path.append(str(ROOT / "tests/unit"))
+import documentation
+
+NODES = ("pve1", "pve2", "pve3")
+CONTAINERS = {vmid: f"10.99.0.{vmid}" for vmid in range(120, 126)}
+DISK = "/srv/guests/images/130/vm-130-disk-0.raw"
+JOURNAL = "/etc/pve/priv/baremetal-proxmox-restores.json"
+PAGE = list(documentation.commands(ROOT / "docs/backup.md", "ansible", "ansible-playbook"))
+# The module and Proxmox's task, as a crash ends them
+KILL_ON_NODE = """
+import json, os, subprocess
+tasks = json.loads(subprocess.check_output("pvesh get /nodes/localhost/tasks --source active --output-format json".split()))
+holder = json.load(open("/etc/pve/priv/baremetal-proxmox.json"))["holder"]
+workers = [int(one.split()[1]) for one in holder["workers"] if one.split()[0] == os.uname().nodename]
+for pid in workers + [one["pid"] for one in tasks if one["type"].endswith("restore")]:
+    os.kill(pid, 9)
+"""
+
+
+class Demo(Site):
+    def get(self, path, *options, node="pve1"):
+        return json.loads(self.run(node, ["pvesh", "get", path, *options, "--output-format", "json"]))
+
+    def guests(self):
+        return {row["vmid"]: row for row in self.get("/cluster/resources", "--type", "vm")}
+
+    def path(self, vmid):
+        row = self.guests()[vmid]
+        return f"/nodes/{row['node']}/{row['type']}/{vmid}"
+
+    def inside(self, vmid, line):
+        def attempt():
+            command = self.rack.ssh_command(CONTAINERS[vmid], [line])
+            attempt.done = subprocess.run(command, capture_output=True, text=True, check=False)
+            return attempt.done.returncode != 255
+
+        processes.wait_until(attempt, 90, f"SSH of {vmid}")
+        assert attempt.done.returncode == 0, attempt.done.stderr
+        return attempt.done.stdout
+
+    def checksums(self):
+        found = {vmid: self.inside(vmid, "sha256sum /srv/data") for vmid in CONTAINERS}
+        return {**found, 130: self.run(self.guests()[130]["node"], ["sh", "-c", f"head -c 8M {DISK} | sha256sum"])}
+
+    def everything(self):
+        """Guests, their configuration files and volumes."""
+        files = self.run("pve1", ["sh", "-c", "cd /etc/pve/nodes && grep -r '' */lxc */qemu-server | sort"])
+        volumes = [self.run(node, ["sh", "-c", "find /var/lib/vz/images /srv/guests/images -mindepth 2 -maxdepth 2 | sort"]) for node in NODES]
+        return files, volumes, self.run("pve1", ["ls", "/var/lib/lxc"])
+
+    def destroy(self, vmid):
+        path, node = self.path(vmid), self.guests()[vmid]["node"]
+        if self.get(f"{path}/status/current")["status"] == "running":
+            self.run(node, ["pvesh", "create", f"{path}/status/stop"])
+        self.run(node, ["pvesh", "delete", path])
+
+    def back_up(self, *vmids):
+        result = self.module("pve1", "guest_backup", guests=[{"vmid": one} for one in vmids], storage="pbs")
+        assert not result["failed"], result
+
+    def documented(self, *words, without=()):
+        """Runs the one command of the page with these words."""
+        (line,) = {
+            one for one in PAGE if all(word in one for word in words) and not any(word in one for word in without)
+        }
+        environment = {**os.environ, "RACK_NAME": self.rack.name, "ANSIBLE_NOCOLOR": "1"}
+        done = subprocess.run(
+            shlex.split(line),
+            cwd=ROOT,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
+        print(f"$ {line}\n{done.stdout}{done.stderr}")
+        return done.stdout
+
+    def refused(self, variables, playbook="restore.yml"):
+        run = self.play("-e", json.dumps(variables), playbook=playbook)
+        assert run.code != 0, run.output
+        return " ".join(run.output.split())
+
+
+@pytest.fixture(scope="module", name="site")
+def fixture_site():
+    with contextlib.ExitStack() as stack:
+        if name := os.environ.get("RESTORE_RACK"):
+            site = Demo(Rack.find(name), callback="baremetal.proxmox.phases")
+        else:
+            rack = stack.enter_context(Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "restore-test")))
+            site = Demo(rack, callback="baremetal.proxmox.phases")
+            site.converge()
+        stack.callback((ROOT / "report.html").unlink, missing_ok=True)
+        for vmid in CONTAINERS:
+            site.inside(vmid, "head -c 3M /dev/urandom > /srv/data; sync")
+        data = "(head -c 510 /dev/urandom; printf '\\125\\252'; head -c 5M /dev/urandom)"
+        write = f"mkdir -p {os.path.dirname(DISK)}; {data} > {DISK}; truncate -s 8G {DISK}"
+        site.run(site.guests()[130]["node"], ["sh", "-ec", write])
+        site.sums = site.checksums()
+        site.back_up(*site.guests())
+        yield site
+
+
+def test_back_up_now(site):
+    assert "changed: false" in site.documented("guest_backup")
+
+
+def test_removed_guest(site):
+    site.destroy(123)
+    shown = site.documented("pve_restore_guests=git", "--check")
+    assert "restore guest 123 git on " in shown and " old, " in shown and 123 not in site.guests()
+    site.documented("pve_restore_guests=git", without=("--check", "replace"))
+    assert site.checksums() == site.sums
+    assert "Nothing was changed" in site.documented("pve_restore_guests=git", without=("--check", "replace"))
+
+
+def test_beside_its_original(site):
+    site.documented("new_vmid")
+    assert site.get(f"{site.path(523)}/status/current")["status"] == "stopped"
+    site.destroy(523)
+
+
+def test_replacement(site):
+    site.inside(123, "echo later > /srv/data")
+    site.documented("pve_restore_replace")
+    assert site.checksums() == site.sums and max(site.guests()) == 900
+
+
+def test_site_protects_the_backups_of_a_guest_that_it_creates(site):
+    site.destroy(122)
+    for run in (site.converge(playbook="plan.yml"), site.converge()):
+        text = " ".join(run.output.split())
+        assert "container 122 proxy is created empty" in text and "playbooks/restore.yml" in text
+    assert [row.get("protected") for row in site.get("/nodes/pve1/storage/pbs/content", "--vmid", "122")][-1]
+    site.converge("-e", '{"pve_restore_guests": [122], "pve_restore_replace": ["122 proxy"]}', playbook="restore.yml")
+    assert site.checksums() == site.sums
+
+
+def test_drills(site):
+    before = site.everything()
+    assert "guest 120 dns1: backup of" in site.documented("drill.yml", without=("pve_drill_guests",))
+    assert "booted" in site.documented("pve_drill_checks")
+    assert "restored in" in (ROOT / "report.html").read_text()
+    assert "no successful drill within 1d of 121 dns2" in site.refused({"pve_verify_drill_max_age": "1d"}, "verify.yml")
+    site.converge("-e", "pve_verify_backup_max_age=1d", playbook="verify.yml")
+    assert site.everything() == before
+
+
+def test_backup_that_does_not_boot(site):
+    site.inside(125, "mv /sbin/init /sbin/init.away")
+    site.back_up(125)
+    site.inside(125, "mv /sbin/init.away /sbin/init")
+    before = site.everything()
+    output = site.refused({"pve_drill_guests": "metrics, build", "pve_drill_timeout": 20}, "drill.yml")
+    assert (
+        "The drill of guest 125 metrics failed: it does not boot" in output and "guest 130 build: backup of" in output
+    )
+    assert "The last drill of 125 metrics failed" in (ROOT / "report.html").read_text()
+    assert site.everything() == before
+    site.back_up(125)
+
+
+def test_failures_lose_nothing(site):
+    site.inside(123, "head -c 1M /dev/urandom > /srv/unique")
+    site.back_up(123)
+    damage = ["env", "PYTHONPATH=/usr/share/pbs-standin", "python3", "-m", "pbsstandin.damage"]
+    site.run("pbs1", [*damage, f"store1:{site.rack.name}", "ct/123"])
+    before, replace = site.everything(), {"pve_restore_guests": ["git"], "pve_restore_replace": ["123 git"]}
+    assert "failed, and the guest is unchanged" in site.refused(replace)
+    assert "no storage has a backup of the VMID 777" in site.refused({"pve_restore_guests": [777]})
+    assert "is taken by the container dns1" in site.refused({"pve_restore_guests": [{"vmid": 123, "new_vmid": 120}]})
+    assert "names no guest" in site.refused({"pve_restore_guests": []})
+    site.run("pve1", ["sh", "-c", "echo '{\"guests\": 0}' > /etc/pve/standin-space.json"])
+    assert "on the storage guests of" in site.refused(replace)
+    site.run("pve1", ["rm", "/etc/pve/standin-space.json"])
+    site.run("pbs1", ["systemctl", "stop", "proxmox-backup-proxy", "proxmox-backup"])
+    assert "the backups on pbs cannot be listed" in site.refused(replace)
+    site.run("pbs1", ["systemctl", "start", "proxmox-backup", "proxmox-backup-proxy"])
+    assert (site.everything(), site.checksums()) == (before, site.sums)
+    site.inside(123, "rm /srv/unique")
+    site.back_up(123)
+
+
+def test_ten_kills(site):
+    """Of the controller, at a random time after the first entry in the journal. Four times also of module and task."""
+    dice, before, node = random.Random(31), site.everything(), site.guests()[123]["node"]
+    restore = ("restore.yml", json.dumps({"pve_restore_guests": [{"vmid": 123, "node": node}]}))
+    for number in range(10):
+        playbook, variables = ("drill.yml", "pve_drill_guests=git") if number % 2 else restore
+        if not number % 2:
+            site.destroy(123)
+        if crash := number < 4:
+            site.rack.fault(node, "delay", "TASK vzrestore", seconds=60)
+        process = site.start("-e", variables, playbook=playbook)
+
+        def begun():
+            return '"backup"' in (site.rack.exec(node, ["cat", JOURNAL], capture_output=True, text=True).stdout)
+
+        processes.wait_until(begun, 60, "the restore begins")
+        if crash:
+            processes.wait_until(
+                lambda: not any(one.get("times") for one in site.rack.faults(node)), 60, "its task waits"
+            )
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(dice.uniform(0, 3))
+        assert process.poll() is None
+        kill(process.pid)
+        process.communicate()
+        if crash:
+            site.run(node, ["python3", "-c", KILL_ON_NODE])
+        print(number, site.converge("-e", variables, playbook=playbook).output)
+        assert site.everything() == before, number
+        assert json.loads(site.run(node, ["cat", JOURNAL]))["restores"] == {}
+    assert site.checksums() == site.sums
+
+
+def test_whole_site_on_new_machines(site):
+    guests, key = site.guests(), site.rack.directory / "backup.key"
+    site.rack.replace(*NODES)
+    # the rack would give the first node its two VMs again
+    site.run("pve1", ["rm", "/etc/pve-standin-guests.json"])
+    assert site.run("pve1", ["ls", "/var/lib/lxc"]) == ""
+
+    right = key.read_text()
+    key.unlink()
+    assert "does not exist, and a new key could read no backup" in site.refused({})
+    key.write_text(json.dumps({**json.loads(right), "fingerprint": ":".join(["00"] * 32)}))
+    assert "cannot be read: it is encrypted with the key" in site.refused({})
+    key.write_text(right)
+    assert "container 120 dns1 is created empty" in " ".join(site.play(playbook="plan.yml").output.split())
+    assert "restore container 120 dns1: backup of" in site.documented("restore.yml", "--check", without=(" -e",))
+    site.run("pve1", ["test", "!", "-e", "/etc/pve"])
+
+    site.documented("restore.yml", without=(" -e", "--check"))
+    assert {vmid: row["name"] for vmid, row in site.guests().items()} == {
+        vmid: row["name"] for vmid, row in guests.items()
+    }
+    assert site.checksums() == site.sums
+    assert "Nothing was changed" in site.converge().output
