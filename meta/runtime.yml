@@ -125,6 +125,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     datacenter_options:
       action_plugin: baremetal.proxmox.node_module
+    file_backup:
+      action_plugin: baremetal.proxmox.node_module
     firewall_alias:
       action_plugin: baremetal.proxmox.node_module
     firewall_group:

@@ -38,6 +38,13 @@
         name: baremetal.proxmox.pve_guest
         tasks_from: hosts
 
+    - name: Create the accounts of guests on the backup servers
+      baremetal.proxmox.step: {name: file_accounts.accounts, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'file_accounts.accounts') }}"
+      delegate_to: "{{ item }}"
+      become: true
+      run_once: true
+
 - name: Configure the systems of the guests
   hosts: "{{ 'guest_system' if 'guest_system' in groups else 'all:!all' }}"
   become: true

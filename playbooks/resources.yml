@@ -18,7 +18,7 @@
       ansible.builtin.meta: end_play
       when: >-
         not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'resources',
-                   'release', 'node_options', 'firewall')
+                   'release', 'node_options', 'firewall', 'file_backup')
       tags: [always]
 
     - name: Validate the inventory
@@ -145,3 +145,8 @@
         apply: {tags: [firewall]}
       when: lookup('baremetal.proxmox.due', 'firewall.unlisted', 'firewall.options')
       tags: [firewall]
+
+    - name: Schedule file backups
+      baremetal.proxmox.step: {name: file_backup.jobs}
+      when: lookup('baremetal.proxmox.due', 'file_backup')
+      tags: [backup]

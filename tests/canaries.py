@@ -333,6 +333,19 @@ CALLS = [
         where="node",
     ),
     Call(
+        "file_backup",
+        [
+            {
+                "name": "canary",
+                "state": "absent",
+                "secret": canary("filetoken"),
+                "encryption_key": json.dumps({"data": canary("filekey", "")}),
+                "webhook": f"https://hooks.example.org/{canary('filehook', '')}",
+            }
+        ],
+        where="node",
+    ),
+    Call(
         "bmc",
         extra={
             "address": "127.0.0.1:1",

@@ -68,6 +68,11 @@ options:
     type: list
     elements: dict
     default: []
+  file_backups:
+    description: Jobs as in C(pve_backup_files). The guests that they name are among the hosts.
+    type: list
+    elements: dict
+    default: []
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """

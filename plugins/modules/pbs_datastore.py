@@ -51,7 +51,8 @@ options:
       reuse_datastore:
         description:
           - Use the datastore that already exists in O(config[].path), or in the S3 bucket. For S3, the server erases
-            the chunks in O(config[].path).
+            the chunks in O(config[].path). On the server itself, this is the default for a datastore on a disk
+            of M(baremetal.proxmox.pbs_disk), and for S3 with an empty cache.
           - Only used at creation. Requires Proxmox Backup Server 3.3 or later.
         type: bool
       overwrite_in_use:

@@ -12,7 +12,9 @@ version_added: 0.1.0
 description:
   - Creates file systems or ZFS pools on empty disks and mounts them below C(/mnt/datastore).
     M(baremetal.proxmox.pbs_datastore) creates datastores in them.
-  - The module checks all disks before it changes any, and fails if one of them is not empty. It never wipes a disk.
+  - Takes over a local disk or ZFS pool that holds a datastore, as after a reinstallation. To find out, it mounts or imports it
+    read-only for a moment, also in check mode.
+  - The module checks all disks before it changes any, and fails if one of them holds anything else. It never wipes a disk.
   - Replaces disks of ZFS pools that have failed. In O(config), put the new disk in the place of the old one. The module starts
     the resilver and does not wait for it.
   - A disk without partitions, file systems or other signatures counts as empty, even if it has encrypted data without a header.
@@ -71,7 +73,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 changes:
-  description: The file systems that were created, and the disks that were replaced, in this order.
+  description: The file systems that were created, and the disks that were taken over or replaced, in this order.
   returned: success
   type: list
   elements: dict

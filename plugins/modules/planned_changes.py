@@ -34,7 +34,7 @@ options:
             M(baremetal.proxmox.ceph_init), M(baremetal.proxmox.ceph_mgr_module), M(baremetal.proxmox.ceph_osd),
             M(baremetal.proxmox.ceph_rgw), M(baremetal.proxmox.cluster), M(baremetal.proxmox.cluster_links),
             M(baremetal.proxmox.certificate), M(baremetal.proxmox.cluster_gate), M(baremetal.proxmox.guest_system),
-            M(baremetal.proxmox.node_network),
+            M(baremetal.proxmox.file_backup), M(baremetal.proxmox.node_network),
             M(baremetal.proxmox.node_settings), M(baremetal.proxmox.node_storage), M(baremetal.proxmox.pbs_disk),
             M(baremetal.proxmox.storage_shared_lvm) and M(baremetal.proxmox.subscription).
         type: dict
@@ -171,6 +171,7 @@ NODE = {
     "cluster": True,
     "certificate": False,
     "guest_system": True,
+    "file_backup": True,
     "cluster_links": True,
     "ceph_init": True,
     "ceph_mgr_module": False,
@@ -203,6 +204,8 @@ def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, An
         from ..module_utils.resources.certificate import compare as converge
     elif name == "guest_system":
         from ..module_utils.node.guest_system import ARGUMENTS, converge
+    elif name == "file_backup":
+        from ..module_utils.node.file_backup import ARGUMENTS, converge
     elif name == "ceph_init":
         from ..module_utils.ceph.init import ARGUMENTS, converge
     elif name == "ceph_mgr_module":

@@ -42,6 +42,7 @@ OTHERWISE = {
     "subscription": "pve_host_subscription_key",
     "certificate": "pve_certificate_key, with a real one",
     "storage_ceph_conf": "test_modules_of_a_node",
+    "file_backup": "test_modules_of_a_node, and tests/acceptance/test_file_backups.py",
     "guest_snippet": "test_modules_of_a_node",
     "planned_changes": "test_modules_of_a_node",
     "resources": "test_modules_of_a_node, and every run of site.yml",

@@ -32,6 +32,7 @@ HARMLESS = {
 }
 # Modules that can write, with options that only read. The report is a file on the controller.
 QUESTIONS = {"backup_server.mounted", "gateways.monitors", "release.remaining", "templates.converted", "report.files"}
+QUESTIONS |= {"backup_server.copies"}
 
 
 def walk(path, entries=None):

@@ -138,6 +138,8 @@ def _on_disk(one: Mapping[str, Any], action: str) -> Change:
         return Change("extend", f"ZFS pool {one['name']} by a {one['vdev']} of {', '.join(one['devices'])}")
     if "forced" in one:
         return Change("import", f"ZFS pool {one['name']}, even if another host has not exported it")
+    if action == "take over":
+        return Change(action, f"the datastore in {one['path']} with its backups, on {', '.join(one['devices'])}")
     if "class" in one:
         return Change("add", f"{one['class']} device to ZFS pool {one['name']}")
     if "filesystem" in one:

@@ -5,7 +5,7 @@
 """Storage on the disks of a single machine: file systems, ZFS pools and volume groups.
 
 Both products create them (src/api2/node/disks/*.rs, PVE/API2/Disks/*.pm), and refuse disks that are in use. These modules only
-accept disks that are empty in every respect, and check all of them before they change any. They never wipe a disk.
+format disks that are empty in every respect, and check all of them before they change any. They never wipe a disk.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from ..core.changes import refuse
 from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
 from ..node.machine import Machine
-from . import btrfs, luns, zpool, zpool_import
+from . import btrfs, luns, takeover, zpool, zpool_import
 from .file_systems import CONSENTS, DATASTORE_SPEC, MOUNTS, NODE_MOUNTS, STORAGE_SPEC, FileSystem, check, unusable
 
 if TYPE_CHECKING:
@@ -46,10 +46,10 @@ Storages = Mapping[str, Mapping[str, Any]]
 
 @dataclass(frozen=True)
 class Plan:
-    """C(missing) do not exist yet. C(steps) import and change ZFS pools."""
+    """C(missing) do not exist yet. C(steps) import and change ZFS pools, and take over datastores."""
 
     missing: list[FileSystem]
-    steps: list[zpool.AnyStep | zpool_import.Import]
+    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount]
     warnings: list[Finding]
 
 
@@ -57,10 +57,14 @@ def plan(api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Sto
     """C(api) is None before the installation. Raises C(Refused) with every finding."""
     refuse([one.inside("config") for one in check(wanted)])
     existing = _existing(api, wanted)
-    steps: list[zpool.AnyStep | zpool_import.Import] = []
+    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount] = []
     findings: list[Finding] = []
     missing = []
     for one in wanted:
+        if one.name not in existing and takeover.candidate(disks, one):
+            for taken in takeover.plan(disks, one):
+                (findings if isinstance(taken, Finding) else steps).append(taken)
+            continue
         if one.name not in existing and zpool_import.waiting(disks, one):
             for entry in zpool_import.plan(disks, one):
                 (findings if isinstance(entry, Finding) else steps).append(entry)

@@ -18,7 +18,7 @@ from ..core.errors import CliError, NotInstalled, ProxmoxError
 from ..core.findings import Finding, listed
 from ..node.commands import SYSTEMCTL, Command
 from ..node.machine import Machine
-from .file_systems import NODE_MOUNTS, FileSystem, unusable
+from .file_systems import FileSystem, unusable
 
 _WORDS = ("zpool", "import", "-d", "/dev/disk/by-id")
 # Without a pool it only lists them. 1: there is none.
@@ -56,7 +56,7 @@ class Import:
 def waiting(disks: Disks, pool: FileSystem) -> list[Disk]:
     """The listed disks that hold a pool of this name. Only for a pool that the node does not have."""
     found = filter(None, map(disks.find, pool.devices))
-    return [disk for disk in found if pool.kind == "zfs" and pool.mounts == NODE_MOUNTS and pool.on(disk)]
+    return [disk for disk in found if pool.kind == "zfs" and pool.on(disk)]
 
 
 def plan(disks: Disks, pool: FileSystem) -> Iterator[Import | Finding]:

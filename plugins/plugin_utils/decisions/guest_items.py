@@ -30,6 +30,7 @@ def guest_items(
     created: Sequence[int] | None = None,
     ready: Sequence[int | str] = "all",
     firewalls: Sequence[Mapping[str, Any]] = (),
+    file_backups: Sequence[Mapping[str, Any]] = (),
 ) -> dict[str, Any]:
     site = Site(networks or {}, images, defaults or {}, numbers, storages or {}, pairs, addresses)
     found = describe(guests, site)
@@ -37,6 +38,9 @@ def guest_items(
         raise AnsibleFilterError("; ".join(map(str, errors)))
     if state == "deleted":
         found.systems.clear()
+    for system in found.systems:
+        own = [job for job in file_backups if system.name in (job.get("guests") or ())]
+        system.file_backups = [] if system.item.get("template") else [job["name"] for job in own]
     templates = found.templates()
     proven = templates.golden if ready == "all" else set(map(int, ready))
     for vmid in sorted(templates.golden - proven):

@@ -136,7 +136,9 @@ class Described:
 
     def hosts(self, created: Collection[int] | None = None) -> list[Item]:
         """The guests that have something to configure inside them. C(created): the new ones, None for all."""
-        return [one.host(created) for one in self.systems if one.packages or one.pairs or one.locale]
+        return [
+            one.host(created) for one in self.systems if one.packages or one.pairs or one.locale or one.file_backups
+        ]
 
     def templates(self) -> Templates:
         return Templates(self.items, [int(one.item["vmid"]) for one in self.systems if one.template])

@@ -34,6 +34,7 @@ class System:
     locale: str | None = None
     net6: Any = None
     firewall: dict[str, Any] | None = None
+    file_backups: list[str] = field(default_factory=list)
 
     def network(self, version: int) -> Any:
         """Its fixed address of this IP version, with the network."""
@@ -45,6 +46,7 @@ class System:
         if self.implied_timezone and created is not None and int(self.item["vmid"]) not in created:
             values["timezone"] = None
         values |= {"locale": self.locale} if self.locale else {}
+        values |= {"file_backups": self.file_backups} if self.file_backups else {}
         net = self.net or self.net6
         return {"vmid": int(self.item["vmid"]), "address": str(net.ip) if net else self.name, **values}
 

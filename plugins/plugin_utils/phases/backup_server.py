@@ -10,10 +10,11 @@ import re
 from collections.abc import Sequence
 
 from ...module_utils.core.effects import Change
+from ..storage import sync_copies
 from . import debian, resources
-from .context import LAST, SEEN, Data, Host
+from .context import LAST, READ, SEEN, Data, Host
 from .debian import PBS
-from .model import Call, Phase, Unknown, Work
+from .model import Call, Phase, Problem, Unknown, Work
 
 _PACKAGE = "proxmox-backup-server"
 _SERVICES = ("proxmox-backup", "proxmox-backup-proxy")
@@ -159,6 +160,44 @@ def mounts(host: Host) -> Work:
         return (Unknown(f"mount {one['path']}") for one in host.values["pbs_server_mounts"])
     paths = [one["item"] for one in host.result(LAST).get("results", ()) if one["rc"]]
     return (Call({"argv": ["mount", "--mkdir", path]}, [Change("mount", path)]) for path in paths)
+
+
+def _server(host: Host) -> sync_copies.Server:
+    node = host.result(READ).get("node") or host.result(SEEN).get("node") or {}
+    names = [host.name, *map(host.values.get, ("pbs_server_address", "ansible_host")), node.get("fqdn")]
+    return sync_copies.Server(host.name, {*filter(None, names), *node.get("addresses", ())}, host.values)
+
+
+def _copies(host: Host) -> list[sync_copies.Copy]:
+    others = [_server(host.run.host(name)) for name in host.run.servers if name != host.name]
+    return list(sync_copies.copies(_server(host), others))
+
+
+@PHASE.step("ansible.builtin.command", reads=True)
+def copies(host: Host) -> Work:
+    """Whether the source of a sync job is a datastore yet, and whether its target has a finished backup."""
+    calls: dict[str, Call] = {}
+    for one in _copies(host):
+        search = ["-name", ".chunks", "-prune", "-o", "-name", "index.json.blob", "-print", "-quit"]
+        for name, words in (
+            (host.name, [f"{one.source}/.chunks", "-maxdepth", "0"]),
+            (one.keeper, [one.target, *search]),
+        ):
+            key = f"{name} {words[0]}"
+            calls[key] = Call({"argv": ["find", "-H", *words], "expand_argument_vars": False}, item=key)
+    return calls.values()
+
+
+@PHASE.step(reads=True)
+def vanishing(host: Host) -> Work:
+    found = {one["item"] for one in host.result(LAST).get("results", ()) if one.get("stdout")}
+    for one in _copies(host):
+        if f"{one.keeper} {one.target}" in found and f"{host.name} {one.source}/.chunks" not in found:
+            yield Problem(
+                f"{one.owner}: pbs_server_sync_jobs[{one.job}].remove_vanished: the datastore {one.store} on {host.name}"
+                f" would be new and empty, and the job would remove the backups on {one.keeper}. Set it to false, and run"
+                f" backup_server.yml with --limit {one.owner} first. Turn it on again when the backups are copied back."
+            )
 
 
 @PHASE.step("resources", after=["backup_server.mounts"])

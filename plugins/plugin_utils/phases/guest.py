@@ -34,6 +34,7 @@ def _items(host: Host, **more: Any) -> Data:
         **values.pick(guests="pve_guests", networks="pve_networks", numbers="pve_guest_vmid", **names),
         created=made.get("modules", {}).get("vm", {}).get("created", []),
         addresses=host.result(_RESERVED).get("addresses") if "pve_guest_netbox" in values else {},
+        file_backups=values["pve_backup_files"],
         **more,
     )
     return dict(found)

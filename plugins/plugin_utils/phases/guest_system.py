@@ -18,7 +18,7 @@ _FOUND = "__pve_guest_found"
 
 
 def content(system: Data) -> dict[str, object]:
-    return {key: system[key] for key in ("packages", "pairs", "locale") if system.get(key)}
+    return {key: system[key] for key in ("packages", "pairs", "locale", "file_backups") if system.get(key)}
 
 
 def vmids(host: Host) -> list[int]:

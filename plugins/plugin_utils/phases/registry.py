@@ -14,6 +14,7 @@ from . import (
     ceph_upgrade,
     certificate,
     cluster,
+    file_backup,
     firewall,
     gather,
     guest,
@@ -51,10 +52,13 @@ SITE: tuple[Phase, ...] = (
     guest.RELEASE,
     resources.NODE,
     firewall.PHASE,
+    file_backup.NODES,
     ha.FENCING,
     ha.PHASE,
     guest_system.DISCOVERY,
+    file_backup.ACCOUNTS,
     guest_system.PHASE,
+    file_backup.GUESTS,
     guest.TEMPLATES,
 )
 # They are not planned: they only read, or belong to other playbooks

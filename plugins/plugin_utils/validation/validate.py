@@ -23,11 +23,13 @@ from .rules import (
     access,
     addresses,
     backup,
+    backup_s3,
     ceph,
     certificates,
     cluster,
     datacenter,
     disks,
+    file_backups,
     firewall,
     guests,
     install,
@@ -199,8 +201,8 @@ def preflight(inventory: Inventory) -> Iterator[Finding]:
 RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES,
-    *sdn.RULES, *firewall.RULES, *backup.RULES, *certificates.RULES, *values.RULES,
-    preflight,
+    *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
+    *file_backups.RULES, preflight,
 )  # fmt: skip
 
 

@@ -11,3 +11,7 @@
 
 - name: Check that no shared address is on several guests
   baremetal.proxmox.step: {name: guest_system.shared}
+
+- name: Schedule file backups
+  ansible.builtin.include_tasks: file_backups.yml
+  when: lookup('baremetal.proxmox.due', 'guest_files.wanted')

@@ -59,8 +59,8 @@ argument_specs:
         elements: dict
         default: []
         description: >-
-          Empty disks to format and mount below C(/mnt/datastore). A disk that contains data is refused, never wiped. See the
-          module M(baremetal.proxmox.pbs_disk).
+          Disks to mount below C(/mnt/datastore). An empty one is formatted, one with a datastore is taken over, and any other
+          is refused, never wiped. See the module M(baremetal.proxmox.pbs_disk).
         options:
           name:
             type: str

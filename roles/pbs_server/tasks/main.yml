@@ -11,12 +11,28 @@
 - name: Wait for the API port
   baremetal.proxmox.step: {name: backup_server.port}
 
-- name: Format and mount empty disks
+- name: Format empty disks, and take over those with a datastore
   baremetal.proxmox.step: {name: backup_server.disks}
 
 - name: Mount remote file systems
   ansible.builtin.include_tasks: places.yml
   when: lookup('baremetal.proxmox.due', 'backup_server.fstab')
+
+- name: Protect the copies on other backup servers
+  # In check mode, a disk that would be taken over is not mounted
+  when: not ansible_check_mode and lookup('baremetal.proxmox.due', 'backup_server.copies')
+  block:
+    - name: Look for backups at both ends of sync jobs
+      baremetal.proxmox.step: {name: backup_server.copies, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'backup_server.copies') }}"
+      delegate_to: "{{ item.split(' ') | first }}"
+      changed_when: false
+      # 1: the directory does not exist
+      failed_when: __pve_result.rc not in [0, 1]
+      register: __pve_result
+
+    - name: Check that no sync job would remove them
+      baremetal.proxmox.step: {name: backup_server.vanishing}
 
 - name: Configure datastores, jobs, users and permissions
   baremetal.proxmox.step: {name: backup_server.configuration}

@@ -92,6 +92,97 @@ argument_specs:
         description: >-
           How the list is applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
           defaults, V(overridden) also removes items that are not listed.
+      pve_backup_files:
+        type: list
+        elements: dict
+        default: []
+        description: Scheduled backups of files, of the nodes or inside guests. Each job needs C(storage), C(nfs) or C(mount).
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the job. Its units are called C(baremetal-file-backup-NAME).
+          state:
+            type: str
+            choices: [present, absent]
+            default: present
+            description: V(absent) removes the timer and the secrets of the job, and keeps its backups.
+          guests:
+            type: list
+            elements: str
+            description: Names of guests in C(pve_guests) that run the job. Without them, nodes run it.
+          nodes:
+            type: list
+            elements: str
+            description: Nodes that run the job. Defaults to all nodes.
+          paths:
+            type: list
+            elements: str
+            default: []
+            description: Directories to back up, with tar also files. File systems that are mounted below them are left out.
+          node_configuration:
+            type: bool
+            default: false
+            description: Back up C(/etc), C(/etc/pve) and a consistent copy of the database of pmxcfs.
+          before:
+            type: list
+            elements: str
+            default: []
+            description: >-
+              Command to run first, such as a database dump, as a list of arguments. If it fails, the backup fails.
+          schedule:
+            type: str
+            default: daily
+            description: Calendar event of systemd, such as V(daily) or V(Sun 03:00).
+          storage:
+            type: str
+            description: Storage of C(pve_backup_storages) to back up to. A guest gets a token and a namespace of its own.
+          encryption_key:
+            type: raw
+            no_log: true
+            description: >-
+              Text of a key file without a passphrase, for backups of a guest to a backup server. Never the cluster's key.
+          nfs:
+            type: str
+            description: NFS share for tar archives, as C(SERVER:/EXPORT). It is only mounted while the job runs.
+          mount:
+            type: str
+            description: Mount point of a share or disk for tar archives. The job fails if nothing is mounted there.
+          directory:
+            type: str
+            description: >-
+              Directory in the share, in which the archives are below C(CLUSTER/HOST). Defaults to C(file-backups).
+          keep:
+            type: int
+            description: Number of tar archives to keep. Required with C(nfs) and C(mount).
+          encrypt_to:
+            type: list
+            elements: str
+            default: []
+            description: Public keys of age or SSH for which tar archives are encrypted.
+          unencrypted:
+            type: bool
+            default: false
+            description: Allow C(node_configuration) without encryption, although it contains keys and passwords.
+          notify:
+            type: str
+            choices: [failure, always]
+            default: failure
+            description: >-
+              When to notify. Nodes use the notification system of Proxmox VE, in addition to C(webhook) and C(mail).
+          webhook:
+            type: str
+            no_log: true
+            description: URL to which notifications are posted as JSON.
+          mail:
+            type: list
+            elements: str
+            default: []
+            description: Recipients of notifications. Requires C(/usr/sbin/sendmail).
+      pve_backup_client_url:
+        type: str
+        default: http://download.proxmox.com/debian/pbs-client
+        description: Repository from which guests install C(proxmox-backup-client) for C(pve_backup_files).
       pve_backup_window:
         type: dict
         default: {}

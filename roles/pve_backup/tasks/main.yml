@@ -10,3 +10,6 @@
 - name: Configure backup jobs
   baremetal.proxmox.step: {name: resources.cluster, only: [backup]}
   run_once: true
+
+- name: Schedule file backups
+  baremetal.proxmox.step: {name: file_backup.jobs}

@@ -19,6 +19,7 @@ from ...core.errors import ApiError
 from ...core.findings import Finding, Invalid, expected, listed
 from ...core.kinds import BOOL, CALENDAR, PATH, Kind, one_of, properties, read_bool, within
 from ...core.resource import Field, Item, Reference, Resource
+from ..file_systems import MOUNTS
 from .common import COMMENT, ID, NAMESPACE, USERID, BackupServerResource, too_new
 from .settings import S3Endpoint
 
@@ -83,6 +84,33 @@ def _on_s3(item: Mapping[str, Any]) -> bool:
     return (item.get("backend") or {}).get("type") == "s3"
 
 
+def _on_own_disk(api: Any, path: str) -> bool:
+    """Whether no other server can be using the directory, as one could on NFS."""
+    disks = "/nodes/{node}/disks"
+    places = [row["path"] for row in api.get(f"{disks}/directory") if row.get("filesystem") in ("ext4", "xfs")]
+    if path.startswith(f"{MOUNTS}/") and not any(f"{path}/".startswith(f"{place}/") for place in places):
+        places = [f"{MOUNTS}/{row['name']}" for row in api.get(f"{disks}/zfs")]
+    return any(os.path.ismount(place) and _mount_point(path) == place for place in places)
+
+
+def _mount_point(path: str) -> str:
+    """That of its disk below /mnt/datastore."""
+    return "/".join(os.path.realpath(path).split("/")[: MOUNTS.count("/") + 2])
+
+
+def _reused(api: Any, path: str, *, s3: bool) -> bool:
+    """Whether a new datastore has to start with the backups that it finds. From another machine, that cannot be told.
+
+    Without a refresh, the server would not know the backups in a bucket, and garbage collection would remove their chunks. The
+    refresh replaces directories of the cache, so that has to be empty.
+    """
+    if api.host or api.client.version < (3, 3):
+        return False
+    if s3:
+        return not os.path.isdir(path) or set(os.listdir(path)) <= {"lost+found"}
+    return os.path.isdir(f"{path}/.chunks") and _on_own_disk(api, path)
+
+
 class Datastore(BackupServerResource):
     name = "datastore"
     plural = "datastores"
@@ -135,7 +163,8 @@ class Datastore(BackupServerResource):
         Field(
             "reuse-datastore",
             "Use the datastore that already exists in O(config[].path), or in the S3 bucket. For S3, the server erases the"
-            " chunks in O(config[].path).",
+            " chunks in O(config[].path). On the server itself, this is the default for a datastore on a disk of"
+            " M(baremetal.proxmox.pbs_disk), and for S3 with an empty cache.",
             BOOL,
             fixed=True,
             transient=True,
@@ -228,6 +257,11 @@ class Datastore(BackupServerResource):
             if change.action == "delete" and any(api.get(f"/admin/datastore/{change.key}/active-operations").values()):
                 yield change.finding("", "cannot be removed while it is in use", "Wait until its tasks have ended")
 
+    def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        if "reuse-datastore" not in form and _reused(api, form["path"], s3=_on_s3(change.to_set)):
+            form = {**form, "reuse-datastore": BOOL.write(True)}
+        super().create(api, change, form)
+
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
         if change.action == "update" and "maintenance-mode" in change.to_set:
@@ -238,6 +272,8 @@ class Datastore(BackupServerResource):
             return f"{_EMPTY_CACHE}."
         if "already contains datastore in use" in reason:
             return "If that server is gone for good, set reuse_datastore: true and overwrite_in_use: true."
+        if "failed to access bucket" in reason:
+            return "The bucket has to exist. Check port, path_style, fingerprint and keys of the endpoint, which needs HTTPS."
         if "currently in use" in reason:
             return f"{_HALF_REMOVED}."
         if "permissions or owner not correct" in reason:

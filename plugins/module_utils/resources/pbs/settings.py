@@ -126,6 +126,7 @@ class S3Endpoint(BackupServerResource):
     config:
       - id: cloud
         endpoint: s3.example.org
+        path_style: true
         region: eu-1
         access_key: "{{ vault_s3_access_key }}"
         secret_key: "{{ vault_s3_secret_key }}"

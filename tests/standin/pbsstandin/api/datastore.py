@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import shutil
+import socket
 import uuid
 from pathlib import PurePosixPath
 from typing import Any
@@ -11,6 +12,7 @@ from typing import Any
 from pvestandin import paths
 
 from .. import acl, files, formats, jobs, kinds, stores, tasks
+from ..bucket import MARKER, Bucket
 from ..errors import bad_parameter, not_found, refused
 from ..prune import KEEP_OPTIONS
 from ..table import Context, endpoint
@@ -37,17 +39,23 @@ def list_datastores(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]
 def create_datastore(ctx: Context, params: dict[str, Any]) -> str:
     """The work is a task's; a prune schedule given here becomes a prune job."""
     data = dict(params)
-    reuse, _unused = data.pop("reuse-datastore", False), data.pop("overwrite-in-use", None)
+    reuse, overwrite = data.pop("reuse-datastore", False), data.pop("overwrite-in-use", False)
     name, path = data["name"], data["path"]
     known = kinds.DATASTORE.read()
     DATASTORE.check_new(known, name)
     _check_place(known.all("datastore"), path)
-    _check_backend(data)
+    bucket = Bucket.of(name, data)
+    if bucket:
+        bucket.ask("failed to access bucket", "HEAD")
     prune = {key: data.pop(key) for key in ("prune-schedule", *KEEP_OPTIONS) if key in data}
 
     def work(worker: tasks.Worker) -> None:
-        cache = formats.property_string("backend", data.get("backend", "")).get("type") == "s3"
-        stores.create(name, path, reuse=reuse, cache=cache)
+        if bucket:
+            _claim(bucket, overwrite=overwrite)
+        stores.create(name, path, reuse=reuse, cache=bucket is not None)
+        if bucket:
+            marker = json.dumps({"hostname": socket.gethostname().partition(".")[0]}).encode()
+            bucket.ask("failed to upload in-use marker for datastore", "PUT", MARKER, marker)
         for percent in range(1, 0 if reuse else 100):
             worker.log(f"Chunkstore create: {percent}%")
         DATASTORE.create(ctx, data)
@@ -71,14 +79,10 @@ def _check_place(known: dict[str, dict[str, Any]], path: str) -> None:
             raise bad_parameter("path", f"nested datastores not allowed: '{name}' already in '{other}'")
 
 
-def _check_backend(data: dict[str, Any]) -> None:
-    backend = formats.property_string("backend", data.get("backend", ""))
-    if backend.get("type") != "s3":
-        return
-    for key in ("client", "bucket"):
-        if key not in backend:
-            raise refused(f"missing {key} for s3 backend")
-    kinds.S3.read().get("s3-endpoint", backend["client"])
+def _claim(bucket: Bucket, *, overwrite: bool) -> None:
+    marker = None if overwrite else bucket.ask("failed to get in-use marker from bucket", "GET", MARKER)
+    if marker is not None:
+        raise refused(f"Bucket already contains datastore in use by host {json.loads(marker)['hostname']}")
 
 
 @endpoint("GET", _NAME)
@@ -157,6 +161,8 @@ def _destroy(ctx: Context, name: str, worker: tasks.Worker, *, data: bool) -> No
                 shutil.rmtree(base / entry)
         for entry in (".gc-status", ".lock"):
             (base / entry).unlink(missing_ok=True)
+    if bucket := Bucket.of(name, config):
+        bucket.ask("failed to delete in-use marker", "DELETE", MARKER)
     worker.log("Removing datastore from config...")
     DATASTORE.delete(ctx, name)
     if data:

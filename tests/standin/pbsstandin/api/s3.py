@@ -1,4 +1,4 @@
-"""S3 endpoints, since 4 (s3.cfg). The secret key is in no answer. No bucket is ever asked."""
+"""S3 endpoints, since 4 (s3.cfg). The secret key is in no answer."""
 
 from __future__ import annotations
 

@@ -31,6 +31,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     test_ceph_osd_removal,
     test_ceph_rgw,
     test_cluster_qdevice,
+    test_file_backup,
     test_guest_migrate,
     test_guest_snapshot,
     test_node_remove,
@@ -252,9 +253,20 @@ def test_names_of_node_network():
     for_malformed("vmbr0", attempt)
 
 
+def test_names_of_file_backup(tmp_path):
+    host = test_file_backup.Host(tmp_path)
+
+    def attempt(name):
+        with pytest.raises(InputError):
+            host.converge({"name": name, "state": "absent"})
+
+    for_malformed("wiki", attempt)
+    assert (host.asked, list(tmp_path.iterdir())) == ([], [])
+
+
 ABOVE = {"node_remove", "guest_migrate", "guest_rollback", "ceph_mon", "ceph_mgr", "ceph_mds", "ceph_rgw", "ceph_osd"}
 ABOVE |= {"node_storage", "pbs_disk", "cluster_qdevice", "cluster", "node_settings", "packages", "apt_repositories"}
-ABOVE |= {"node_network", "install_answer"}
+ABOVE |= {"node_network", "install_answer", "file_backup"}
 # They take no names, or only compare them with what exists
 WITHOUT_NAMES = {"node_maintenance", "ceph_mgr_module", "certificate", "guest_address"}
 

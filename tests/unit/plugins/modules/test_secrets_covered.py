@@ -31,6 +31,7 @@ NO_SECRETS = {
     "container config.ssh_public_keys": "public keys",
     "datacenter_options config.keyboard": "a layout",
     "datacenter_options config.webauthn": "the names under which browsers know this cluster",
+    "file_backup client_source.keyring_url": "where a public key is",
     "notification_target config.author": "a name",
     "pbs_remote config.auth_id": "a user or token by name",
     "pbs_s3_endpoint config.access_key": "names the account; Proxmox shows it in its lists",

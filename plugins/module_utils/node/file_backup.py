@@ -1,0 +1,222 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(file_backup): a systemd timer for each job. Units contain only its name and schedule, and no path."""
+
+from __future__ import annotations
+
+import importlib
+import json
+import shutil
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, Any, cast
+
+from ..core.changes import refuse
+from ..core.effects import Declared
+from ..core.findings import Finding
+from . import file_backup_runner as runner
+from . import repositories
+from .commands import ENVIRONMENT, SYSTEMCTL, Command
+from .configuration import HEADER
+from .file_backup_jobs import JOB, check, key_text
+from .files import write
+from .machine import Machine, require_root
+from .packages import ensure
+
+if TYPE_CHECKING:
+    from ..core.options import Options
+
+ARGUMENTS: dict[str, Any] = {
+    "config": {"type": "list", "elements": "dict", "required": True, "options": JOB},
+    "client_source": {"type": "dict", "options": repositories.CONFIG_SPEC},
+}
+PROGRAM = "/usr/local/sbin/baremetal-file-backup"
+UNITS = "/etc/systemd/system"
+TEMPLATES = "/usr/share/pve-manager/templates/default"
+CALENDAR = Command(("systemd-analyze", "calendar"), ("event",), ok=(0, 1))
+STATE = Command(("systemctl", "show", "--property=ActiveState,UnitFileState,NeedDaemonReload"), ("unit",))
+_RUNNING = {"ActiveState=active", "UnitFileState=enabled", "NeedDaemonReload=no"}
+# A comparison does not know them, so an omitted one is kept
+_KEPT = ("secret", "fingerprint")
+_HIDDEN = (*_KEPT, "webhook", "encryption_key", "state")
+_SERVICE = """
+[Unit]
+Description=File backup {name}
+Wants=network-online.target
+After=network-online.target remote-fs.target pve-cluster.service
+
+[Service]
+Type=oneshot
+Environment=HOME=/root
+ExecStart={program} run {name}
+ExecStopPost={program} notify {name}
+TimeoutStartSec=12h
+TimeoutStopSec=3min
+Nice=10
+"""
+_TIMER = """
+[Unit]
+Description=File backup {name}
+
+[Timer]
+OnCalendar={schedule}
+Persistent=true
+
+[Install]
+WantedBy=timers.target
+"""
+# pve-docs, notifications.adoc
+_TEMPLATES = {"subject.txt": "{{title}}\n", "body.txt": "{{text}}\n", "body.html": "<pre>{{text}}</pre>\n"}
+
+# Text and mode by path, None for a file that must not exist
+Files = Mapping[str, "tuple[str, int] | None"]
+
+
+@dataclass(frozen=True)
+class Plan:
+    """C(files): only those that differ."""
+
+    timer: str
+    files: Files
+    change: Declared
+
+
+def converge(module: Options, machine: Machine | None = None) -> dict[str, Any]:
+    if machine is None:
+        require_root()
+    machine, config = machine or Machine(), module.params["config"]
+    refuse([one.inside("config") for one in check(config)])
+    jobs = [job for job in config if job["state"] == "present"]
+    problems = (one.inside(f"[{job['name']}]") for job in jobs for one in _problems(machine, job, module))
+    refuse([one.inside("config") for one in problems])
+    plans = [plan for job in config if (plan := _plan(machine, job))]
+    installed = _install(machine, jobs, module)
+    if not module.check_mode:
+        for plan in plans:
+            _apply(machine, plan)
+    changes = [*({"action": "install", "item": name} for name in installed), *(plan.change for plan in plans)]
+    before, after = ({plan.change["item"]: (plan.change.sides or ({}, {}))[side] for plan in plans} for side in (0, 1))
+    return {"changed": bool(changes), "changes": changes, "diff": {"before": before, "after": after}}
+
+
+def _has(machine: Machine, program: str) -> bool:
+    folders = ":".join(str(machine.path(folder)) for folder in ENVIRONMENT["PATH"].split(":"))
+    return shutil.which(program, path=folders) is not None
+
+
+def _problems(machine: Machine, job: Mapping[str, Any], module: Options) -> Iterator[Finding]:
+    """Check mode may come before the steps that install Proxmox VE and create the token."""
+    event = machine.cli.run(CALENDAR, event=job["schedule"])
+    if event.rc or "never" in event.stdout:
+        yield Finding(
+            "schedule", f"'{job['schedule']}' is not a future calendar event of systemd", "See systemd.time(7)"
+        )
+    if job["repository"] and not module.params["client_source"] and not _has(machine, "proxmox-backup-client"):
+        yield Finding("repository", "proxmox-backup-client is not installed", "Install it, or set client_source")
+    if module.check_mode:
+        return
+    for option in ("storage", "node_configuration"):
+        if job[option] and not machine.has_proxmox:
+            yield Finding(option, "only valid on a Proxmox VE node")
+    if job["repository"] and not _secrets(machine, job).get("secret"):
+        yield Finding("secret", "required with repository")
+    if job["mail"] and not machine.path(runner.SENDMAIL).exists():
+        yield Finding("mail", f"there is no {runner.SENDMAIL}", "Install a mail transfer agent, or use webhook")
+
+
+def _install(machine: Machine, jobs: list[Mapping[str, Any]], module: Options) -> list[str]:
+    needs = {"nfs": ("mount.nfs", "nfs-common"), "encrypt_to": ("age", "age")}
+    needs["repository"] = ("proxmox-backup-client", "proxmox-backup-client-static")
+    missing = {
+        option: package
+        for option, (program, package) in needs.items()
+        if any(job[option] for job in jobs) and not _has(machine, program)
+    }
+    if missing and not module.check_mode:
+        if "repository" in missing:
+            params = {"config": [module.params["client_source"]], "disable": [], "debian": [], "debian_release": None}
+            repositories.converge(cast("Options", SimpleNamespace(params=params, check_mode=False)))
+        ensure(machine, {"name": list(missing.values()), "update": True}, check=False)
+    return list(missing.values())
+
+
+def _stored(machine: Machine, name: str, kind: str) -> dict[str, Any]:
+    try:
+        return dict(json.loads(machine.read(f"{runner.JOBS}/{name}.{kind}") or "{}"))
+    except ValueError:
+        return {}
+
+
+def _secrets(machine: Machine, job: Mapping[str, Any]) -> dict[str, str]:
+    stored = _stored(machine, job["name"], "secrets")
+    found = {name: stored.get(name) if job[name] is None else job[name] for name in _KEPT if job["repository"]}
+    return {name: value for name, value in {**found, "webhook": job["webhook"]}.items() if value}
+
+
+def _files(machine: Machine, job: Mapping[str, Any], settings: Mapping[str, Any]) -> Files:
+    """The timer is last, so that it never starts a job that is half written."""
+    name, key = job["name"], job["encryption_key"] and key_text(job["encryption_key"])
+    unit, base = f"{UNITS}/baremetal-file-backup-{name}", f"{runner.JOBS}/{name}"
+    own = {
+        f"{base}.json": (json.dumps(settings, indent=2, sort_keys=True), 0o600),
+        f"{base}.secrets": (json.dumps(_secrets(machine, job), sort_keys=True), 0o600),
+        f"{base}.key": (key, 0o600) if key else None,
+        f"{unit}.service": (HEADER + _SERVICE.format(name=name, program=PROGRAM), 0o644),
+        f"{unit}.timer": (HEADER + _TIMER.format(name=name, schedule=job["schedule"]), 0o644),
+    }
+    if job["state"] == "absent":
+        return dict.fromkeys(reversed(own))
+    templates = {f"{TEMPLATES}/file-backup-{part}.hbs": (text, 0o644) for part, text in _TEMPLATES.items()}
+    return {
+        PROGRAM: (f"#!/usr/bin/python3 -I\n{_source()}", 0o755),
+        **(templates if machine.has_proxmox else {}),
+        **own,
+    }
+
+
+def _source() -> str:
+    """It may be in Ansible's archive of the module."""
+    spec: Any = importlib.import_module(runner.__name__).__spec__
+    return str(spec.loader.get_source(runner.__name__))
+
+
+def _found(machine: Machine, path: str) -> tuple[str, int] | None:
+    text = machine.read(path)
+    return None if text is None else (text, machine.path(path).stat().st_mode & 0o777)
+
+
+def _plan(machine: Machine, job: Mapping[str, Any]) -> Plan | None:
+    name, absent = job["name"], job["state"] == "absent"
+    timer = f"baremetal-file-backup-{name}.timer"
+    settings = {option: job[option] for option in JOB if option not in _HIDDEN} | {"proxmox": machine.has_proxmox}
+    if job["nfs"] or job["mount"]:
+        settings["directory"] = job["directory"] or f"file-backups/{machine.hostname}"
+    files = {path: one for path, one in _files(machine, job, settings).items() if _found(machine, path) != one}
+    if not files and (absent or set(machine.cli.run(STATE, unit=timer).stdout.split()) >= _RUNNING):
+        return None
+    stored = _stored(machine, name, "json")
+    old, new = (
+        {option: value for option, value in side.items() if value and option not in ("name", "proxmox")}
+        for side in (stored, {} if absent else settings)
+    )
+    action = "delete" if absent else "update" if stored else "create"
+    return Plan(timer, files, Declared({"action": action, "item": name}, sides=(old, new)))
+
+
+def _apply(machine: Machine, plan: Plan) -> None:
+    absent = plan.change["action"] == "delete"
+    if absent and f"{UNITS}/{plan.timer}" in plan.files:
+        machine.cli.run(SYSTEMCTL, verb="disable", units=["--now", plan.timer])
+    machine.path(runner.JOBS).mkdir(mode=0o700, parents=True, exist_ok=True)
+    for path, wanted in plan.files.items():
+        if wanted is None:
+            machine.path(path).unlink()
+        else:
+            machine.path(path).parent.mkdir(parents=True, exist_ok=True)
+            write(machine.path(path), *wanted)
+    machine.cli.run(SYSTEMCTL, verb="daemon-reload")
+    if not absent:
+        machine.cli.run(SYSTEMCTL, verb="enable", units=["--now", plan.timer])

@@ -1,0 +1,171 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: file_backup
+short_description: Schedule backups of files
+version_added: 0.1.0
+description:
+  - Sets up systemd timers that back up files to Proxmox Backup Server, or with tar to a share. Jobs that are not listed are kept.
+  - Runs on a node or in a guest, with Debian or Ubuntu. It installs what the jobs need.
+  - Each job needs one of O(config[].storage), O(config[].repository), O(config[].nfs) and O(config[].mount).
+options:
+  config:
+    description: List of jobs.
+    type: list
+    elements: dict
+    required: true
+    suboptions:
+      name:
+        description: Name of the job. Its units are called C(baremetal-file-backup-NAME).
+        type: str
+        required: true
+      state:
+        description: V(absent) removes the timer and the secrets of the job, and keeps its backups.
+        type: str
+        choices: [present, absent]
+        default: present
+      paths:
+        description: Directories to back up, with tar also files. File systems that are mounted below them are left out.
+        type: list
+        elements: str
+        default: []
+      node_configuration:
+        description: Back up C(/etc), C(/etc/pve) and a consistent copy of the database of pmxcfs.
+        type: bool
+        default: false
+      before:
+        description: >-
+          Command to run first, such as a database dump, as a list of arguments. If it fails, the backup fails.
+        type: list
+        elements: str
+        default: []
+      schedule:
+        description: Calendar event of systemd, such as V(daily) or V(Sun 03:00).
+        type: str
+        default: daily
+      storage:
+        description: Storage of this node on a backup server. The job uses its token and encryption key.
+        type: str
+      repository:
+        description: Backup server to back up to, as C(USER@REALM!TOKEN@SERVER:DATASTORE).
+        type: str
+      namespace:
+        description: Namespace in O(config[].repository).
+        type: str
+      fingerprint:
+        description: >-
+          Fingerprint of the certificate of O(config[].repository). If omitted, the stored one is kept. An empty one
+          removes it.
+        type: str
+      secret:
+        description: Secret of the token in O(config[].repository). If omitted, the stored one is kept.
+        type: str
+      encryption_key:
+        description: >-
+          Text of a key file without a passphrase, for O(config[].repository). Older backups need the key that they were
+          made with.
+        type: raw
+      nfs:
+        description: NFS share for tar archives, as C(SERVER:/EXPORT). It is only mounted while the job runs.
+        type: str
+      mount:
+        description: Mount point of a share or disk for tar archives. The job fails if nothing is mounted there.
+        type: str
+      directory:
+        description: Directory for the archives, relative to the share. Defaults to C(file-backups/HOSTNAME).
+        type: str
+      keep:
+        description: Number of tar archives to keep. Required with C(nfs) and C(mount).
+        type: int
+      encrypt_to:
+        description: Public keys of age or SSH for which tar archives are encrypted.
+        type: list
+        elements: str
+        default: []
+      unencrypted:
+        description: Allow C(node_configuration) without encryption, although it contains keys and passwords.
+        type: bool
+        default: false
+      notify:
+        description: >-
+          When to notify. Nodes use the notification system of Proxmox VE, in addition to C(webhook) and C(mail).
+        type: str
+        choices: [failure, always]
+        default: failure
+      webhook:
+        description: URL to which notifications are posted as JSON.
+        type: str
+      mail:
+        description: Recipients of notifications. Requires C(/usr/sbin/sendmail).
+        type: list
+        elements: str
+        default: []
+  client_source:
+    description: APT source of C(proxmox-backup-client-static). It is only added if a job needs the client and it is missing.
+    type: dict
+    suboptions:
+      name:
+        description: Name of the file in C(/etc/apt/sources.list.d), without the extension.
+        type: str
+        required: true
+      uri:
+        description: URL of the repository.
+        type: str
+        required: true
+      suite:
+        description: Suite, such as V(trixie).
+        type: str
+        required: true
+      components:
+        description: Components, such as V(main).
+        type: list
+        elements: str
+        required: true
+      signed_by:
+        description: Path of the keyring.
+        type: path
+        required: true
+      keyring_url:
+        description: URL from which the keyring is downloaded.
+        type: str
+      checksum:
+        description: Checksum of the keyring, such as C(sha256:…).
+        type: str
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+author:
+  - The baremetal.proxmox authors (@baremetal-proxmox)
+"""
+
+EXAMPLES = r"""
+- name: Back up the data of an application to a NAS
+  baremetal.proxmox.file_backup:
+    config:
+      - {name: wiki, paths: [/srv/wiki], schedule: '02:30', nfs: 'nas.example.org:/backup/wiki', keep: 14, mail: [root]}
+"""
+
+RETURN = r"""
+changes:
+  description: The packages that were installed, and the jobs that were created, updated or deleted.
+  returned: success
+  type: list
+  elements: dict
+  sample: [{action: create, item: wiki}]
+"""
+
+from ..module_utils.core import errors
+from ..module_utils.core.masking import Module
+from ..module_utils.node.file_backup import ARGUMENTS, converge
+
+
+def main() -> None:
+    errors.run(Module(argument_spec=ARGUMENTS, supports_check_mode=True, no_log=True), converge)
+
+
+if __name__ == "__main__":
+    main()

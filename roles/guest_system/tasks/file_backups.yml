@@ -1,0 +1,16 @@
+---
+- name: Gather the fingerprints of the backup servers
+  baremetal.proxmox.step: {name: guest_files.servers, item: "{{ item }}"}
+  loop: "{{ query('baremetal.proxmox.decided', 'guest_files.servers') }}"
+  delegate_to: "{{ item }}"
+  register: __pve_backup_servers
+
+- name: Read the tokens of this guest
+  baremetal.proxmox.step: {name: guest_files.tokens, item: "{{ item }}"}
+  loop: "{{ query('baremetal.proxmox.decided', 'guest_files.tokens') }}"
+  delegate_to: "{{ item.split(' ') | first }}"
+  register: __pve_result
+  no_log: true
+
+- name: Configure the timers
+  baremetal.proxmox.step: {name: guest_files.timers}

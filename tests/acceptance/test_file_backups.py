@@ -1,0 +1,92 @@
+"""File backups of a node that restore the same bytes, and a reinstalled backup server that takes over its disk."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from rack.rack import Rack
+from rack.spec import load_spec
+from site_under_test import ROOT, Site
+
+DATA = '/srv/a b/"100%" $HOME\'s'
+JOBS = [
+    {"name": "data", "paths": [DATA], "mount": "/mnt/nas", "keep": 2},
+    {"name": "node", "node_configuration": True, "storage": "pbs", "schedule": "Sun 03:00"},
+]
+FILES = ("-e", json.dumps({"pve_backup_files": JOBS}))
+STORE = "/mnt/datastore/store1"
+TOOL = "/usr/local/sbin/baremetal-file-backup"
+
+
+@pytest.fixture(scope="module", name="site")
+def fixture_site() -> Iterator[Site]:
+    spec = load_spec(ROOT / "tests/rack/specs/backup.yml", "files", os.environ.get("RACK_RELEASE", "trixie"))
+    with Rack.running(spec) as rack:
+        site = Site(rack)
+        site.converge(*FILES, "--tags", "host,cluster,backup_server,backup")
+        yield site
+
+
+def start(site: Site, job: str) -> int:
+    return site.rack.exec("pve1", ["systemctl", "start", f"baremetal-file-backup-{job}.service"]).returncode
+
+
+def test_service_writes_an_archive_with_the_same_bytes(site: Site):
+    site.run("pve1", ["sh", "-c", 'mkdir -p "$1" /mnt/nas && head -c 1M /dev/urandom > "$1/file"', "sh", DATA])
+    assert "baremetal-file-backup-data.timer" in site.run("pve1", ["systemctl", "list-timers"])
+    assert start(site, "data") != 0
+    assert site.run("pve1", ["ls", "-A", "/mnt/nas"]) == ""
+    site.run("pve1", ["mount", "-t", "tmpfs", "nas", "/mnt/nas"])
+    # the stand-in has no Perl modules to notify with, which only a failure does
+    assert start(site, "data") == 0
+    (archive,) = site.run("pve1", [TOOL, "list", "data"]).splitlines()
+    site.run("pve1", ["tar", "--extract", "--file", archive, "--directory", "/var/tmp"])
+    site.run("pve1", ["cmp", f"{DATA}/file", f"/var/tmp{DATA}/file"])
+    assert set(site.converge(*FILES, playbook="backup.yml").changed.values()) == {0}
+
+
+def test_guest_gets_a_token_of_its_own(site: Site):
+    jobs = [{"name": "wiki", "guests": ["wiki"], "paths": ["/srv"], "storage": "pbs", "mail": ["root"]}]
+    guests = [{"name": "wiki", "vmid": 120, "kind": "container", "image": "local:vztmpl/debian.tar.zst"}]
+    arguments = ("-e", json.dumps({"pve_backup_files": jobs, "pve_guests": guests}))
+    assert site.converge(*arguments, playbook="guest_system.yml").changed["pve1"] == 1
+    lines = [line for line in site.run("pbs1", ["cat", "/etc/proxmox-backup/acl.cfg"]).split() if "wiki-120" in line]
+    assert [line.split(":")[2::2] for line in lines] == [["/datastore/store1/files/files/wiki-120", "DatastoreBackup"]]
+    assert site.converge(*arguments, playbook="guest_system.yml").changed["pve1"] == 0
+
+
+def reinstall(rack: Rack, name: str, aside: Path) -> None:
+    """A bare machine with the contents of the old data disk."""
+    rack.exec(name, ["umount", STORE], check=True)
+    device = rack.exec(name, ["readlink", "-f", "/dev/sdb"], capture_output=True, text=True, check=True).stdout.strip()
+    with (aside / "disk.gz").open("wb") as image:
+        rack.exec(name, ["sh", "-c", f"gzip -1 < {device}"], stdout=image, check=True)
+    rack.replace(name)
+    with (aside / "disk.gz").open("rb") as image:
+        rack.exec(
+            name,
+            ["sh", "-c", f"gunzip | dd of={device} bs=1M conv=sparse,fsync iflag=fullblock"],
+            stdin=image,
+            check=True,
+        )
+
+
+def test_reinstalled_server_takes_over_its_disk(site: Site, tmp_path: Path):
+    assert start(site, "node") == 0, site.run("pve1", ["journalctl", "-u", "baremetal-file-backup-node"])
+    (snapshot,) = site.run("pbs1", ["sh", "-c", f"cd {STORE}/ns/files && ls -d host/pve1-node/2*"]).split()
+    before = site.run("pve1", ["cat", "/etc/pve/storage.cfg"])
+    reinstall(site.rack, "pbs1", tmp_path)
+    assert "take over" in site.converge("--check", "--diff", playbook="backup_server.yml").output
+    site.run("pbs1", ["test", "!", "-e", STORE])
+    site.converge(*FILES, "--tags", "backup_server,backup")
+    assert site.run("pve1", ["cat", "/etc/pve/storage.cfg"]) != before
+    site.run("pve1", [TOOL, "restore", "node", snapshot, "etc-pve.pxar", "/var/tmp/pve"])
+    assert site.run("pve1", ["cat", "/var/tmp/pve/storage.cfg"]) == before
+    # the new token owns the old group
+    assert start(site, "node") == 0
+    site.rack.reboot("pbs1")
+    assert set(site.converge(*FILES, "--tags", "backup_server,backup").changed.values()) == {0}

@@ -1,0 +1,118 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Datastores that start with existing backups: on a disk of the server, and in a bucket that checks signatures with botocore."""
+
+import http.server
+import os
+import ssl
+import threading
+from types import SimpleNamespace
+
+import pytest
+import selfsigned
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.certificates import fingerprint
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs import datastores
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.settings import S3Endpoint
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
+
+COLD = {"name": "cold", "path": "/srv/cold", "backend": {"type": "s3", "client": "ceph", "bucket": "backup"}}
+
+
+@pytest.mark.parametrize(
+    ("kind", "mounted", "remote", "reused"),
+    [
+        ("ext4", True, None, True),
+        ("zfs", True, None, True),
+        ("nfs", True, None, False),
+        ("xfs", False, None, False),
+        ("ext4", True, "pbs1", False),
+    ],
+)
+def test_only_a_datastore_on_an_own_disk_is_reused(monkeypatch, kind, mounted, remote, reused):
+    rows = {"directory": [{"path": "/mnt/datastore/a", "filesystem": kind}], "zfs": [{"name": "a"}] * (kind == "zfs")}
+    api = SimpleNamespace(
+        host=remote, client=SimpleNamespace(version=(4, 2)), get=lambda path: rows[path.split("/")[-1]]
+    )
+    monkeypatch.setattr(os.path, "isdir", {"/mnt/datastore/a/s/.chunks", "/mnt/datastore/ab/.chunks"}.__contains__)
+    monkeypatch.setattr(os.path, "ismount", lambda path: mounted)
+    assert datastores._reused(api, "/mnt/datastore/a/s", s3=False) is reused
+    assert not datastores._reused(api, "/mnt/datastore/a/new", s3=False)
+    assert not datastores._reused(api, "/mnt/datastore/ab", s3=False)
+
+
+@pytest.fixture(name="gateway")
+def fixture_gateway(tmp_path):
+    auth = pytest.importorskip("botocore.auth")
+    objects = {}
+
+    class Gateway(http.server.BaseHTTPRequestHandler):
+        def answer(self):
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            signed = {name: self.headers[name] for name in ("host", "x-amz-content-sha256", "x-amz-date")}
+            request = pytest.importorskip("botocore.awsrequest").AWSRequest(
+                self.command, f"https://x{self.path}", signed
+            )
+            request.context["timestamp"] = signed["x-amz-date"]
+            signer = auth.S3SigV4Auth(SimpleNamespace(secret_key="right"), "s3", "us-west-1")
+            signature = signer.signature(signer.string_to_sign(request, signer.canonical_request(request)), request)
+            status = 200 if self.path in ("/backup", *objects) or self.command == "PUT" else 404
+            status = status if self.headers["authorization"].endswith(signature) else 403
+            if status == 200 and self.command in ("PUT", "DELETE"):
+                objects[self.path] = body
+            if self.command == "DELETE":
+                del objects[self.path]
+            content = objects.get(self.path, b"") if self.command == "GET" else b""
+            self.send_response(status)
+            self.send_header("Content-Length", str(len(content)))
+            self.end_headers()
+            self.wfile.write(content)
+
+        do_HEAD = do_GET = do_PUT = do_DELETE = answer  # noqa: N815
+
+    pem, key = tmp_path / "s3.pem", tmp_path / "s3.key"
+    selfsigned.make(pem, key, subject="/CN=s3", address="127.0.0.1")
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(pem, key)
+    with http.server.HTTPServer(("127.0.0.1", 0), Gateway) as server:
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+        endpoint = {"id": "ceph", "endpoint": "127.0.0.1", "port": server.server_port, "path_style": True}
+        endpoint |= {"access_key": "access", "secret_key": "right", "fingerprint": fingerprint(pem.read_text())}
+        yield SimpleNamespace(endpoint=endpoint, objects=objects)
+        server.shutdown()
+
+
+def installed(root, monkeypatch, endpoint):
+    server = BackupStandIn(root, monkeypatch, "4.2")
+    assert not server.module(S3Endpoint, config=[{name: one for name, one in endpoint.items() if one}])["failed"]
+    return server
+
+
+def test_bucket_is_claimed_and_only_taken_over_on_request(gateway, tmp_path, monkeypatch):
+    first = installed(tmp_path / "first", monkeypatch, gateway.endpoint)
+    assert first.module(datastores.Datastore, config=[COLD])["changed"]
+    assert first.writes[0][2]["reuse-datastore"] == "1"
+    assert list(gateway.objects) == ["/backup/cold/.in-use"]
+    second = installed(tmp_path / "second", monkeypatch, gateway.endpoint)
+    assert "If that server is gone for good" in second.module(datastores.Datastore, config=[COLD])["msg"]
+    assert not second.module(datastores.Datastore, config=[{**COLD, "overwrite_in_use": True}])["failed"]
+    assert second.module(datastores.Datastore, config=[COLD], state="deleted", allow_remove=["cold"])["changed"]
+    assert gateway.objects == {}
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [{"secret_key": "wrong"}, {"path_style": False}, {"fingerprint": None}, {"fingerprint": ":".join(["AA"] * 32)}],
+)
+def test_wrong_endpoint_is_explained(gateway, tmp_path, monkeypatch, wrong):
+    server = installed(tmp_path / "server", monkeypatch, gateway.endpoint | wrong)
+    assert "Check port, path_style, fingerprint and keys" in server.module(datastores.Datastore, config=[COLD])["msg"]
+    assert (gateway.objects, server.call("GET", "/config/datastore")) == ({}, [])
+
+
+def test_cache_with_other_data_is_not_refreshed(tmp_path):
+    api = SimpleNamespace(host=None, client=SimpleNamespace(version=(4, 2)))
+    (tmp_path / "vm").mkdir()
+    assert not datastores._reused(api, str(tmp_path), s3=True)
