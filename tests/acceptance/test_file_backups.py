@@ -75,18 +75,28 @@ def reinstall(rack: Rack, name: str, aside: Path) -> None:
         )
 
 
-def test_reinstalled_server_takes_over_its_disk(site: Site, tmp_path: Path):
+def test_node_backs_up_its_configuration(site: Site):
     assert start(site, "node") == 0, site.run("pve1", ["journalctl", "-u", "baremetal-file-backup-node"])
-    (snapshot,) = site.run("pbs1", ["sh", "-c", f"cd {STORE}/ns/files && ls -d host/pve1-node/2*"]).split()
-    before = site.run("pve1", ["cat", "/etc/pve/storage.cfg"])
+
+
+def test_reinstalled_server_takes_over_its_disk(site: Site, tmp_path: Path):
+    files = ["sh", "-c", f"echo mark >> {STORE}/mark; find {STORE} -type f ! -name mark -exec sha256sum {{}} + | sort"]
+    before, storages = site.run("pbs1", files), site.run("pve1", ["cat", "/etc/pve/storage.cfg"])
     reinstall(site.rack, "pbs1", tmp_path)
     assert "take over" in site.converge("--check", "--diff", playbook="backup_server.yml").output
     site.run("pbs1", ["test", "!", "-e", STORE])
     site.converge(*FILES, "--tags", "backup_server,backup")
-    assert site.run("pve1", ["cat", "/etc/pve/storage.cfg"]) != before
-    site.run("pve1", [TOOL, "restore", "node", snapshot, "etc-pve.pxar", "/var/tmp/pve"])
-    assert site.run("pve1", ["cat", "/var/tmp/pve/storage.cfg"]) == before
-    # the new token owns the old group
-    assert start(site, "node") == 0
+    assert (site.run("pbs1", files), site.run("pbs1", ["cat", f"{STORE}/mark"])) == (before, "mark\nmark\n")
+    # the fingerprint
+    assert site.run("pve1", ["cat", "/etc/pve/storage.cfg"]) != storages
     site.rack.reboot("pbs1")
     assert set(site.converge(*FILES, "--tags", "backup_server,backup").changed.values()) == {0}
+
+
+def test_new_token_owns_the_old_backups(site: Site):
+    (snapshot,) = site.run("pbs1", ["sh", "-c", f"cd {STORE}/ns/files && ls -d host/pve1-node/2*"]).split()
+    site.run(
+        "pve1", ["systemd-run", "--wait", "--pipe", TOOL, "restore", "node", snapshot, "etc-pve.pxar", "/var/tmp/pve"]
+    )
+    site.run("pve1", ["cmp", "/var/tmp/pve/priv/storage/pbs.enc", "/etc/pve/priv/storage/pbs.enc"])
+    assert start(site, "node") == 0

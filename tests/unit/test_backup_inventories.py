@@ -24,7 +24,8 @@ TOKEN = "prod-files@pbs!wiki-120"
 
 
 class Hosts(dict):
-    raw_get = dict.__getitem__
+    def raw_get(self, name):
+        return {"inventory_hostname": name, **self[name]}
 
 
 def host(name, cluster=None, results=None, **servers):

@@ -69,7 +69,7 @@ def fixture_gateway(tmp_path):
             self.end_headers()
             self.wfile.write(content)
 
-        do_HEAD = do_GET = do_PUT = do_DELETE = answer  # noqa: N815
+        do_HEAD = do_GET = do_PUT = do_DELETE = answer
 
     pem, key = tmp_path / "s3.pem", tmp_path / "s3.key"
     selfsigned.make(pem, key, subject="/CN=s3", address="127.0.0.1")
