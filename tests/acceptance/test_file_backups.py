@@ -49,14 +49,21 @@ def test_service_writes_an_archive_with_the_same_bytes(site: Site):
     assert set(site.converge(*FILES, playbook="backup.yml").changed.values()) == {0}
 
 
-def test_guest_gets_a_token_of_its_own(site: Site):
-    jobs = [{"name": "wiki", "guests": ["wiki"], "paths": ["/srv"], "storage": "pbs", "mail": ["root"]}]
+def test_guest_backs_up_with_a_token_of_its_own(site: Site, tmp_path: Path):
+    """The node plays the guest, because the rack has no repository from which a container could install the client."""
+    jobs = [{"name": "wiki", "guests": ["wiki"], "paths": [DATA], "storage": "pbs"}]
     guests = [{"name": "wiki", "vmid": 120, "kind": "container", "image": "local:vztmpl/debian.tar.zst"}]
-    arguments = ("-e", json.dumps({"pve_backup_files": jobs, "pve_guests": guests}))
-    assert site.converge(*arguments, playbook="guest_system.yml").changed["pve1"] == 1
+    alias = {"wiki-120": site.rack.inventory()["_meta"]["hostvars"]["pve1"]}
+    (tmp_path / "guest.json").write_text(json.dumps({"guest_system": {"hosts": alias}}))
+    arguments = ("-i", str(tmp_path / "guest.json"), "-e", json.dumps({"pve_backup_files": jobs, "pve_guests": guests}))
+    run = site.converge(*arguments, "-vvv", "--diff", playbook="guest_system.yml")
+    assert run.changed == {"pve1": 1, "wiki-120": 1}
+    secret = json.loads(site.run("pve1", ["cat", "/etc/baremetal-file-backup/wiki.secrets"]))["secret"]
+    assert secret not in run.output + site.run("pve1", ["cat", "/etc/pve/priv/storage/pbs.pw"])
     lines = [line for line in site.run("pbs1", ["cat", "/etc/proxmox-backup/acl.cfg"]).split() if "wiki-120" in line]
     assert [line.split(":")[2::2] for line in lines] == [["/datastore/store1/files/files/wiki-120", "DatastoreBackup"]]
-    assert site.converge(*arguments, playbook="guest_system.yml").changed["pve1"] == 0
+    assert set(site.converge(*arguments, playbook="guest_system.yml").changed.values()) == {0}
+    assert start(site, "wiki") == 0, site.run("pve1", ["journalctl", "-u", "baremetal-file-backup-wiki"])
 
 
 def reinstall(rack: Rack, name: str, aside: Path) -> None:

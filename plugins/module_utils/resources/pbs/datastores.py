@@ -253,6 +253,10 @@ class Datastore(BackupServerResource):
             if _on_s3(new) and new.get("reuse-datastore") and (api.host or os.path.exists(f"{new['path']}/.chunks")):
                 problem = f"reuse_datastore erases the chunks in {new['path']}, also those of a former local datastore"
                 yield change.finding("path", problem, _EMPTY_CACHE, warning=bool(api.host))
+            takes_over = _on_s3(new) and new.get("overwrite-in-use") and not new.get("reuse-datastore")
+            if takes_over and not _reused(api, new["path"], s3=True):
+                problem = "without reuse_datastore, garbage collection would remove the backups in the bucket"
+                yield change.finding("overwrite_in_use", problem, f"Set it. {_EMPTY_CACHE}")
             # the server would remove its jobs and ACL entries first, and then leave it unusable
             if change.action == "delete" and any(api.get(f"/admin/datastore/{change.key}/active-operations").values()):
                 yield change.finding("", "cannot be removed while it is in use", "Wait until its tasks have ended")

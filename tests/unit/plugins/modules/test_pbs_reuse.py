@@ -112,7 +112,11 @@ def test_wrong_endpoint_is_explained(gateway, tmp_path, monkeypatch, wrong):
     assert (gateway.objects, server.call("GET", "/config/datastore")) == ({}, [])
 
 
-def test_cache_with_other_data_is_not_refreshed(tmp_path):
+def test_cache_with_other_data_is_not_refreshed(tmp_path, monkeypatch):
     api = SimpleNamespace(host=None, client=SimpleNamespace(version=(4, 2)))
     (tmp_path / "vm").mkdir()
     assert not datastores._reused(api, str(tmp_path), s3=True)
+    endpoint = {"id": "ceph", "endpoint": "s3.example.org", "access_key": "access", "secret_key": "right"}
+    server = installed(tmp_path / "server", monkeypatch, endpoint)
+    result = server.module(datastores.Datastore, config=[{**COLD, "path": str(tmp_path), "overwrite_in_use": True}])
+    assert ("would remove the backups in the bucket" in result["msg"], server.writes) == (True, [])
