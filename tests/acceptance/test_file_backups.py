@@ -50,7 +50,7 @@ def test_service_writes_an_archive_with_the_same_bytes(site: Site):
 
 
 def test_guest_backs_up_with_a_token_of_its_own(site: Site, tmp_path: Path):
-    """The node plays the guest, because the rack has no repository from which a container could install the client."""
+    """The node plays the guest, because it already has the client."""
     jobs = [{"name": "wiki", "guests": ["wiki"], "paths": [DATA], "storage": "pbs"}]
     guests = [{"name": "wiki", "vmid": 120, "kind": "container", "image": "local:vztmpl/debian.tar.zst"}]
     alias = {"wiki-120": site.rack.inventory()["_meta"]["hostvars"]["pve1"]}

@@ -7,6 +7,7 @@ pve_backup_storages:
     datastore: store1
     namespace: "{{ rack_name }}"
     encryption_key_file: "{{ rack_password_file | dirname }}/backup.key"
+pve_backup_client_url: "{{ rack_repository_url }}/debian/pbs"
 pve_backup_jobs:
   - {id: nightly, storage: pbs, all: true, schedule: 'mon..sat', notes_template: "{{ '{{guestname}}' }}"}
   - {id: weekly, storage: pbs, all: true, schedule: 'sun', mode: stop}

@@ -10,12 +10,14 @@ import importlib
 import json
 import shutil
 from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, cast
 
 from ..core.changes import refuse
 from ..core.effects import Declared
+from ..core.errors import ProxmoxError
 from ..core.findings import Finding
 from . import file_backup_runner as runner
 from . import repositories
@@ -136,11 +138,24 @@ def _install(machine: Machine, jobs: list[Mapping[str, Any]], module: Options) -
         if any(job[option] for job in jobs) and not _has(machine, program)
     }
     if missing and not module.check_mode:
-        if "repository" in missing:
-            params = {"config": [module.params["client_source"]], "disable": [], "debian": [], "debian_release": None}
-            repositories.converge(cast("Options", SimpleNamespace(params=params, check_mode=False)))
-        ensure(machine, {"name": list(missing.values()), "update": True}, check=False)
+        with _apt_source(machine, module.params["client_source"]) if "repository" in missing else nullcontext():
+            ensure(machine, {"name": list(missing.values()), "update": True}, check=False)
     return list(missing.values())
+
+
+@contextmanager
+def _apt_source(machine: Machine, source: Mapping[str, Any]) -> Iterator[None]:
+    """A new source that does not work is removed again, because it would fail every 'apt update'."""
+    file = machine.path(f"{repositories.ETC_APT}/sources.list.d/{source['name']}.sources")
+    existed = file.exists()
+    params = {"config": [source], "disable": [], "debian": [], "debian_release": None}
+    repositories.converge(cast("Options", SimpleNamespace(params=params, check_mode=False)))
+    try:
+        yield
+    except ProxmoxError:
+        if not existed:
+            file.unlink(missing_ok=True)
+        raise
 
 
 def _stored(machine: Machine, name: str, kind: str) -> dict[str, Any]:

@@ -16,7 +16,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes, changes_in
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup_runner as runner
@@ -140,6 +140,22 @@ def test_missing_programs_are_planned(host):
     nfs = {**TAR, "name": "other", "mount": None, "nfs": "nas:/a"}
     result = host.converge(SERVER, nfs, check=True, client_source=source)
     assert [one["item"] for one in result["changes"]] == ["nfs-common", "proxmox-backup-client-static", "wiki", "other"]
+
+
+@pytest.mark.parametrize("existed", [False, True])
+def test_new_source_is_removed_if_the_installation_fails(host, monkeypatch, existed):
+    def fail(*_arguments, **_options):
+        raise ProxmoxError("no Release file")
+
+    name = "etc/apt/sources.list.d/c.sources"
+    if existed:
+        host.program(name)
+    monkeypatch.setattr(file_backup.repositories, "converge", lambda _module: host.program(name))
+    monkeypatch.setattr(file_backup, "ensure", fail)
+    source = {"name": "c", "uri": "http://example.org", "suite": "trixie", "components": ["main"], "signed_by": "/k"}
+    with pytest.raises(ProxmoxError, match="no Release file"):
+        host.converge({**SERVER, "secret": "canary"}, client_source=source)
+    assert (host.root / name).exists() is existed
 
 
 @pytest.mark.parametrize(
