@@ -35,6 +35,17 @@ def start(site: Site, job: str) -> int:
     return site.rack.exec("pve1", ["systemctl", "start", f"baremetal-file-backup-{job}.service"]).returncode
 
 
+def planned(site: Site, folder: Path, *arguments: str) -> list[str]:
+    site.converge(*arguments, "-e", f"pve_plan_file={folder}/plan.json", playbook="plan.yml")
+    return [line["change"] for line in json.loads((folder / "plan.json").read_text())]
+
+
+def test_plan_shows_only_the_job_that_differs(site: Site, tmp_path: Path):
+    jobs = {"pve_backup_files": [{**JOBS[0], "keep": 3}, JOBS[1]]}
+    lines = planned(site, tmp_path, "-e", json.dumps(jobs))
+    assert [line for line in lines if "file_backup" in line] == ["update file_backup data"]
+
+
 def test_service_writes_an_archive_with_the_same_bytes(site: Site):
     site.run("pve1", ["sh", "-c", 'mkdir -p "$1" /mnt/nas && head -c 1M /dev/urandom > "$1/file"', "sh", DATA])
     assert "baremetal-file-backup-data.timer" in site.run("pve1", ["systemctl", "list-timers"])
@@ -90,7 +101,7 @@ def test_reinstalled_server_takes_over_its_disk(site: Site, tmp_path: Path):
     files = ["sh", "-c", f"echo mark >> {STORE}/mark; find {STORE} -type f ! -name mark -exec sha256sum {{}} + | sort"]
     before, storages = site.run("pbs1", files), site.run("pve1", ["cat", "/etc/pve/storage.cfg"])
     reinstall(site.rack, "pbs1", tmp_path)
-    assert "take over" in site.converge("--check", "--diff", playbook="backup_server.yml").output
+    assert f"take over the datastore in {STORE} with its backups" in "\n".join(planned(site, tmp_path, *FILES))
     site.run("pbs1", ["test", "!", "-e", STORE])
     site.converge(*FILES, "--tags", "backup_server,backup")
     assert (site.run("pbs1", files), site.run("pbs1", ["cat", f"{STORE}/mark"])) == (before, "mark\nmark\n")
@@ -107,3 +118,22 @@ def test_new_token_owns_the_old_backups(site: Site):
     )
     site.run("pve1", ["cmp", "/var/tmp/pve/priv/storage/pbs.enc", "/etc/pve/priv/storage/pbs.enc"])
     assert start(site, "node") == 0
+
+
+def test_empty_datastore_is_not_created_for_a_job_that_removes_copies(site: Site, tmp_path: Path):
+    """The node plays the server with the copies, which is only searched."""
+    site.run("pve1", ["install", "-D", "/dev/null", "/srv/copy/vm/100/2026-01-01T00:00:00Z/index.json.blob"])
+    job = {"id": "copy", "store": "copy", "remote": "far", "remote_store": "fresh", "remove_vanished": True}
+    keeper = {
+        **site.rack.inventory()["_meta"]["hostvars"]["pve1"],
+        **{f"pbs_server_{kind}": [] for kind in ("disks", "prune_jobs", "verify_jobs")},
+        "pbs_server_datastores": [{"name": "copy", "path": "/srv/copy"}],
+        "pbs_server_remotes": [{"name": "far", "host": "pbs1", "auth_id": "sync@pbs", "password": "not in use"}],
+        "pbs_server_sync_jobs": [job],
+    }
+    stores = [{"name": "store1", "path": STORE}, {"name": "fresh", "path": "/srv/fresh"}]
+    hosts = {"pbs1": {"pbs_server_datastores": stores}, "pbs2": keeper}
+    (tmp_path / "servers.json").write_text(json.dumps({"pbs": {"hosts": hosts}}))
+    run = site.play("-i", str(tmp_path / "servers.json"), "--limit", "pbs1", playbook="backup_server.yml")
+    assert "the job would remove the backups on pbs2" in " ".join(run.output.split()), run.output
+    site.run("pbs1", ["test", "!", "-e", "/srv/fresh"])
