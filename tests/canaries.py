@@ -334,15 +334,17 @@ CALLS = [
     ),
     Call(
         "file_backup",
-        [
-            {
-                "name": "canary",
-                "state": "absent",
-                "secret": canary("filetoken"),
-                "encryption_key": json.dumps({"data": canary("filekey", "")}),
-                "webhook": f"https://hooks.example.org/{canary('filehook', '')}",
-            }
-        ],
+        extra={
+            "config": [
+                {
+                    "name": "canary",
+                    "state": "absent",
+                    "secret": canary("filetoken"),
+                    "encryption_key": json.dumps({"data": canary("filekey", "")}),
+                    "webhook": f"https://hooks.example.org/{canary('filehook', '')}",
+                }
+            ]
+        },
         where="node",
     ),
     Call(
@@ -375,7 +377,8 @@ def _planned() -> Call:
     known = [
         call
         for call in CALLS
-        if call.config is not None or call.module in ("ceph_rgw", "certificate", "cluster", "sdn", "subscription")
+        if call.config is not None
+        or call.module in ("ceph_rgw", "certificate", "cluster", "file_backup", "sdn", "subscription")
     ]
     steps = [{"step": call.module, "modules": {call.module: call.arguments}} for call in known]
     return Call("planned_changes", extra={"steps": steps}, where="node")

@@ -26,7 +26,7 @@ pbs:
       pbs_server_mounts:
         - {path: /mnt/nas, src: '192.0.2.5:/export/backup'}
       pbs_server_s3_endpoints:
-        - {id: cloud, endpoint: s3.example.org, access_key: rack, secret_key: "{{ vault_s3 }}"}
+        - {id: cloud, endpoint: s3.example.org, path_style: true, access_key: rack, secret_key: "{{ vault_s3 }}"}
       pbs_server_datastores:
         - {name: store1, path: /mnt/datastore/store1, gc_schedule: '02:00', verify_new: true}
         - {name: nas, path: /mnt/nas/store, gc_schedule: daily}

@@ -133,10 +133,13 @@ def test_reused_bucket_does_not_erase_local_chunks(server, tmp_path):
     assert converge(server, Datastore, {**reused, "overwrite_in_use": True})[0][2]["overwrite-in-use"] == "1"
 
 
-def test_reuse_is_not_advised_for_a_cache(server):
+def test_reuse_is_not_advised_for_a_cache(server, tmp_path):
     converge(server, S3Endpoint, S3)
-    (server.root / "srv/cold/.chunks").mkdir(parents=True)
-    assert "Use an empty directory" in server.module(Datastore, config=[COLD])["msg"]
+    cache = tmp_path / "cold"
+    # as the module sees it, and as the server does
+    for path in (cache, server.root / cache.relative_to("/")):
+        (path / ".chunks").mkdir(parents=True)
+    assert "Use an empty directory" in server.module(Datastore, config=[{**COLD, "path": str(cache)}])["msg"]
 
 
 def test_busy_datastore_is_not_removed(server):
