@@ -333,6 +333,21 @@ CALLS = [
         where="node",
     ),
     Call(
+        "file_backup",
+        extra={
+            "config": [
+                {
+                    "name": "canary",
+                    "state": "absent",
+                    "secret": canary("filetoken"),
+                    "encryption_key": json.dumps({"data": canary("filekey", "")}),
+                    "webhook": f"https://hooks.example.org/{canary('filehook', '')}",
+                }
+            ]
+        },
+        where="node",
+    ),
+    Call(
         "bmc",
         extra={
             "address": "127.0.0.1:1",
@@ -362,7 +377,8 @@ def _planned() -> Call:
     known = [
         call
         for call in CALLS
-        if call.config is not None or call.module in ("ceph_rgw", "certificate", "cluster", "sdn", "subscription")
+        if call.config is not None
+        or call.module in ("ceph_rgw", "certificate", "cluster", "file_backup", "sdn", "subscription")
     ]
     steps = [{"step": call.module, "modules": {call.module: call.arguments}} for call in known]
     return Call("planned_changes", extra={"steps": steps}, where="node")
