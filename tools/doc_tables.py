@@ -16,7 +16,7 @@ _DEFAULT = re.compile(r" Defaults to ((?:(?!\. ).)+)\.$")
 # A module belongs to the area with the longest pattern that matches
 AREAS = {
     "Bare machines": "bmc install_*",
-    "Hosts": "node_* apt_repositories packages subscription",
+    "Hosts": "node_* apt_repositories host_connection packages subscription",
     "Networking": "node_network* sdn",
     "Cluster": "cluster* datacenter_* hardware_mapping metric_server node_options notification_* usage_info",
     "Certificates": "acme_* certificate",
@@ -27,7 +27,7 @@ AREAS = {
     "Access control": "acl group pool realm* role token user",
     "Firewall": "firewall_*",
     "High availability": "ha_*",
-    "Backups": "backup_* pbs_*",
+    "Backups": "backup_* file_backup guest_backup guest_drill guest_restore pbs_*",
     "Inventories and runs": "inventory_* planned_changes preflight_verdict resources step validate_inventory",
     "Other": "*",
     "[Deprecated](docs/deprecated.md)": "ceph_info kernel_command_line",

@@ -7,14 +7,18 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import json
 import os
 import random
+import re
 import shlex
+import ssl
 import subprocess
 import sys
 
 import pytest
+import selfsigned
 from rack import processes
 from rack.rack import Rack
 from rack.spec import load_spec
@@ -67,7 +71,10 @@ class Demo(Site):
     def everything(self):
         """Guests, their configuration files and volumes."""
         files = self.run("pve1", ["sh", "-c", "cd /etc/pve/nodes && grep -r '' */lxc */qemu-server | sort"])
-        volumes = [self.run(node, ["sh", "-c", "find /var/lib/vz/images /srv/guests/images -mindepth 2 -maxdepth 2 | sort"]) for node in NODES]
+        volumes = [
+            self.run(node, ["sh", "-c", "find /var/lib/vz/images /srv/guests/images -mindepth 2 -maxdepth 2 | sort"])
+            for node in NODES
+        ]
         return files, volumes, self.run("pve1", ["ls", "/var/lib/lxc"])
 
     def destroy(self, vmid):
@@ -261,3 +268,36 @@ def test_whole_site_on_new_machines(site):
     }
     assert site.checksums() == site.sums
     assert "Nothing was changed" in site.converge().output
+
+
+def test_datastore_on_our_gateway(site, tmp_path):
+    """docs/backup-server.md. The stand-in checks and marks the bucket, but keeps the backups in its cache."""
+    address, secret = site.rack.spec.node("pve1").address, "/etc/pve/priv/s3-backup"
+    certificate, key = tmp_path / "gateway.pem", tmp_path / "gateway.key"
+    selfsigned.make(certificate, key, address=address)
+    variables = {
+        "pve_ceph_rgw": ["pve1"],
+        "pve_ceph_rgw_certificate": certificate.read_text(),
+        "pve_ceph_rgw_key": key.read_text(),
+        "pve_ceph_rgw_users": [{"name": "backup", "quota": "1G", "secret_file": secret}],
+        "pve_ceph_rgw_buckets": [{"name": "backup", "owner": "backup"}],
+    }
+    (file := tmp_path / "variables.json").write_text(json.dumps(variables))
+    site.converge("-e", f"@{file}", playbook="ceph.yml")
+    keys = dict(re.findall(r"aws_(\w+) *= *(\S+)", site.run("pve1", ["cat", secret])))
+    digest = hashlib.sha256(ssl.PEM_cert_to_DER_cert(certificate.read_text())).digest()
+    endpoint = {"id": "ceph", "endpoint": address, "port": 7480, "path_style": True, "fingerprint": digest.hex(":")}
+    backend = {"type": "s3", "client": "ceph", "bucket": "backup"}
+    variables |= {
+        "pbs_server_s3_endpoints": [
+            {**endpoint, "access_key": keys["access_key_id"], "secret_key": keys["secret_access_key"]}
+        ],
+        "pbs_server_datastores": [
+            {"name": "store1", "path": "/mnt/datastore/store1", "gc_schedule": "02:00"},
+            {"name": "objects", "path": "/var/cache/objects", "gc_schedule": "daily", "backend": backend},
+        ],
+    }
+    file.write_text(json.dumps(variables))
+    assert "create pbs_datastore objects" in site.converge("-e", f"@{file}", playbook="backup_server.yml").output
+    assert "objects/.in-use" in site.run("pve1", ["rados", "-p", "default.rgw.buckets.data", "ls"])
+    assert "Nothing was changed" in site.converge("-e", f"@{file}", playbook="backup_server.yml").output

@@ -23,7 +23,8 @@ _OPTIONS = ("backup_storage", "storages", "check_space", "spare_vmid")
 
 
 def _whole(host: Host) -> bool:
-    return bool(host.values.get("pve_restore_site", "pve_restore_guests" not in host.values))
+    """A list whose lines are all commented out is null, and does not mean everything."""
+    return bool(host.values.get("pve_restore_site", "pve_restore_guests" not in host.run.variables))
 
 
 @PHASE.decision

@@ -1,0 +1,21 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The roles pve_restore and pve_drill on a small container. tests/acceptance/test_restore.py restores the whole site."""
+
+from run import ansible, raw
+
+
+def test_a_backup_is_drilled_and_restored(tmp_path) -> None:
+    backup = '{"guests": [{"vmid": 123}], "storage": "backup"}'
+    ansible("ansible", "pve1", "-m", "baremetal.proxmox.guest_backup", "-a", backup)
+    report = tmp_path / "report.md"
+    ansible("ansible-playbook", "playbooks/drill.yml", "-e", f"pve_drill_guests=git pve_report_files={report}")
+    (line,) = (one for one in report.read_text().splitlines() if one.startswith("| 123 |"))
+    assert "ago, restored in" in line and "not checked" not in line
+    ansible(
+        "ansible-playbook", "playbooks/restore.yml", "-e", '{"pve_restore_guests": [{"name": "git", "new_vmid": 523}]}'
+    )
+    left = raw("pve", "if pct status 523; then pct destroy 523; fi; ls /etc/pve/lxc; rm -f /srv/backup/dump/*-123-*")
+    assert left.count("status: stopped") == 1 and "9000000" not in left

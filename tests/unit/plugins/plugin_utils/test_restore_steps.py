@@ -1,0 +1,126 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What restore.yml and drill.yml ask of the modules, and what they refuse beforehand."""
+
+import json
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.backups import Server, Storage
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.survivors import Survivors
+
+INVENTORY = {
+    "pve_guests": [
+        {"name": "web", "kind": "vm", "vmid": 110, "node": "pve2"},
+        {"name": "old", "kind": "vm", "vmid": 111, "state": "absent"},
+    ],
+    "pve_guest_containers": [{"vmid": 120, "hostname": "dns", "running": False}],
+    "pve_datacenter_replication_jobs": [{"id": "120-0", "target": "pve3"}],
+}
+KEY = ":".join(["ab"] * 32)
+
+
+def step(name, **given):
+    own = {"inventory_hostname": "pve1", "ansible_play_hosts": ["pve1"], READ: {"node": {"hostname": "pve1"}}}
+    return task(Run({**own, **INVENTORY, **given}, DataLoader()), name)
+
+
+def planned(**given):
+    (call,) = step("restore.plan", **given).calls
+    guests = [{key: value for key, value in one.items() if value is not None} for one in call.arguments["guests"]]
+    return {**call.arguments, "guests": guests}
+
+
+def test_whole_site():
+    found = planned(pve_restore_exclude="130")
+    assert (found["all"], found["exclude"]) == (True, [111, 130])
+    assert found["guests"] == [
+        {"vmid": 120, "name": "dns", "avoid_nodes": ["pve3"], "start": False},
+        {"vmid": 110, "name": "web", "node": "pve2", "start": True},
+    ]
+
+
+@pytest.mark.parametrize("typed", ["web", "110", 110, " web ", "[web]", ["110"], {"name": "web"}, [{"vmid": "110"}]])
+def test_one_guest(typed):
+    found = planned(pve_restore_guests=typed)
+    assert ("all" in found, found["guests"]) == (False, [{"vmid": 110, "name": "web", "node": "pve2", "start": True}])
+
+
+def test_a_second_vmid_is_not_started_by_the_inventory():
+    assert planned(pve_restore_guests=[{"name": "web", "new_vmid": 510}])["guests"] == [
+        {"vmid": 110, "name": "web", "new_vmid": 510}
+    ]
+
+
+def test_exception_in_the_whole_site():
+    found = planned(pve_restore_site=True, pve_restore_guests=[{"name": "web", "before": "2026-11-21"}])
+    assert [(one["vmid"], one.get("before")) for one in found["guests"]] == [(110, "2026-11-21"), (120, None)]
+
+
+@pytest.mark.parametrize(
+    "given",
+    [{"pve_restore_guests": []}, {"pve_restore_guests": None}, {"pve_restore_site": "no"}, {"ansible_limit": "pve1"}],
+)
+def test_nothing_never_means_everything(given):
+    assert step("restore.choice", **given).problems
+
+
+def usage(*drills):
+    guests = [
+        {
+            "vmid": 100 + number,
+            "name": f"g{number}",
+            "node": "pve1",
+            "backup": {"time": 1},
+            "drill": drill and {"time": drill},
+        }
+        for number, drill in enumerate(drills)
+    ]
+    return {"__pve_drill_usage": {"guests": guests, "errors": []}}
+
+
+def test_those_tested_longest_ago_come_first():
+    assert [call.item for call in step("drill.guests", **usage(30, None, 10, 20)).calls] == [101, 102, 103]
+
+
+@pytest.mark.parametrize(
+    ("given", "text"),
+    [
+        ({**usage(1), "pve_drill_guests": "g1"}, "pve1: pve_drill_guests: no guest `g1`"),
+        ({**usage(1), "pve_drill_checks": {"g9": "true"}}, "pve1: pve_drill_checks: no guest `g9`"),
+        ({**usage(1), "pve_drill_guests": ""}, "pve1: pve_drill_guests: names no guest"),
+        (usage(), "pve1: no guest has a backup"),
+    ],
+)
+def test_drill_of_nothing_fails(given, text):
+    assert step("drill.choice", **given).problems[0].startswith(text)
+
+
+@pytest.mark.parametrize(
+    ("content", "owner", "text"),
+    [
+        (json.dumps({"fingerprint": KEY}), "rack@pbs!pbs", None),
+        (
+            json.dumps({"fingerprint": KEY}),
+            "old@pbs!pbs",
+            "belong to old@pbs!pbs, but the cluster logs in as rack@pbs!pbs",
+        ),
+        (json.dumps({"fingerprint": "cd" + KEY[2:]}), "rack@pbs!pbs", "it is encrypted with the key ab:ab"),
+        ("", "rack@pbs!pbs", "contains no Proxmox key"),
+        (None, "rack@pbs!pbs", "does not exist, and a new key could read no backup"),
+    ],
+)
+def test_key_and_owner_of_surviving_backups(tmp_path, content, owner, text):
+    if content is not None:
+        (tmp_path / "key").write_text(content)
+    item = {"storage": "pbs", "datastore": "store1", "encryption_key_file": str(tmp_path / "key")}
+    row = {"vmid": 110, "type": "qemu", "time": 1, "size": 1, "notes": "", "damaged": False}
+    found = Survivors(
+        Storage(item, Server("pbs1"), "rack@pbs"), {"backups": [{**row, "owner": owner, "fingerprint": KEY[:23]}]}
+    )
+    findings = [str(one) for one in found.findings("pve1", list(found.latest().values()))]
+    assert [text in one for one in findings] == ([True] if text else [])
