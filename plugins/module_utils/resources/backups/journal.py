@@ -29,6 +29,7 @@ class Entry:
 
     C(replaced): those volumes that Proxmox destroys for it, and whose names new ones may get. C(stopped): their guest was shut
     down. C(mark): the notes of a temporary copy. C(moves): storages by slot. C(restored): only its start is left.
+    C(unlisted): storages where it is unknown which volumes the VMID had before.
     """
 
     vmid: int
@@ -46,6 +47,7 @@ class Entry:
     moves: dict[str, str] = field(default_factory=dict)
     start: bool = False
     restored: bool = False
+    unlisted: list[str] = field(default_factory=list)
 
     @property
     def path(self) -> str:

@@ -55,6 +55,10 @@ class Restorer:
         found = Entry(vmid, backup.type, node, backup.volume, Run.current().id, layout.storages, **more)
         found.tasks = [row["upid"] for row in self._tasks(found)]
         found.volumes = self._volumes(found)
+        if found.type == "lxc" and self.config(found) is None:
+            # without a container, its volumes count as images (list_volumes in PVE/Storage/Plugin.pm)
+            rows = (row for row in self.api.get("/storage") if row["storage"] in found.storages)
+            found.unlisted = [row["storage"] for row in rows if "images" not in read_list(row.get("content", ""))]
         found.firewall = self.machine.lstat(_firewall(found)) is not None
         return found
 
@@ -214,7 +218,7 @@ class Restorer:
     def _remove_volumes(self, entry: Entry, doomed: Collection[str] = ()) -> None:
         for volume in (one for one in self._volumes(entry) if one not in entry.volumes or one in doomed):
             storage = volume.partition(":")[0]
-            if storage in entry.storages:
+            if storage in entry.storages and storage not in entry.unlisted:
                 self.api.delete(f"/nodes/{entry.node}/storage/{storage}/content/{volume}")
 
     def _volumes(self, entry: Entry) -> list[str]:

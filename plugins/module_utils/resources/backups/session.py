@@ -14,6 +14,7 @@ from typing import Any
 from ...api.connection import Api
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError
+from ...core.findings import listed
 from ...lease.identity import Run
 from ...lease.lock import held
 from ...node.machine import Machine
@@ -88,6 +89,11 @@ def _recover(module: Any, session: Session) -> None:
             session.waiting[entry.vmid] = entry
         if verdict in (COPY, STUB):
             hidden.add(entry.vmid)
+        if verdict == STUB and entry.unlisted:
+            module.warn(
+                f"An interrupted restore of the VMID {entry.vmid} may have left volumes on {listed(entry.unlisted)}"
+                f" of {entry.node}. They stay, because Proxmox does not tell them from older ones there."
+            )
         if verdict in _ACTIONS:
             session.changes.append(Declared({"action": _ACTIONS[verdict], "vmid": entry.vmid}))
     rows = located.guests(restorer.api) if entries else rows

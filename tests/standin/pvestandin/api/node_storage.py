@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from .. import paths
 from ..backups import stores
 from ..ceph import images
 from ..errors import bad_parameters
@@ -97,8 +98,11 @@ def content(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     found = [volume for one in ([kind] if kind else files.LISTED) for volume in files.listed(name, section, one)]
     if section["type"] == "rbd" and kind in (None, "images", "rootdir"):
         found += [{**image, "content": "images"} for image in images.listed(name, section)]
-    for one in sorted(section["content"] & {"images", "rootdir"} & ({kind} if kind else section["content"]))[:1]:
-        found += [{**image, "content": one} for image in volumes.listed(name, section)]
+    if wanted := section["content"] & {"images", "rootdir"} & ({kind} if kind else section["content"]):
+        # list_volumes of PVE/Storage/Plugin.pm: without a container of its VMID, a volume counts as an image
+        for image in volumes.listed(name, section):
+            own = "rootdir" if any(paths.at("/etc/pve/nodes").glob(f"*/lxc/{image['vmid']}.conf")) else "images"
+            found += [{**image, "content": own}] if own in wanted else []
     if "backup" in section["content"] and kind in (None, "backup"):
         vmid, allowed = str(params["vmid"]) if "vmid" in params else None, Permissions()
         backups = stores.get(name, activate=True).listed(vmid)

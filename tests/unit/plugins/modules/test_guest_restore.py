@@ -287,3 +287,18 @@ def test_guest_that_has_taken_the_place_of_a_killed_restore_stays(site):
     site.write("nodes/pve1/qemu-server/110.conf", "name: shop\nscsi0: guests:110/vm-110-disk-0.raw,size=1M\n")
     assert not site.restore()["changed"]
     assert ("shop" in site.guests()[110], site.volumes(), site.journal().restores) == (True, [DISK], {})
+
+
+def test_volume_that_proxmox_did_not_list_stays(site):
+    """A storage only for containers hides the volumes of a VMID until that has a configuration."""
+    site.write("storage.cfg", site.read("storage.cfg").replace("images,rootdir", "rootdir", 1))
+    site.saved(120)
+    site.disk(120).parent.mkdir(exist_ok=True)
+    site.disk(120).write_bytes(site.data)
+    (site.pve / "nodes/pve1/lxc/120.conf").unlink()
+    site.kill_next_task()
+    with pytest.raises(Killed):
+        site.restore({"vmid": 120, "node": "pve1"})
+    result = site.restore()
+    assert (sorted(site.guests()), site.writes) == ([110], []) and site.holds(120)
+    assert "VMID 120 may have left volumes on guests" in result["warnings"][0]
