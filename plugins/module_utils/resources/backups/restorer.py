@@ -150,7 +150,7 @@ class Restorer:
             return NOTHING
         if entry.mark and f"#{entry.mark}" in saved.lines:
             return COPY
-        status = str(restores[-1].get("status") or "RUNNING") if restores else ""
+        status = self._status(entry, restores[-1]) if restores else ""
         if status.upper() == "RUNNING":
             return COPY if entry.mark else UNFINISHED
         if all(map(_STUB_LINE.fullmatch, saved.lines)):
@@ -158,6 +158,13 @@ class Restorer:
         if entry.mark:
             return NOTHING
         return UNFINISHED if status.startswith(("OK", "WARNINGS")) else ORIGINAL
+
+    def _status(self, entry: Entry, task: Mapping[str, Any]) -> str:
+        """The list shows a task as running until pvedaemon or pvestatd has noticed its end."""
+        if task.get("endtime") and task.get("status"):
+            return str(task["status"])
+        now = self.api.get(f"/nodes/{entry.node}/tasks/{task['upid']}/status")
+        return str(now.get("exitstatus", "")) if now["status"] == "stopped" else "RUNNING"
 
     def settle(self, entry: Entry) -> str:
         """Completes or removes what an entry has left, and returns the verdict."""

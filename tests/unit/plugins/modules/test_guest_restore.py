@@ -302,3 +302,21 @@ def test_volume_that_proxmox_did_not_list_stays(site):
     result = site.restore()
     assert (sorted(site.guests()), site.writes) == ([110], []) and site.holds(120)
     assert "VMID 120 may have left volumes on guests" in result["warnings"][0]
+
+
+def test_failed_restore_that_the_task_list_still_shows_as_running(site, monkeypatch):
+    """The list only changes when pvedaemon or pvestatd has noticed the end."""
+    site.damage(site.saved(110))
+    site.lose(110)
+    send = site.send
+
+    def late(method, path, params, timeout):
+        answer = send(method, path, params, timeout)
+        for row in answer if path.endswith("/tasks") else ():
+            row.pop("endtime", None)
+            row["status"] = "RUNNING"
+        return answer
+
+    monkeypatch.setattr(site, "send", late)
+    assert "could not be restored" in site.restore({"vmid": 110, "node": "pve1"})["msg"]
+    assert (sorted(site.guests()), site.journal().restores) == ([120], {})
