@@ -150,6 +150,9 @@ class Restorer:
             return NOTHING
         if entry.mark and f"#{entry.mark}" in saved.lines:
             return COPY
+        if restores[1:] or any(row["type"].endswith("create") for row in tasks):
+            # an entry stands for one task, so somebody else has used the VMID since
+            return NOTHING
         status = self._status(entry, restores[-1]) if restores else ""
         if status.upper() == "RUNNING":
             return COPY if entry.mark else UNFINISHED

@@ -320,3 +320,19 @@ def test_failed_restore_that_the_task_list_still_shows_as_running(site, monkeypa
     monkeypatch.setattr(site, "send", late)
     assert "could not be restored" in site.restore({"vmid": 110, "node": "pve1"})["msg"]
     assert (sorted(site.guests()), site.journal().restores) == ([120], {})
+
+
+def test_failed_restore_of_somebody_else_is_not_cleaned_up(site):
+    """Since the kill, the guest has got a disk that no backup has, and that the other restore has left alone."""
+    volume = site.saved(110)
+    site.lose(110)
+    site.kill_next_task()
+    with pytest.raises(Killed):
+        site.restore({"vmid": 110, "node": "pve1"})
+    (site.pve / "nodes/pve1/qemu-server/110.conf").unlink()
+    site.disk(110, number=7).write_bytes(site.data)
+    site.damage(volume)
+    site.call("POST", "/nodes/pve1/qemu", vmid=110, archive=volume)
+    assert 110 in site.guests()
+    assert not site.restore()["changed"]
+    assert site.holds(110, number=7) and not site.journal().restores
