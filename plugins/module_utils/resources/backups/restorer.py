@@ -122,6 +122,10 @@ class Restorer:
     def _claim(self, node: str, backup: Backup, layout: Layout, first: int) -> Entry:
         """Proxmox attaches all volumes with its VMID to a restored VM, so their owner would lose them with the copy."""
         used = {*map(int, located.guests(self.api)), *self.journal.read().restores}
+        # a permission would open the copy and go with it, and HA would start it before it is cut off
+        claims = [row["path"] for row in self.api.get("/access/acl")]
+        claims += [row["sid"] for row in self.api.get("/cluster/ha/resources")]
+        used |= {int(found[1]) for one in claims if (found := re.fullmatch(r"(?:/vms/|vm:|ct:)(\d+)", one))}
         mark = f"{COPY_NOTE} {uuid.uuid4().hex}. It is removed by the next drill or restore."
         for vmid in (one for one in range(first, first + _SPARES) if one not in used):
             entry = self.entry(vmid, node, backup, layout, mark=mark)

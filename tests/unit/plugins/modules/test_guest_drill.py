@@ -198,3 +198,12 @@ def test_backup_of_a_copy_is_no_guest(site):
 )
 def test_nothing_leads_out_of_a_copy(kind, inside, outside):
     assert isolated(Saved(kind, inside + outside), 900) == inside
+
+
+def test_spare_vmid_has_no_permission_and_no_ha_resource(site):
+    """A permission would open the copy to its user and go with it. HA would start the copy before it is cut off."""
+    site.saved(110)
+    site.write("user.cfg", "acl:1:/vms/9000000:root@pam:PVEVMUser:\n")
+    site.write("ha/resources.cfg", "vm: 9000001\n\tstate started\n")
+    assert not site.drill(110)["failed"]
+    assert site.writes[0][2]["vmid"] == "9000002" and "/vms/9000000" in site.read("user.cfg")
