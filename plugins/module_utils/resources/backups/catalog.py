@@ -150,6 +150,9 @@ class Catalog:
 def _backups(rows: Collection[Row], node: str, shared: bool) -> Iterator[Backup]:
     """A file with another name than vzdump gives it belongs to no guest."""
     for row in (one for one in rows if one.get("vmid") and one.get("subtype") in ("qemu", "lxc")):
+        if str(row.get("format")).startswith("pbs-") and int(row.get("size") or 0) == 1:
+            # what Proxmox gives for a snapshot without a manifest, which is still being written
+            continue
         yield Backup(
             str(row["volid"]),
             int(row["vmid"]),

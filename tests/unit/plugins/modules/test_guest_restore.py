@@ -336,3 +336,17 @@ def test_failed_restore_of_somebody_else_is_not_cleaned_up(site):
     assert 110 in site.guests()
     assert not site.restore()["changed"]
     assert site.holds(110, number=7) and not site.journal().restores
+
+
+def test_backup_that_is_still_being_written_is_not_the_latest(site, monkeypatch):
+    volume = site.saved(110)
+    site.lose(110)
+    send = site.send
+    unfinished = {"volid": "backup:backup/vm/110/2099-01-01T00:00:00Z", "ctime": 4070908800, "format": "pbs-vm"}
+
+    def listing(method, path, params, timeout):
+        answer = send(method, path, params, timeout)
+        return [*answer, {**answer[0], **unfinished, "size": 1}] if path.endswith("/backup/content") else answer
+
+    monkeypatch.setattr(site, "send", listing)
+    assert site.restore(110, check=True)["changes"][0]["backup"] == volume
