@@ -85,7 +85,8 @@ class Restorer:
         if own_tags(tags) != list(tags):
             left = ";".join(own_tags(tags))
             self.api.put(f"{entry.path}/config", **({"tags": left} if left else {"delete": "tags"}))
-        entry.restored = True
+        # the entries of a whole site have to fit into one file of pmxcfs
+        entry.restored, entry.tasks = True, []
         self.journal.put(entry)
 
     def running(self, path: str) -> bool:

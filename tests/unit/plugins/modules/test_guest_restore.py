@@ -350,3 +350,11 @@ def test_backup_that_is_still_being_written_is_not_the_latest(site, monkeypatch)
 
     monkeypatch.setattr(site, "send", listing)
     assert site.restore(110, check=True)["changes"][0]["backup"] == volume
+
+
+def test_guests_that_wait_for_their_start_take_little_room_in_the_journal(site):
+    """Those of a whole site have to fit into one file of pmxcfs."""
+    site.saved(110)
+    site.lose(110)
+    site.restore({"vmid": 110, "node": "pve1"}, defer_start=True)
+    assert site.journal().restores[110].restored and site.journal().restores[110].tasks == []
