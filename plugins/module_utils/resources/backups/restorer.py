@@ -65,11 +65,15 @@ class Restorer:
     def restore(self, entry: Entry, storage: str | None, **settings: Any) -> None:
         """Requires that the journal has the entry. After a failure, nothing of it is left."""
         source = {"ostemplate": entry.backup, "restore": True} if entry.type == "lxc" else {"archive": entry.backup}
+        # Proxmox overwrites them before it reads the disks of a VM, and removes them with a container that has failed
+        rules = self.machine.read(_firewall(entry))
         try:
             self.api.post(f"/nodes/{entry.node}/{entry.type}", vmid=entry.vmid, storage=storage, **source, **settings)
         except (ApiError, TaskError) as error:
             try:
-                self.settle(entry)
+                kept = self.settle(entry) == UNFINISHED
+                if not kept and rules is not None and self.machine.read(_firewall(entry)) != rules:
+                    write(self.machine.path(_firewall(entry)), rules)
             except ProxmoxError as second:
                 error.hint = f"What it has left is removed by the next run, because now that failed: {reason(second)}."
             raise

@@ -358,3 +358,11 @@ def test_guests_that_wait_for_their_start_take_little_room_in_the_journal(site):
     site.lose(110)
     site.restore({"vmid": 110, "node": "pve1"}, defer_start=True)
     assert site.journal().restores[110].restored and site.journal().restores[110].tasks == []
+
+
+def test_failed_container_leaves_the_firewall_rules_of_its_vmid(site):
+    site.damage(site.saved(120))
+    site.lose(120)
+    site.write("firewall/120.fw", "[OPTIONS]\nenable: 1\n")
+    assert "could not be restored" in site.restore({"vmid": 120, "node": "pve1"})["msg"]
+    assert site.read("firewall/120.fw") == "[OPTIONS]\nenable: 1\n"
