@@ -64,9 +64,13 @@ def _recover(module: Any, session: Session) -> None:
     rows, entries = located.guests(restorer.api), restorer.journal.read().restores.values()
     away = {row["node"] for row in restorer.api.get("/nodes") if row["status"] == "offline"} if entries else set()
     for entry in entries:
-        if (row := rows.get(str(entry.vmid))) and row["type"] == entry.type:
-            # somebody may have moved it
-            entry.node = row["node"]
+        if (row := rows.get(str(entry.vmid))) and row["type"] == entry.type and row["node"] != entry.node:
+            # somebody has moved it, or used the VMID. What the entry knows of tasks and volumes does not hold there.
+            entry.node, entry.storages = row["node"], []
+            if not (entry.mark or entry.restored):
+                if not module.check_mode:
+                    restorer.journal.drop(entry.vmid)
+                continue
         own = entry.run == Run.current().id and entry.node != restorer.api.client.node
         if entry.node in away and not entry.restored:
             module.warn(

@@ -366,3 +366,18 @@ def test_failed_container_leaves_the_firewall_rules_of_its_vmid(site):
     site.write("firewall/120.fw", "[OPTIONS]\nenable: 1\n")
     assert "could not be restored" in site.restore({"vmid": 120, "node": "pve1"})["msg"]
     assert site.read("firewall/120.fw") == "[OPTIONS]\nenable: 1\n"
+
+
+def test_vmid_that_is_now_used_on_another_node_is_left_alone(site):
+    """What the entry knows about tasks and volumes only holds for its own node."""
+    volume = site.saved(110)
+    site.lose(110)
+    site.kill_next_task()
+    with pytest.raises(Killed):
+        site.restore({"vmid": 110, "node": "pve1"})
+    (site.pve / "nodes/pve1/qemu-server/110.conf").unlink()
+    site.disk(110, number=7).write_bytes(site.data)
+    site.damage(volume)
+    site.call("POST", "/nodes/pve2/qemu", vmid=110, archive=volume)
+    assert not site.restore()["changed"]
+    assert 110 in site.guests() and site.holds(110, number=7) and not site.journal().restores
