@@ -26,6 +26,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_
 )
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.resources import fake_disks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
+    backup_site,
     contract,
     test_ceph_mgr_mds,
     test_ceph_osd_removal,
@@ -46,6 +47,7 @@ from hypothesis import strategies as st
 api, apt = test_guest_migrate.fixture_api, test_planned_changes.api
 daemons, osds, gateway = test_ceph_mgr_mds.world, test_ceph_osd_removal.world, test_ceph_rgw.node
 voters, host, debian = test_cluster_qdevice.world, test_node_settings.machine, test_packages.machine
+site = backup_site.fixture_site
 
 
 def for_malformed(good, attempt, *, valid=()):
@@ -167,6 +169,34 @@ def test_names_of_guest_rollback(api):
     assert run("now")["changed"]
 
 
+@pytest.mark.parametrize("option", ["name", "backup", "node", "backup_storage", "storages"])
+def test_names_of_guest_restore(site, option):
+    def run(name):
+        if option in ("backup_storage", "storages"):
+            return site.restore(110, **{option: {"guests": name} if option == "storages" else name})
+        return site.restore({"vmid": 110, option: name})
+
+    good = {"name": "web", "backup": site.saved(110), "node": "pve1", "backup_storage": "backup", "storages": "other"}
+    site.lose(110)
+    # empty is the same as unset
+    valid = [""] if option in ("name", "node", "backup_storage") else []
+
+    def attempt(name):
+        assert (run(name)["failed"], site.writes, sorted(site.guests())) == (True, [], [120])
+
+    for_malformed(good[option], attempt, valid=valid)
+    assert run(good[option])["changed"]
+
+
+def test_names_of_guest_drill_and_guest_backup(site):
+    def attempt(name):
+        assert (site.drill(110, storages={"guests": name})["failed"], site.writes) == (True, [])
+        assert (site.backup(110, storage=name)["failed"], site.writes) == (True, [])
+
+    site.saved(110)
+    for_malformed("other", attempt)
+
+
 @pytest.mark.parametrize("module", [ceph_mon, ceph_mgr, ceph_mds])
 def test_names_of_ceph_daemons(daemons, module):
     def run(name):
@@ -254,12 +284,12 @@ def test_names_of_node_network():
 
 ABOVE = {"node_remove", "guest_migrate", "guest_rollback", "ceph_mon", "ceph_mgr", "ceph_mds", "ceph_rgw", "ceph_osd"}
 ABOVE |= {"node_storage", "pbs_disk", "cluster_qdevice", "cluster", "node_settings", "packages", "apt_repositories"}
-ABOVE |= {"node_network", "install_answer"}
+ABOVE |= {"node_network", "install_answer", "guest_restore"}
 # They take no names, or only compare them with what exists
 WITHOUT_NAMES = {"node_maintenance", "ceph_mgr_module", "certificate", "guest_address"}
 
 
 def test_every_module_that_can_remove_is_covered():
-    removes = re.compile(r"choices: \[.*\b(absent|deleted|overridden)\b|allow_(remove|wipe|rollback):")
+    removes = re.compile(r"choices: \[.*\b(absent|deleted|overridden)\b|allow_(remove|replace|wipe|rollback):")
     found = {file.stem for file in contract.MODULES.glob("*.py") if removes.search(file.read_text())}
     assert found - contract.on_the_engine() - ABOVE == WITHOUT_NAMES
