@@ -10,6 +10,7 @@ import itertools
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.restorer import Restorer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
     Killed,
     fixture_site,  # noqa: F401
@@ -322,18 +323,20 @@ def test_failed_restore_that_the_task_list_still_shows_as_running(site, monkeypa
     assert (sorted(site.guests()), site.journal().restores) == ([120], {})
 
 
-def test_failed_restore_of_somebody_else_is_not_cleaned_up(site):
-    """Since the kill, the guest has got a disk that no backup has, and that the other restore has left alone."""
-    volume = site.saved(110)
+def test_failed_restore_of_somebody_else_is_not_cleaned_up(site, monkeypatch):
+    """Since the kill, the VMID has got a disk that no backup has, and that the other restore has left alone."""
+
+    def die(_restorer, _entry):
+        raise Killed
+
+    site.damage(volume := site.saved(110))
     site.lose(110)
-    site.kill_next_task()
-    with pytest.raises(Killed):
+    with monkeypatch.context() as patched, pytest.raises(Killed):
+        patched.setattr(Restorer, "settle", die)
         site.restore({"vmid": 110, "node": "pve1"})
-    (site.pve / "nodes/pve1/qemu-server/110.conf").unlink()
+    site.disk(110).parent.mkdir(exist_ok=True)
     site.disk(110, number=7).write_bytes(site.data)
-    site.damage(volume)
-    site.call("POST", "/nodes/pve1/qemu", vmid=110, archive=volume)
-    assert 110 in site.guests()
+    site.call("POST", "/nodes/pve1/qemu", vmid=110, archive=volume, force=1)
     assert not site.restore()["changed"]
     assert site.holds(110, number=7) and not site.journal().restores
 
