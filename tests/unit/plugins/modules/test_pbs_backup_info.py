@@ -32,8 +32,8 @@ def test_only_finished_backups_of_guests(monkeypatch):
     result = run(monkeypatch, [{"store": "store1", "ns": "rack"}], [("GET", PATH, {"ns": "rack"}, rows)])
     keys = ("vmid", "type", "time", "size", "notes", "owner", "fingerprint", "damaged")
     backups = [
-        dict(zip(keys, (110, "qemu", 9, 8, "", "rack@pbs!pbs", None, False))),
-        dict(zip(keys, (120, "lxc", 5, 7, "dns", "rack@pbs!pbs", "ab:cd", True))),
+        dict(zip(keys, (110, "qemu", 9, 8, "", "rack@pbs!pbs", None, False), strict=True)),
+        dict(zip(keys, (120, "lxc", 5, 7, "dns", "rack@pbs!pbs", "ab:cd", True), strict=True)),
     ]
     assert result["namespaces"] == [{"store": "store1", "ns": "rack", "error": None, "backups": backups}]
     assert not result["changed"]
