@@ -164,6 +164,8 @@ class CallbackModule(Default):
         self.begin = self.phase_begin = time.monotonic()
         self.phase = ""
         self.heading = False
+        # restore.yml leaves out the plays of site.yml
+        self.left_out = False
         # plays without changes that are not shown yet: name, short name, seconds
         self.quiet: list[tuple[str, str, float]] = []
         self.state = "ok"
@@ -191,7 +193,7 @@ class CallbackModule(Default):
             super().v2_playbook_on_start(playbook)
         else:
             # one run can have several playbooks
-            self.begin = time.monotonic()
+            self.begin, self.left_out = time.monotonic(), False
             self.running = Running(self.running.terminal, self.running.memory)
             self.running.start()
 
@@ -216,7 +218,7 @@ class CallbackModule(Default):
             if self.heading:
                 state = "would change" if self.check and self.state == "changed" else self.state
                 self._show(f"  {state} after {took}", COLORS[self.state])
-            else:
+            elif not self.left_out:
                 tags = sorted(set(self._play.tags) - {"always"})
                 short = self._play.vars.get("__pve_title") or (tags[0] if len(tags) == 1 else self.phase)
                 self.quiet.append((self.phase, str(short), time.monotonic() - self.phase_begin))
@@ -282,8 +284,7 @@ class CallbackModule(Default):
         if self.verbose:
             super().v2_runner_on_skipped(result)
         elif "__pve_builds" in str(_result(result).get("false_condition")):
-            # restore.yml leaves this play out
-            self.phase = ""
+            self.left_out = True
 
     def v2_runner_item_on_skipped(self, result: Any) -> None:
         if self.verbose:

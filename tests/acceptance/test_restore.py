@@ -75,7 +75,7 @@ class Demo(Site):
             self.run(node, ["sh", "-c", "find /var/lib/vz/images /srv/guests/images -mindepth 2 -maxdepth 2 | sort"])
             for node in NODES
         ]
-        return files, volumes, self.run("pve1", ["ls", "/var/lib/lxc"])
+        return files.splitlines(), volumes, self.run("pve1", ["ls", "/var/lib/lxc"])
 
     def destroy(self, vmid):
         path, node = self.path(vmid), self.guests()[vmid]["node"]

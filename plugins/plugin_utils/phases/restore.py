@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -19,6 +20,8 @@ from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("restore")
 _PLAN = "__pve_restore_plan"
+# In the volume ID of a backup
+_VMID = re.compile(r"/(?:vm/|ct/|vzdump-[a-z]+-)(\d+)[/-]")
 _OPTIONS = ("backup_storage", "storages", "check_space", "spare_vmid")
 
 
@@ -67,11 +70,9 @@ def keys(host: Host) -> Work:
         latest = found.latest(before) if wanted in (None, found.storage.name) else {}
         chosen = [one for vmid, one in latest.items() if vmid not in _left_out(host)]
         yield from (Problem(one) for one in map(str, found.findings(host.name, chosen)))
-        if not host.run.check_mode:
-            continue
         if not chosen:
             yield Note(f"{found.storage.name}: {found.error or f'no backups in {found.storage.path}'}")
-        for one in chosen:
+        for one in chosen if host.run.check_mode else ():
             title = f"{KINDS[one.type]} {one.vmid} {called.get(one.vmid) or one.notes.partition(chr(10))[0]}".strip()
             yield Note(f"restore {title}: {describe(one.time, one.size)}{', DAMAGED' if one.damaged else ''}")
     if host.run.check_mode and _whole(host) and survivors.unconnected(host):
@@ -107,6 +108,8 @@ def _guests(host: Host) -> Iterator[Data]:
     known, named = _as_listed(host), set()
     for given in host.values.get("pve_restore_guests", ()):
         item = {key: value for key, value in given.items() if value is not None}
+        if numbered := _VMID.search(item.get("backup", "")):
+            item.setdefault("vmid", int(numbered[1]))
         same = [one for one in known.values() if all(one[key] == item.get(key, one[key]) for key in ("vmid", "name"))]
         own = same[0] if len(same) == 1 and item.keys() & {"vmid", "name"} else {}
         if "new_vmid" in item:

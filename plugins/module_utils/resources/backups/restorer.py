@@ -55,17 +55,25 @@ class Restorer:
         found = Entry(vmid, backup.type, node, backup.volume, Run.current().id, layout.storages, **more)
         found.tasks = [row["upid"] for row in self._tasks(found)]
         found.volumes = self._volumes(found)
+        if found.type == "lxc" and self.config(found) is None:
+            # without a container, its volumes count as images (list_volumes in PVE/Storage/Plugin.pm)
+            rows = (row for row in self.api.get("/storage") if row["storage"] in found.storages)
+            found.unlisted = [row["storage"] for row in rows if "images" not in read_list(row.get("content", ""))]
         found.firewall = self.machine.lstat(_firewall(found)) is not None
         return found
 
     def restore(self, entry: Entry, storage: str | None, **settings: Any) -> None:
         """Requires that the journal has the entry. After a failure, nothing of it is left."""
         source = {"ostemplate": entry.backup, "restore": True} if entry.type == "lxc" else {"archive": entry.backup}
+        # Proxmox overwrites them before it reads the disks of a VM, and removes them with a container that has failed
+        rules = self.machine.read(_firewall(entry))
         try:
             self.api.post(f"/nodes/{entry.node}/{entry.type}", vmid=entry.vmid, storage=storage, **source, **settings)
         except (ApiError, TaskError) as error:
             try:
-                self.settle(entry)
+                kept = self.settle(entry) == UNFINISHED
+                if not kept and rules is not None and self.machine.read(_firewall(entry)) != rules:
+                    write(self.machine.path(_firewall(entry)), rules)
             except ProxmoxError as second:
                 error.hint = f"What it has left is removed by the next run, because now that failed: {reason(second)}."
             raise
@@ -81,7 +89,8 @@ class Restorer:
         if own_tags(tags) != list(tags):
             left = ";".join(own_tags(tags))
             self.api.put(f"{entry.path}/config", **({"tags": left} if left else {"delete": "tags"}))
-        entry.restored = True
+        # the entries of a whole site have to fit into one file of pmxcfs
+        entry.restored, entry.tasks = True, []
         self.journal.put(entry)
 
     def running(self, path: str) -> bool:
@@ -118,6 +127,10 @@ class Restorer:
     def _claim(self, node: str, backup: Backup, layout: Layout, first: int) -> Entry:
         """Proxmox attaches all volumes with its VMID to a restored VM, so their owner would lose them with the copy."""
         used = {*map(int, located.guests(self.api)), *self.journal.read().restores}
+        # a permission would open the copy and go with it, and HA would start it before it is cut off
+        claims = [row["path"] for row in self.api.get("/access/acl")]
+        claims += [row["sid"] for row in self.api.get("/cluster/ha/resources")]
+        used |= {int(found[1]) for one in claims if (found := re.fullmatch(r"(?:/vms/|vm:|ct:)(\d+)", one))}
         mark = f"{COPY_NOTE} {uuid.uuid4().hex}. It is removed by the next drill or restore."
         for vmid in (one for one in range(first, first + _SPARES) if one not in used):
             entry = self.entry(vmid, node, backup, layout, mark=mark)
@@ -146,7 +159,10 @@ class Restorer:
             return NOTHING
         if entry.mark and f"#{entry.mark}" in saved.lines:
             return COPY
-        status = str(restores[-1].get("status") or "RUNNING") if restores else ""
+        if restores[1:] or any(row["type"].endswith("create") for row in tasks):
+            # an entry stands for one task, so somebody else has used the VMID since
+            return NOTHING
+        status = self._status(entry, restores[-1]) if restores else ""
         if status.upper() == "RUNNING":
             return COPY if entry.mark else UNFINISHED
         if all(map(_STUB_LINE.fullmatch, saved.lines)):
@@ -154,6 +170,13 @@ class Restorer:
         if entry.mark:
             return NOTHING
         return UNFINISHED if status.startswith(("OK", "WARNINGS")) else ORIGINAL
+
+    def _status(self, entry: Entry, task: Mapping[str, Any]) -> str:
+        """The list shows a task as running until pvedaemon or pvestatd has noticed its end."""
+        if task.get("endtime") and task.get("status"):
+            return str(task["status"])
+        now = self.api.get(f"/nodes/{entry.node}/tasks/{task['upid']}/status")
+        return str(now.get("exitstatus", "")) if now["status"] == "stopped" else "RUNNING"
 
     def settle(self, entry: Entry) -> str:
         """Completes or removes what an entry has left, and returns the verdict."""
@@ -214,7 +237,7 @@ class Restorer:
     def _remove_volumes(self, entry: Entry, doomed: Collection[str] = ()) -> None:
         for volume in (one for one in self._volumes(entry) if one not in entry.volumes or one in doomed):
             storage = volume.partition(":")[0]
-            if storage in entry.storages:
+            if storage in entry.storages and storage not in entry.unlisted:
                 self.api.delete(f"/nodes/{entry.node}/storage/{storage}/content/{volume}")
 
     def _volumes(self, entry: Entry) -> list[str]:

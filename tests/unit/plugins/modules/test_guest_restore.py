@@ -10,6 +10,7 @@ import itertools
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.restorer import Restorer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
     Killed,
     fixture_site,  # noqa: F401
@@ -287,3 +288,99 @@ def test_guest_that_has_taken_the_place_of_a_killed_restore_stays(site):
     site.write("nodes/pve1/qemu-server/110.conf", "name: shop\nscsi0: guests:110/vm-110-disk-0.raw,size=1M\n")
     assert not site.restore()["changed"]
     assert ("shop" in site.guests()[110], site.volumes(), site.journal().restores) == (True, [DISK], {})
+
+
+def test_volume_that_proxmox_did_not_list_stays(site):
+    """A storage only for containers hides the volumes of a VMID until that has a configuration."""
+    site.write("storage.cfg", site.read("storage.cfg").replace("images,rootdir", "rootdir", 1))
+    site.saved(120)
+    site.disk(120).parent.mkdir(exist_ok=True)
+    site.disk(120).write_bytes(site.data)
+    (site.pve / "nodes/pve1/lxc/120.conf").unlink()
+    site.kill_next_task()
+    with pytest.raises(Killed):
+        site.restore({"vmid": 120, "node": "pve1"})
+    result = site.restore()
+    assert (sorted(site.guests()), site.writes) == ([110], []) and site.holds(120)
+    assert "VMID 120 may have left volumes on guests" in result["warnings"][0]
+
+
+def test_failed_restore_that_the_task_list_still_shows_as_running(site, monkeypatch):
+    """The list only changes when pvedaemon or pvestatd has noticed the end."""
+    site.damage(site.saved(110))
+    site.lose(110)
+    send = site.send
+
+    def late(method, path, params, timeout):
+        answer = send(method, path, params, timeout)
+        for row in answer if path.endswith("/tasks") else ():
+            row.pop("endtime", None)
+            row["status"] = "RUNNING"
+        return answer
+
+    monkeypatch.setattr(site, "send", late)
+    assert "could not be restored" in site.restore({"vmid": 110, "node": "pve1"})["msg"]
+    assert (sorted(site.guests()), site.journal().restores) == ([120], {})
+
+
+def test_failed_restore_of_somebody_else_is_not_cleaned_up(site, monkeypatch):
+    """Since the kill, the VMID has got a disk that no backup has, and that the other restore has left alone."""
+
+    def die(_restorer, _entry):
+        raise Killed
+
+    site.damage(volume := site.saved(110))
+    site.lose(110)
+    with monkeypatch.context() as patched, pytest.raises(Killed):
+        patched.setattr(Restorer, "settle", die)
+        site.restore({"vmid": 110, "node": "pve1"})
+    site.disk(110).parent.mkdir(exist_ok=True)
+    site.disk(110, number=7).write_bytes(site.data)
+    site.call("POST", "/nodes/pve1/qemu", vmid=110, archive=volume, force=1)
+    assert not site.restore()["changed"]
+    assert site.holds(110, number=7) and not site.journal().restores
+
+
+def test_backup_that_is_still_being_written_is_not_the_latest(site, monkeypatch):
+    volume = site.saved(110)
+    site.lose(110)
+    send = site.send
+    unfinished = {"volid": "backup:backup/vm/110/2099-01-01T00:00:00Z", "ctime": 4070908800, "format": "pbs-vm"}
+
+    def listing(method, path, params, timeout):
+        answer = send(method, path, params, timeout)
+        return [*answer, {**answer[0], **unfinished, "size": 1}] if path.endswith("/backup/content") else answer
+
+    monkeypatch.setattr(site, "send", listing)
+    assert site.restore(110, check=True)["changes"][0]["backup"] == volume
+
+
+def test_guests_that_wait_for_their_start_take_little_room_in_the_journal(site):
+    """Those of a whole site have to fit into one file of pmxcfs."""
+    site.saved(110)
+    site.lose(110)
+    site.restore({"vmid": 110, "node": "pve1"}, defer_start=True)
+    assert site.journal().restores[110].restored and site.journal().restores[110].tasks == []
+
+
+def test_failed_container_leaves_the_firewall_rules_of_its_vmid(site):
+    site.damage(site.saved(120))
+    site.lose(120)
+    site.write("firewall/120.fw", "[OPTIONS]\nenable: 1\n")
+    assert "could not be restored" in site.restore({"vmid": 120, "node": "pve1"})["msg"]
+    assert site.read("firewall/120.fw") == "[OPTIONS]\nenable: 1\n"
+
+
+def test_vmid_that_is_now_used_on_another_node_is_left_alone(site):
+    """What the entry knows about tasks and volumes only holds for its own node."""
+    volume = site.saved(110)
+    site.lose(110)
+    site.kill_next_task()
+    with pytest.raises(Killed):
+        site.restore({"vmid": 110, "node": "pve1"})
+    (site.pve / "nodes/pve1/qemu-server/110.conf").unlink()
+    site.disk(110, number=7).write_bytes(site.data)
+    site.damage(volume)
+    site.call("POST", "/nodes/pve2/qemu", vmid=110, archive=volume)
+    assert not site.restore()["changed"]
+    assert 110 in site.guests() and site.holds(110, number=7) and not site.journal().restores

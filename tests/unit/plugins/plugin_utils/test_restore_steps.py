@@ -56,6 +56,14 @@ def test_a_second_vmid_is_not_started_by_the_inventory():
     ]
 
 
+@pytest.mark.parametrize(
+    "volume", ["pbs:backup/vm/110/2026-11-21T21:00:04Z", "nfs:backup/vzdump-qemu-110-2026_11_21.vma"]
+)
+def test_named_backup_stands_for_its_guest(volume):
+    found = planned(pve_restore_site=True, pve_restore_guests=[{"backup": volume}])
+    assert [(one["vmid"], one.get("backup")) for one in found["guests"]] == [(110, volume), (120, None)]
+
+
 def test_exception_in_the_whole_site():
     found = planned(pve_restore_site=True, pve_restore_guests=[{"name": "web", "before": "2026-11-21"}])
     assert [(one["vmid"], one.get("before")) for one in found["guests"]] == [(110, "2026-11-21"), (120, None)]
