@@ -214,7 +214,9 @@ def test_failures_lose_nothing(site):
 
 def test_ten_kills(site):
     """Of the controller, at a random time after the first entry in the journal. Four times also of module and task."""
-    dice, before, node = random.Random(31), site.everything(), site.guests()[123]["node"]
+    dice, node = random.Random(31), site.guests()[123]["node"]
+    # a replaced container has other names for its volumes than a restored one
+    before = re.sub(r"disk-\d", "disk", repr(site.everything()))
     restore = ("restore.yml", json.dumps({"pve_restore_guests": [{"vmid": 123, "node": node}]}))
     for number in range(10):
         playbook, variables = ("drill.yml", "pve_drill_guests=git") if number % 2 else restore
@@ -240,7 +242,7 @@ def test_ten_kills(site):
         if crash:
             site.run(node, ["python3", "-c", KILL_ON_NODE])
         print(number, site.converge("-e", variables, playbook=playbook).output)
-        assert site.everything() == before, number
+        assert re.sub(r"disk-\d", "disk", repr(site.everything())) == before, number
         assert json.loads(site.run(node, ["cat", JOURNAL]))["restores"] == {}
     assert site.checksums() == site.sums
 

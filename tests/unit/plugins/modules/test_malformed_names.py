@@ -296,8 +296,7 @@ def test_names_of_file_backup(tmp_path):
 
 ABOVE = {"node_remove", "guest_migrate", "guest_rollback", "ceph_mon", "ceph_mgr", "ceph_mds", "ceph_rgw", "ceph_osd"}
 ABOVE |= {"node_storage", "pbs_disk", "cluster_qdevice", "cluster", "node_settings", "packages", "apt_repositories"}
-ABOVE |= {"node_network", "install_answer", "file_backup"}
-ABOVE |= {"node_network", "install_answer", "guest_restore"}
+ABOVE |= {"node_network", "install_answer", "file_backup", "guest_restore"}
 # They take no names, or only compare them with what exists
 WITHOUT_NAMES = {"node_maintenance", "ceph_mgr_module", "certificate", "guest_address"}
 
