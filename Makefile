@@ -54,7 +54,7 @@ $(VENV)/bin/ansible-playbook: requirements.txt
 	$(VENV)/bin/pip install -q --no-compile -r requirements.txt
 	touch $@
 
-$(VENV)/tests: $(VENV)/bin/ansible-playbook tests/requirements.txt
+$(VENV)/tests: $(VENV)/bin/ansible-playbook tests/requirements.txt tests/requirements-scenario.txt
 	@$(VENV)/bin/pip install -q --no-compile -r tests/requirements.txt
 	touch $@
 
@@ -263,6 +263,67 @@ molecule: $(SCENARIOS:%=molecule-%) ## all scenarios, or SCENARIOS=metal
 molecule-metal: metal
 $(SCENARIOS:%=molecule-%): molecule-%: setup
 	@ANSIBLE_CALLBACK_RESULT_FORMAT=yaml molecule test -s $*
+
+# ---- the tests with another ansible-core
+
+ANSIBLE ?= 2.22
+COMMA := ,
+OTHER := $(STATE)/ansible-$(ANSIBLE)
+# The oldest Python that this release runs on
+OTHER_PYTHON := $(if $(filter 2.17 2.18 2.19,$(ANSIBLE)),3.11,$(if $(filter 2.20 2.21,$(ANSIBLE)),3.12,3.13))
+$(OTHER)/ready: requirements.txt tests/requirements-scenario.txt | $(STATE)/packages
+	@rm -rf $(OTHER)
+	mkdir -p $(OTHER)/pycache $(OTHER)/collections/ansible_collections/baremetal $(HOME)
+	ln -s $(CURDIR) $(OTHER)/collections/ansible_collections/baremetal/proxmox
+	python=$(PYTHON)
+	if ! $$python -c 'import sys; sys.exit(sys.version_info < ($(subst .,$(COMMA),$(OTHER_PYTHON))))'; then
+	  command -v micromamba > /dev/null ||
+	    { echo "make: ansible-core $(ANSIBLE) needs Python $(OTHER_PYTHON). Set PYTHON, or install micromamba." >&2; exit 1; }
+	  micromamba create -qy -r $(STATE)/mamba -p $(OTHER)/python --override-channels -c conda-forge python=$(OTHER_PYTHON)
+	  python=$(OTHER)/python/bin/python3
+	fi
+	$$python -m venv $(OTHER)/venv
+	$(OTHER)/venv/bin/pip install -q --no-compile -r tests/requirements-scenario.txt 'ansible-core==$(ANSIBLE).*'
+	touch $@
+
+OTHER_PARTS := test-ansible-secrets test-ansible-scenario
+.PHONY: test-ansible test-ansible-venv $(OTHER_PARTS)
+test-ansible: $(OTHER_PARTS) ## the tests for secrets and lying nodes and the scenario default, with ANSIBLE=2.17 to 2.22
+test-ansible-venv: $(OTHER)/ready
+
+$(OTHER_PARTS): export PATH := $(OTHER)/venv/bin:$(PATH)
+$(OTHER_PARTS): export PYTHONPATH := $(CURDIR)/tests:$(OTHER)/collections:$(CURDIR)/tests/startup
+$(OTHER_PARTS): export PYTHONPYCACHEPREFIX := $(OTHER)/pycache
+$(OTHER_PARTS): export ANSIBLE_COLLECTIONS_PATH := $(OTHER)/collections
+$(OTHER_PARTS): $(OTHER)/ready
+
+# $(call without_deprecations,COMMAND). The log also has the runs whose output a test captures.
+define without_deprecations
+export ANSIBLE_DEPRECATION_WARNINGS=true ANSIBLE_LOG_PATH=$(OTHER)/$@.log
+rm -f $$ANSIBLE_LOG_PATH
+code=0
+$(1) || code=$$?
+[ -s $$ANSIBLE_LOG_PATH ] || { echo "make: Ansible has logged nothing" >&2; exit 1; }
+# Molecule calls ansible-config, which loads all callbacks of Ansible, even these two
+if grep -aP '\[DEPRECATION WARNING\]: (?!(oneline|tree) has been deprecated)' $$ANSIBLE_LOG_PATH; then
+  echo "make: ansible-core $(ANSIBLE) has printed deprecation warnings, see $$ANSIBLE_LOG_PATH" >&2
+  exit 1
+fi
+exit $$code
+endef
+
+OTHER_TESTS := tests/unit/test_ansible_internals.py tests/conformance/test_secrets.py tests/conformance/test_lying_node.py
+test-ansible-secrets:
+	@export RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null
+	$(call without_deprecations,python3 -m pytest -q $(OTHER_TESTS))
+
+test-ansible-scenario:
+	@export ANSIBLE_CALLBACK_RESULT_FORMAT=yaml RACK_PAYLOADS=$(OTHER)/payloads
+	rm -rf $$RACK_PAYLOADS
+	mkdir $$RACK_PAYLOADS
+	$(call without_deprecations,molecule test -s default)
+
+# ---- the rest
 
 .PHONY: acceptance
 acceptance: metal ## the long tests: kills, cuts, wrong clusters, growth (an hour)

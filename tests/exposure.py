@@ -135,6 +135,8 @@ def run(
     watch.close()
     output = done.stdout + done.stderr
     assert [line.strip()[:300] for line in output.splitlines() if found_in(line)] == []
+    # `make test-ansible` does not see the log of these runs
+    assert [line for line in output.splitlines() if "[DEPRECATION WARNING]" in line] == []
     assert watch.rounds > 5
     assert watch.found == set()
     assert "subprocess.Popen" in (directory / "started").read_text()

@@ -21,10 +21,15 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test, test-long]
+        include:
+          - {target: test, debian: 12}
+          - {target: test-long, debian: 12}
+          - {target: test-ansible ANSIBLE=2.17, debian: 12}
+          # needs Python 3.13
+          - {target: test-ansible ANSIBLE=2.22, debian: 13}
     # The Makefile installs Debian packages, and the rack needs namespaces, cgroups and loop devices
     container:
-      image: debian:12
+      image: debian:${{ matrix.debian }}
       options: --init --privileged --cgroupns=host
       volumes:
         - /dev:/dev

@@ -230,9 +230,9 @@ class _Module(Module):
     # The modules whose options are masked. A run imports only those that its steps name.
     used: AbstractSet[str] = NODE.keys() | batch.DEFINITIONS.keys()
 
-    def _load_params(self) -> None:
+    def prepare(self) -> None:
         self.used = used = set[str]()
-        super()._load_params()
+        super().prepare()
         self.given = []
         steps = self.params.get("steps")
         for step in steps if isinstance(steps, list) else ():

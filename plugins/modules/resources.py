@@ -93,9 +93,9 @@ class _Module(Module):
     # The modules whose options are masked. A run imports only those that it names.
     used: Container[str] = batch.DEFINITIONS
 
-    def _load_params(self) -> None:
+    def prepare(self) -> None:
         self.used = ()
-        super()._load_params()
+        super().prepare()
         self.params["config"], self.given = batch.written(self.params.get("config"))
         self.used = self.params["config"] if isinstance(self.params["config"], dict) else batch.DEFINITIONS
         self.no_log_values.update(secrets(self.masked_spec, self.params))

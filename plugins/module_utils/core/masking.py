@@ -46,18 +46,29 @@ class Module(AnsibleModule):
         return self.argument_spec
 
     def _load_params(self) -> None:
+        """Ansible has no public hook between reading the options and checking and logging them."""
         super()._load_params()
+        self.prepare()
+
+    def prepare(self) -> None:
+        """Adjust C(params), which are still as the user wrote them."""
         self.params.update(tidied({"options": self.argument_spec}, self.params))
         self.params["_ansible_no_log"] = True
         self.no_log_values.update(secrets(self.masked_spec, self.params))
 
-    def _return_formatted(self, kwargs: dict[str, Any]) -> None:
+    def exit_json(self, **result: Any) -> None:
+        super().exit_json(**self._masked(result))
+
+    def fail_json(self, msg: object, **result: Any) -> None:
+        super().fail_json(**self._masked({**result, "msg": str(msg) if isinstance(msg, BaseException) else msg}))
+
+    def _masked(self, kwargs: dict[str, Any]) -> dict[str, Any]:
         kwargs.setdefault("invocation", {"module_args": shown(self.masked_spec, self.params)})
         # Ansible would replace these inside other words as well
         words = {secret for secret in self.no_log_values if is_word(secret)}
         self.no_log_values -= words
         # since ansible-core 2.22, it masks only what it prints, and a registered result would keep the others
-        super()._return_formatted(masked_inside(_replaced(kwargs, self.no_log_values), words, HIDDEN))
+        return dict(masked_inside(_replaced(kwargs, self.no_log_values), words, HIDDEN))
 
     def warn(self, warning: str, **options: Any) -> None:
         """Ansible adds warnings to the result after it is masked."""

@@ -41,8 +41,8 @@ class _Module(Module):
         self.runner = runner
         super().__init__(**arguments)
 
-    def _load_params(self) -> None:
-        super()._load_params()
+    def prepare(self) -> None:
+        super().prepare()
         self.given = self.runner.written(self.params)
 
 

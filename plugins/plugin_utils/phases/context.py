@@ -12,6 +12,7 @@ from typing import Any, TypeVar
 
 from ansible.parsing.dataloader import DataLoader
 
+from ..common.vault import decrypted
 from ..validation.raw import plain
 from ..validation.values import Values
 
@@ -89,7 +90,7 @@ class Run:
 
     def decrypt(self, path: str) -> str:
         """The plain text of a file in a vault."""
-        return str(self.loader._get_file_contents(path)[0].decode())
+        return decrypted(path, self.loader).decode()
 
 
 def _lists_members(variable: str) -> bool:

@@ -18,6 +18,7 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.findings import Finding, did_you_mean
 from ..common.findings import looks_secret
+from ..common.vault import decrypted
 from .ini import changed_texts
 
 # the loader in C is ten times as fast, but not available everywhere
@@ -55,7 +56,7 @@ def ambiguous(
 
 def _text(file: Path, loader: DataLoader) -> str:
     try:
-        return str(loader._get_file_contents(str(file))[0].decode(errors="replace"))
+        return decrypted(str(file), loader).decode(errors="replace")
     except AnsibleError:
         # the vault of other hosts
         return ""

@@ -1,0 +1,68 @@
+"""What the collection uses of Ansible without a public API. `make test-ansible` runs this with other releases."""
+
+import inspect
+import json
+import subprocess
+import sys
+
+import pytest
+from ansible.executor import module_common
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible.playbook.play import Play
+from ansible.playbook.task import Task
+from ansible.plugins.action import ActionBase
+from ansible.plugins.callback.default import CallbackModule
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.vault import decrypted
+
+MODULE = """
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import Module
+
+class Probe(Module):
+    def prepare(self):
+        super().prepare()
+        self.written = self.params.get("count")
+
+module = Probe({"count": {"type": "int", "default": 3}})
+module.exit_json(written=module.written, checked=module.params["count"])
+"""
+
+
+def test_prepare_runs_before_the_options_are_checked():
+    given = json.dumps({"ANSIBLE_MODULE_ARGS": {}})
+    done = subprocess.run([sys.executable, "-c", MODULE], input=given, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    result = json.loads(done.stdout)
+    assert (result["written"], result["checked"]) == (None, 3)
+
+
+@pytest.mark.parametrize(
+    "content", [b"", "gr\u00fc\u00df\r\n".encode(), bytes(range(256))], ids=["empty", "text", "binary"]
+)
+@pytest.mark.parametrize("encrypt", [False, True])
+def test_decrypted_keeps_every_byte(tmp_path, content, encrypt):
+    secrets = [("default", VaultSecret(b"password"))]
+    loader = DataLoader()
+    loader.set_vault_secrets(secrets)
+    (tmp_path / "file").write_bytes(VaultLib(secrets).encrypt(content) if encrypt else content)
+    assert decrypted(str(tmp_path / "file"), loader) == content
+
+
+def test_step_can_apply_module_defaults():
+    if hasattr(module_common, "_apply_action_arg_defaults"):
+        names = inspect.signature(module_common._apply_action_arg_defaults).parameters
+        assert list(names) == ["action", "task", "action_args", "templar"]
+    else:
+        assert "action_groups" in inspect.signature(module_common.get_action_args_with_defaults).parameters
+        assert Play()._action_groups == {}
+
+
+def test_actions_can_override_the_execution():
+    assert "module_name" in inspect.signature(ActionBase._execute_module).parameters
+    assert "in_data" in inspect.signature(ActionBase._low_level_execute_command).parameters
+    assert "self._discovered_interpreter_key = " in inspect.getsource(ActionBase)
+
+
+def test_callback_can_suppress_the_task_banner():
+    assert "self._last_task_banner != " in inspect.getsource(CallbackModule)
+    assert Task()._uuid
