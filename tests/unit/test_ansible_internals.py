@@ -66,3 +66,26 @@ def test_actions_can_override_the_execution():
 def test_callback_can_suppress_the_task_banner():
     assert "self._last_task_banner != " in inspect.getsource(CallbackModule)
     assert Task()._uuid
+
+
+def test_confirmations_report_a_refusal_at_once(tmp_path):
+    """They would take it for a broken connection, and try again until the change is rolled back."""
+    calls = {"firewall_confirm": {"timeout": 1}, "node_network_confirm": {"transaction": {"timeout": 1}}}
+    tasks = []
+    for name, options in calls.items():
+        refused = "answer.msg.startswith('Unsupported parameters') or answer.msg.startswith('missing required')"
+        tasks += [
+            {f"baremetal.proxmox.{name}": {**options, "misspelt": 1}, "register": "answer", "failed_when": False},
+            {"ansible.builtin.assert": {"that": refused, "fail_msg": "{{ answer.msg }}"}},
+        ]
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks}
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    done = subprocess.run(
+        ["ansible-playbook", str(tmp_path / "play.yml")],
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=120,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
