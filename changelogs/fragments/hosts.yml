@@ -4,7 +4,7 @@ major_changes:
     ``install.yml`` installs Proxmox VE on bare machines through their BMCs.
 breaking_changes:
   - >-
-    bmc - upgrade ``sushy`` on the controller to 5.10 or later.
+    bmc - upgrade ``sushy`` on the controller to 5.11 or later.
   - >-
     pve_install - in an execution environment, a machine that is off needs ``pve_install_reinstall`` and
     ``pve_allow_reinstall``.

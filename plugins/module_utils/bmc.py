@@ -76,7 +76,7 @@ class Bmc:
             hint = "Install the Python package sushy on the controller."
             raise NotInstalled(f"Python on this machine cannot talk to a BMC: {error}.", hint=hint) from error
         if "connect_timeout" not in inspect.signature(sushy.Sushy).parameters:
-            raise NotInstalled("The Python package sushy is too old.", hint="Install 5.10 or later on the controller.")
+            raise NotInstalled("The Python package sushy is too old.", hint="Install 5.11 or later on the controller.")
         # What it logs would be printed
         logging.getLogger("sushy").addHandler(logging.NullHandler())
         self.sushy = sushy

@@ -71,7 +71,7 @@ options:
     type: int
     default: 300
 requirements:
-  - sushy >= 5.10
+  - sushy >= 5.11
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.

@@ -186,7 +186,7 @@ def test_idrac_10_gets_the_image_in_its_first_drive(machine, image, tmp_path, mo
 
 def test_an_old_sushy_is_reported(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("sushy.Sushy", lambda base_url, username, password, verify, server_side_retries: None)
-    assert "sushy is too old. Install 5.10 or later" in run()["msg"]
+    assert "sushy is too old. Install 5.11 or later" in run()["msg"]
 
 
 @pytest.mark.parametrize("address", ["", ".", "..", "-a", "https://{}", "{}/redfish", "admin@{}"])
