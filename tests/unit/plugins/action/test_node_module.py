@@ -11,8 +11,8 @@ from pathlib import Path
 import yaml
 
 COLLECTION = Path(__file__).resolve().parents[4]
-# these ask no machine
-ON_THE_CONTROLLER = {"step",
+# these run no module on a machine
+ON_THE_CONTROLLER = {"step", "host_connection",
     "guest_address", "install_answer", "install_check", "inventory_files", "preflight_verdict", "validate_inventory",
 }  # fmt: skip
 
