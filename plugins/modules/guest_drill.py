@@ -37,7 +37,7 @@ options:
       check:
         description:
           - A command that runs in the copy until it exits with 0, through C(pct exec) or the guest agent.
-          - It is split into words as by a shell, but no shell runs it. It must hold no secret: others can see it.
+          - It is split into words as by a shell, but no shell runs it. Others can see it, so it must hold no secret.
         type: str
   max_age:
     description: Leave out guests whose last drill has passed within this time, such as V(7d). By default, all are tested again.

@@ -38,6 +38,49 @@ def listed(items: Mapping[str, Sequence[Item]]) -> Iterator[Listed]:
             yield Listed(int(item["vmid"]), kind, str(item.get(title) or item.get("name") or ""), item)
 
 
+def as_restored(
+    guests: Sequence[Listed],
+    nodes: Sequence[str],
+    ha: Sequence[Item] = (),
+    rules: Sequence[Item] = (),
+    jobs: Sequence[Item] = (),
+) -> dict[int, dict[str, Any]]:
+    """Items for M(baremetal.proxmox.guest_restore) by VMID, such that HA and replication need not stop or move a guest."""
+    found: dict[int, dict[str, Any]] = {
+        one.vmid: {
+            "vmid": one.vmid,
+            "name": one.name or None,
+            "node": one.item.get("node"),
+            "apart_from": one.item.get("apart_from"),
+            "start": one.item.get("running"),
+        }
+        for one in guests
+    }
+
+    def extend(vmid: int, option: str, values: Sequence[object]) -> None:
+        if vmid in found and values:
+            found[vmid][option] = [*(found[vmid].get(option) or ()), *values]
+
+    for resource in ha:
+        for vmid in _vmids([resource.get("sid")]):
+            found.setdefault(vmid, {"vmid": vmid})
+            if resource.get("state") in ("stopped", "disabled"):
+                found[vmid]["start"] = False
+    for rule in rules:
+        vmids, allowed = _vmids(rule["guests"]), {one.partition(":")[0] for one in rule.get("nodes") or ()}
+        for vmid in vmids:
+            extend(vmid, "apart_from", [one for one in vmids if one != vmid and rule["how"] == "apart"])
+            extend(vmid, "avoid_nodes", [one for one in nodes if allowed and one not in allowed])
+    for job in (one for one in jobs if one.get("target")):
+        for vmid in _vmids([str(job.get("id")).partition("-")[0]]):
+            extend(vmid, "avoid_nodes", [job["target"]])
+    return found
+
+
+def _vmids(sids: Sequence[object]) -> list[int]:
+    return [int(number) for number in (str(one).rpartition(":")[2] for one in sids) if number.isdecimal()]
+
+
 def read_guests(value: object) -> list[object]:
     """A VMID or a name may stand for an item."""
 

@@ -14,6 +14,7 @@ from typing import Any
 from ...module_utils.core import units
 from ...module_utils.core.findings import listed
 from ...module_utils.resources.cluster import KINDS
+from ..guests.listed import as_restored
 from . import survivors
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
@@ -22,6 +23,7 @@ PHASE = Phase("restore")
 _PLAN = "__pve_restore_plan"
 # In the volume ID of a backup
 _VMID = re.compile(r"/(?:vm/|ct/|vzdump-[a-z]+-)(\d+)[/-]")
+_NAMING = {"vmid", "name"}
 _OPTIONS = ("backup_storage", "storages", "check_space", "spare_vmid")
 
 
@@ -86,21 +88,10 @@ def describe(moment: float, size: int) -> str:
 
 
 def _as_listed(host: Host) -> dict[int, dict[str, Any]]:
-    """What the inventory says about each guest. A replication job needs another node than that of its guest."""
-    targets: dict[str, list[str]] = {}
-    for job in host.values.get("pve_datacenter_replication_jobs", ()):
-        targets.setdefault(str(job.get("id")).partition("-")[0], []).extend(filter(None, [job.get("target")]))
-    return {
-        one.vmid: {
-            "vmid": one.vmid,
-            "name": one.name or None,
-            "node": one.item.get("node"),
-            "apart_from": one.item.get("apart_from"),
-            "avoid_nodes": targets.get(str(one.vmid)),
-            "start": one.item.get("running"),
-        }
-        for one in survivors.guests(host)
-    }
+    """What the inventory says about each guest, also through HA and replication."""
+    nodes = [name for name in (host.run.host(one).node.get("hostname") for one in host.run.play) if name]
+    lists = host.values.pick(ha="pve_ha_guests", rules="pve_ha_placement", jobs="pve_datacenter_replication_jobs")
+    return as_restored(survivors.guests(host), nodes, **lists)
 
 
 def _guests(host: Host) -> Iterator[Data]:
@@ -110,8 +101,8 @@ def _guests(host: Host) -> Iterator[Data]:
         item = {key: value for key, value in given.items() if value is not None}
         if numbered := _VMID.search(item.get("backup", "")):
             item.setdefault("vmid", int(numbered[1]))
-        same = [one for one in known.values() if all(one[key] == item.get(key, one[key]) for key in ("vmid", "name"))]
-        own = same[0] if len(same) == 1 and item.keys() & {"vmid", "name"} else {}
+        same = [one for one in known.values() if all(one.get(key) == item[key] for key in item.keys() & _NAMING)]
+        own = same[0] if len(same) == 1 and item.keys() & _NAMING else {}
         if "new_vmid" in item:
             own = {"vmid": own["vmid"]} if own else {}
         named.add(item.get("new_vmid") or own.get("vmid") or item.get("vmid"))

@@ -39,4 +39,5 @@ argument_specs:
       pve_drill_parallel:
         type: int
         default: 1
-        description: Number of nodes that have a copy at the same time. On a shared storage, they do not know of each other's needs.
+        description: >-
+          Number of nodes that have a copy at the same time. On a shared storage, they do not know of each other's needs.

@@ -92,7 +92,8 @@ argument_specs:
         type: bool
         default: true
         description: >-
-          If a new guest has the VMID and name of a backup, say so, and protect the latest one from the backups of the empty guest.
+          If a new guest has the VMID and name of a backup, say so, and protect the latest one from the backups of the empty
+          guest.
       pve_guest_firewall_state:
         type: str
         choices: [merged, replaced]

@@ -66,5 +66,5 @@ argument_specs:
       pve_verify_drill_max_age:
         type: str
         description: >-
-          Fail if a guest of a backup job has no successful drill younger than this, such as V(5w), or if its last drill has failed.
-          Not in C(site.yml).
+          Fail if a guest of a backup job has no successful drill younger than this, such as V(5w), or if its last drill has
+          failed. Not in C(site.yml).

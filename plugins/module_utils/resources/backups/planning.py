@@ -181,7 +181,8 @@ class Plan:
             wanted["before"] = self.options["before"]
         choice.before(wanted)
         stays = row is not None and not self._may_replace(vmid)
-        if stays and vmid == source and item.get("name") == self._names[vmid] and not item.get("backup"):
+        known = item.get("name") == self._names.get(vmid) or not (item.get("name") or self.catalog.of(source))
+        if stays and vmid == source and known and not item.get("backup"):
             # it needs no backup
             self._keep(vmid, item)
             return

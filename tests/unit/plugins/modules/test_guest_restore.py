@@ -44,6 +44,10 @@ def test_lost_guests_come_back_in_their_order(site):
     assert (again["changed"], site.writes, [one["vmid"] for one in again["kept"]]) == (False, [], [110, 120])
 
 
+def test_guest_that_exists_needs_no_backup(site):
+    assert [one["vmid"] for one in site.restore(110, {"vmid": 120, "name": "dns"})["kept"]] == [110, 120]
+
+
 def test_choice_of_the_backup(site):
     old, middle, new = (site.saved(110, days) for days in (5, 3, 1))
     site.lose(110)

@@ -50,6 +50,18 @@ def test_one_guest(typed):
     assert ("all" in found, found["guests"]) == (False, [{"vmid": 110, "name": "web", "node": "pve2", "start": True}])
 
 
+def test_guests_come_back_as_ha_wants_them():
+    rules = [
+        {"name": "a", "how": "apart", "guests": ["vm:110", "vm:140"]},
+        {"name": "b", "how": "pin", "guests": ["vm:140"], "nodes": ["pve2:5"]},
+    ]
+    found = planned(pve_ha_guests=[{"sid": "vm:110"}, {"sid": "vm:140", "state": "stopped"}], pve_ha_placement=rules)
+    assert found["guests"][1:] == [
+        {"vmid": 110, "name": "web", "node": "pve2", "start": True, "apart_from": [140]},
+        {"vmid": 140, "start": False, "apart_from": [110], "avoid_nodes": ["pve1"]},
+    ]
+
+
 def test_a_second_vmid_is_not_started_by_the_inventory():
     assert planned(pve_restore_guests=[{"name": "web", "new_vmid": 510}])["guests"] == [
         {"vmid": 110, "name": "web", "new_vmid": 510}
