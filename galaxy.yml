@@ -24,6 +24,9 @@ build_ignore:
   - '*.tar.gz'
   - '*_cache'
   - Makefile
+  - context
+  - execution-environment.yml
+  - inventories/rack
   - molecule
   - pyproject.toml
   - tests

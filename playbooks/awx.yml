@@ -45,6 +45,7 @@
         organization: "{{ awx_organization }}"
         scm_type: git
         scm_url: "{{ awx_project_url }}"
+        credential: "{{ awx_project_credential | default(omit) }}"
         scm_update_on_launch: true
         default_environment: "{{ awx_project }}"
 

@@ -10,6 +10,9 @@ major_changes:
     ``report.yml`` writes the state of a rack as HTML, Markdown or JSON. ``verify.yml`` also checks disks, ZFS, replication,
     certificates, HA and your own ``pve_verify_checks``.
 minor_changes:
+  - >-
+    ``execution-environment.yml`` builds the image for AWX from a clone. ``awx_project_credential`` names the login for a private
+    Git server.
   - The collection supports ansible-core 2.17 to 2.22.
   - >-
     Runs are faster, because the controller and the hosts cache the code of the modules. See ``docs/performance.md``.

@@ -13,7 +13,7 @@ Item = dict[str, Any]
 EXISTING = {
     "organizations": ["Default"],
     "inventories": ["rack"],
-    "credentials": ["SSH key of the rack", "Vault of the rack"],
+    "credentials": ["SSH key of the rack", "Vault of the rack", "Git"],
 }
 
 

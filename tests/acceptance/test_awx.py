@@ -60,8 +60,10 @@ def _play(awx: Awx, collections: Path, **variables: object) -> subprocess.Comple
 
 
 def test_templates_and_their_workflow(awx: Awx, collections: Path) -> None:
-    done = _play(awx, collections, **VARIABLES)
+    done = _play(awx, collections, **VARIABLES, awx_project_credential="Git")
     assert done.returncode == 0, done.stdout + done.stderr
+    (project,) = awx.items["projects"].values()
+    assert awx.items["credentials"][project["credential"]]["name"] == "Git"
     templates = {row["name"]: row for row in awx.items["job_templates"].values()}
     assert all((ROOT / row["playbook"]).is_file() for row in templates.values())
     assert json.loads(templates["Proxmox: upgrade to Proxmox VE 9"]["extra_vars"]) == {

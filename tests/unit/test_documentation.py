@@ -150,8 +150,10 @@ def test_getting_started(tmp_path: Path) -> None:
     run(f"cd {ROOT} && ansible-galaxy collection build --output-path {tmp_path}")
     page = ROOT / "docs/getting-started.md"
     (tmp_path / "ansible.cfg").write_text(next(text for text in documentation.blocks(page) if text.startswith("[")))
-    for command in documentation.commands(page, "ansible-galaxy", "cp"):
+    (install,) = (one for one in documentation.commands(page, "ansible-galaxy") if one.endswith(".tar.gz"))
+    for command in (install, *documentation.commands(page, "cp")):
         run(command)
+    assert not (tmp_path / "collections/ansible_collections/baremetal/proxmox/inventories/rack").exists()
     (validate,) = (one for one in documentation.commands(page, "ansible-playbook") if one.endswith("validate"))
     # there are no machines from which the page could write an inventory
     output = run(validate.replace("-i rack", "-i example"))

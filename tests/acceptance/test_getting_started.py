@@ -1,0 +1,104 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""docs/getting-started.md, word by word, by a user who is root neither on the controller nor on the machines."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import pytest
+import yaml
+from rack import network, provision
+from site_under_test import ROOT, Rack, Site, load_spec
+
+sys.path.insert(0, str(ROOT / "tests/unit"))
+
+import documentation
+
+PAGE = ROOT / "docs/getting-started.md"
+RACK = ROOT / "inventories/rack/group_vars/pve.yml"
+UID = 54321
+# Its entry in /etc/passwd, which ssh needs, only exists in this mount namespace
+AS_USER = (
+    f'mount --bind "$HOME/passwd" /etc/passwd && exec setpriv --reuid={UID} --regid={UID} --clear-groups bash -ec "$0"'
+)
+SUDO_USER = """set -e
+apt-get -q update && apt-get -qy install sudo
+useradd -m admin
+echo 'admin ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/admin
+install -D -o admin -m 600 /root/.ssh/authorized_keys /home/admin/.ssh/authorized_keys
+rm /root/.ssh/authorized_keys
+"""
+
+
+@pytest.fixture(name="home")
+def fixture_home():
+    """Not below pytest's directory, which only root can enter."""
+    with tempfile.TemporaryDirectory() as name:
+        yield Path(name)
+
+
+@pytest.mark.parametrize("source", ["git", "archive"])
+def test_page(home, source):
+    with Rack.running(load_spec(ROOT / "tests/rack/specs/three.yml", "getting-started")) as rack:
+        site, variables = Site(rack), rack.inventory()["all"]["vars"]
+        for node in site.nodes:
+            site.run(node, ["sh", "-c", SUDO_USER])
+        (home / "passwd").write_text(f"{Path('/etc/passwd').read_text()}newcomer:x:{UID}:{UID}::{home}:/bin/sh\n")
+        for name in (".ssh", "cluster"):
+            (home / name).mkdir()
+        for name in ("id_ed25519", "known_hosts"):
+            shutil.copy(rack.directory / name, home / ".ssh")
+        (home / "cluster/ansible.cfg").write_text(
+            next(one for one in documentation.blocks(PAGE) if one.startswith("["))
+        )
+        subprocess.run(["git", "clone", "-q", "--depth=1", f"file://{ROOT}", home / "clone"], check=True)
+        subprocess.run(["chown", "-R", f"{UID}:{UID}", home], check=True)
+        kept = {name: one for name, one in os.environ.items() if name.startswith("PIP_")}
+
+        def run(*lines, in_rack=False):
+            enter = ["nsenter", f"--net={network.handle(rack.directory)}"] if in_rack else []
+            script = "\n".join(["test $(id -u) != 0", *([". ~/proxmox/bin/activate"] if in_rack else []), *lines])
+            done = subprocess.run(
+                [*enter, "unshare", "--mount", "sh", "-c", AS_USER, script],
+                cwd=home / "cluster",
+                env={**kept, "HOME": str(home), "PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8"},
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                check=False,
+            )
+            print(script, done.stdout, done.stderr, sep="\n")
+            assert done.returncode == 0
+            return done.stdout
+
+        venv, pip, from_git, needs = next(one for one in documentation.blocks(PAGE) if "venv" in one).splitlines()
+        _git, build, from_archive = documentation.commands(PAGE, "ansible-galaxy")
+        install = {
+            "git": [from_git.replace("https://git.example.org/baremetal.proxmox.git", f"file://{home}/clone")],
+            "archive": [f"(cd ~/clone && {build})", "cp ~/clone/*.tar.gz .", from_archive],
+        }
+        run(venv, pip, *install[source], needs)
+        new, *others = documentation.commands(PAGE, "ansible-playbook")
+        run(new.replace("192.0.2.", "10.99.0.").replace("-u root", "-u admin"), in_rack=True)
+        # what only the virtual rack needs
+        repository = f"{provision.proxy_url(rack.spec)}/proxmox"
+        own = {
+            "pve_host_repository_url": f"{repository}/debian/pve",
+            "pve_host_keyring_url": f"{repository}/proxmox-archive-keyring.gpg",
+            "pve_host_keyring_checksum": f"sha256:{variables['rack_keyring_sha256']}",
+            **{
+                name: one for name, one in yaml.safe_load(RACK.read_text()).items() if name.startswith("pve_preflight_")
+            },
+        }
+        (home / "cluster/rack/group_vars/all.yml").write_text(json.dumps(own))
+        assert "quorate, 3 of 3 votes" in run(*others, in_rack=True)
+        assert "Nothing was changed" in run(others[-1], in_rack=True)
