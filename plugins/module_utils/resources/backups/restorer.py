@@ -73,7 +73,7 @@ class Restorer:
             try:
                 kept = self.settle(entry) == UNFINISHED
                 if not kept and rules is not None and self.machine.read(_firewall(entry)) != rules:
-                    write(self.machine.path(_firewall(entry)), rules)
+                    write(self.machine.path(_firewall(entry)), rules, 0o640)
             except ProxmoxError as second:
                 error.hint = f"What it has left is removed by the next run, because now that failed: {reason(second)}."
             raise

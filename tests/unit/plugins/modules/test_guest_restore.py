@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import itertools
+import os
 import time
 
 import pytest
@@ -371,6 +372,23 @@ def test_failed_container_leaves_the_firewall_rules_of_its_vmid(site):
     site.damage(site.saved(120))
     site.lose(120)
     site.write("firewall/120.fw", "[OPTIONS]\nenable: 1\n")
+    assert "could not be restored" in site.restore({"vmid": 120, "node": "pve1"})["msg"]
+    assert site.read("firewall/120.fw") == "[OPTIONS]\nenable: 1\n"
+
+
+def test_firewall_rules_come_back_with_the_only_mode_that_pmxcfs_allows(site, monkeypatch):
+    """cfs_fuse_chmod in pmxcfs.c"""
+    site.damage(site.saved(120))
+    site.lose(120)
+    site.write("firewall/120.fw", "[OPTIONS]\nenable: 1\n")
+    allowed = os.fchmod
+
+    def fchmod(handle, mode):
+        if "/firewall/" in os.readlink(f"/proc/self/fd/{handle}") and mode != 0o640:
+            raise PermissionError(1, "Operation not permitted")
+        allowed(handle, mode)
+
+    monkeypatch.setattr(os, "fchmod", fchmod)
     assert "could not be restored" in site.restore({"vmid": 120, "node": "pve1"})["msg"]
     assert site.read("firewall/120.fw") == "[OPTIONS]\nenable: 1\n"
 
