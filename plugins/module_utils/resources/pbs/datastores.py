@@ -26,6 +26,8 @@ from .settings import S3Endpoint
 _MODES = ("read-only", "offline")
 _HALF_REMOVED = "Remove it again when it is idle. To get it back, then create it with reuse_datastore: true"
 _EMPTY_CACHE = "Use an empty directory for the cache of an S3 datastore"
+# do_create_datastore, and move_tmp_contents_in_place in pbs-datastore/src/datastore.rs
+_REFRESHED = frozenset({".chunks", "vm", "ct", "host", "ns"})
 _PART = re.compile(r'\s*(?:([a-z-]+)=)?("(?:[^"\\]|\\.)*"|[^,"]*)\s*(?:,|$)')
 
 
@@ -102,12 +104,12 @@ def _reused(api: Any, path: str, *, s3: bool) -> bool:
     """Whether a new datastore has to start with the backups that it finds. From another machine, that cannot be told.
 
     Without a refresh, the server would not know the backups in a bucket, and garbage collection would remove their chunks. The
-    refresh replaces directories of the cache, so that has to be empty.
+    refresh replaces directories of the cache, so these must not exist.
     """
     if api.host or api.client.version < (3, 3):
         return False
     if s3:
-        return not os.path.isdir(path) or set(os.listdir(path)) <= {"lost+found"}
+        return not os.path.isdir(path) or _REFRESHED.isdisjoint(os.listdir(path))
     return os.path.isdir(f"{path}/.chunks") and _on_own_disk(api, path)
 
 
@@ -253,10 +255,14 @@ class Datastore(BackupServerResource):
             if _on_s3(new) and new.get("reuse-datastore") and (api.host or os.path.exists(f"{new['path']}/.chunks")):
                 problem = f"reuse_datastore erases the chunks in {new['path']}, also those of a former local datastore"
                 yield change.finding("path", problem, _EMPTY_CACHE, warning=bool(api.host))
-            takes_over = _on_s3(new) and new.get("overwrite-in-use") and not new.get("reuse-datastore")
-            if takes_over and not _reused(api, new["path"], s3=True):
+            if _on_s3(new) and not new.get("reuse-datastore", _reused(api, new["path"], s3=True)):
                 problem = "without reuse_datastore, garbage collection would remove the backups in the bucket"
-                yield change.finding("overwrite_in_use", problem, f"Set it. {_EMPTY_CACHE}")
+                if new.get("overwrite-in-use"):
+                    yield change.finding("overwrite_in_use", problem, f"Set it. {_EMPTY_CACHE}")
+                else:
+                    # a datastore that was removed leaves its backups, but no marker
+                    hint = f"Set it if the bucket has any under this name. {_EMPTY_CACHE}"
+                    yield change.finding("backend", problem, hint, warning=True)
             # the server would remove its jobs and ACL entries first, and then leave it unusable
             if change.action == "delete" and any(api.get(f"/admin/datastore/{change.key}/active-operations").values()):
                 yield change.finding("", "cannot be removed while it is in use", "Wait until its tasks have ended")

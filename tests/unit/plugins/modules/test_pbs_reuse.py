@@ -120,3 +120,27 @@ def test_cache_with_other_data_is_not_refreshed(tmp_path, monkeypatch):
     server = installed(tmp_path / "server", monkeypatch, endpoint)
     result = server.module(datastores.Datastore, config=[{**COLD, "path": str(tmp_path), "overwrite_in_use": True}])
     assert ("would remove the backups in the bucket" in result["msg"], server.writes) == (True, [])
+
+
+def test_bucket_is_not_taken_over_without_its_index(gateway, tmp_path, monkeypatch):
+    gateway.objects["/backup/cold/.in-use"] = b"{}"
+    server = installed(tmp_path / "server", monkeypatch, gateway.endpoint)
+    result = server.module(datastores.Datastore, config=[{**COLD, "overwrite_in_use": True, "reuse_datastore": False}])
+    assert server.writes == []
+    assert "would remove the backups in the bucket" in result["msg"]
+
+
+def test_files_that_a_refresh_leaves_alone_do_not_prevent_it(gateway, tmp_path, monkeypatch):
+    """A removed datastore leaves no marker, and the server does not ask for an empty cache."""
+    cache = tmp_path / "cache"
+    cache.mkdir()
+    (cache / ".keep").touch()
+    server = installed(tmp_path / "server", monkeypatch, gateway.endpoint)
+    assert server.module(datastores.Datastore, config=[{**COLD, "path": str(cache)}])["changed"]
+    assert server.writes[0][2].get("reuse-datastore") == "1"
+
+
+def test_bucket_that_is_not_read_is_warned_of(gateway, tmp_path, monkeypatch):
+    server = installed(tmp_path / "server", monkeypatch, gateway.endpoint)
+    result = server.module(datastores.Datastore, config=[{**COLD, "reuse_datastore": False}])
+    assert result["changed"] and "would remove the backups in the bucket" in str(result["warnings"])
