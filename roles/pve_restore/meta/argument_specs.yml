@@ -10,7 +10,7 @@ argument_specs:
         type: list
         elements: dict
         description: >-
-          Guests to restore. A VMID or a name may stand for an item. Node and state default to what O(pve_guests) says. Without
+          Guests to restore. A VMID or a name may stand for an item. Node and state default to what C(pve_guests) says. Without
           this variable, the whole site is restored.
         options:
           vmid:
