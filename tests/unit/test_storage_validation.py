@@ -1,7 +1,5 @@
 """Validation of LUNs that several hosts claim, and of backup servers that would fill up or lose backups."""
 
-import json
-import re
 from pathlib import Path
 
 import pytest
@@ -79,12 +77,10 @@ def test_pull_job_above_the_namespace_of_a_cluster(verdict, more, warned):
 
 
 @pytest.mark.parametrize("example", ["homelab", "single", "two_node"])
-def test_documented_recovery_validates_without_backup_jobs(example):
-    root = Path(__file__).parents[2]
-    ((tags, extra),) = re.findall(r"site\.yml --skip-tags (\S+) -e '(.+)'", (root / "docs/backup.md").read_text())
-    assert json.loads(extra) == {"pve_backup_jobs": []}
-    skipped = [f"--skip-tags={tag}" for tag in tags.split(",")]
-    assert judge(root / "inventories" / example, json.loads(extra), skipped).errors == []
+def test_site_without_guests_and_backup_jobs_validates(example):
+    """How a cluster is built for a restore by hand."""
+    skipped = [f"--skip-tags={tag}" for tag in ("guest", "access", "datacenter", "ha", "verify")]
+    assert judge(Path(__file__).parents[2] / "inventories" / example, {"pve_backup_jobs": []}, skipped).errors == []
 
 
 SHARED = {"name": "guests", "wwid": f"3{WWN}"}

@@ -75,6 +75,9 @@ def forms(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory.all():
         for variable, form, expected in _FORMS:
             value, place = host.get(variable), host.place(variable)
+            if variable == "pve_power_ceph_accept" and value == host.get("pve_ceph_health_accept"):
+                # its default, whose faults are told once
+                continue
             several = isinstance(value, list)
             for index, one in enumerate(value) if several else [(0, value)]:
                 if one is not None and not form.fullmatch(str(one).strip()):

@@ -99,6 +99,8 @@ def test_a_gateway(node: Node, monkeypatch: Any) -> None:
     predicted = run(node, monkeypatch, *checked, _ansible_check_mode=True)
     assert not node.path("/etc/ceph").exists()
     made = create(node, monkeypatch)
+    # it repeats the options, and only the second run has a key
+    del made["invocation"], predicted["invocation"]
     assert made == predicted
     assert (made["changed"], made["files"]) == (True, [rgw.CONF, LIMITS, *WATCH])
     assert "PathChanged=/etc/pve/nodes/pve2/pve-ssl.key\n" in (node.read(WATCH[0]) or "")

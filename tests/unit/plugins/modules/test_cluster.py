@@ -53,6 +53,7 @@ def test_join(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     add = f"pvecm add 10.99.0.11 --fingerprint {FINGERPRINT} --link0 10.98.0.12"
     world.expect(Call(add, world.join, secret="PVE:root@pam:TICKET"))
     result = run(monkeypatch, cluster, world, {"name": "prod", "links": LINK, "peer": PEER})
+    assert "TICKET" not in str(result.pop("invocation"))
     assert result == {
         "warnings": [],
         "changed": True,
