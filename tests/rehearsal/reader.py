@@ -1,0 +1,69 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Prints the hosts of an inventory as JSON. It runs in the sandbox, because plugins and lookups can do anything."""
+
+from __future__ import annotations
+
+import json
+import sys
+from dataclasses import asdict
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.cli import CLI
+from ansible.errors import AnsibleError
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.plugins.loader import init_plugin_loader
+from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
+
+from rehearsal.model import Host
+
+
+def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataLoader) -> Host:
+    # Only Ansible's loader finds the collection
+    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import renamed
+    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
+
+    if group is None:
+        return Host(name, None)
+    variables = dict(renamed.with_new_names(variables))
+    values = Values(name, variables, loader, Shared())
+    ours = {one: values.read(one) for one in SPECS.options}
+    rest = {one: values.read(one).value for one in variables if one not in ours and one not in ("hostvars", "vars")}
+    return Host(
+        name,
+        group,
+        given={one: read.source for one, read in ours.items() if one in variables and read.value is not None},
+        values={one: read.value for one, read in ours.items() if read.value is not None},
+        others={one: str(value) for one, value in rest.items() if isinstance(value, (str, int))},
+    )
+
+
+def read(sources: list[str]) -> list[Host]:
+    init_plugin_loader()
+    loader = DataLoader()
+    CLI.setup_vault_secrets(loader, list(constants.DEFAULT_VAULT_IDENTITY_LIST), auto_prompt=False)
+    inventory = InventoryManager(loader, sources)
+    manager = VariableManager(loader, inventory)
+    hostvars = HostVars(inventory, manager, loader)
+    members = inventory.get_groups_dict()
+
+    def host(name: str, group: str | None) -> Host:
+        return _host(name, group, {**hostvars.raw_get(name), "hostvars": hostvars}, loader)
+
+    hosts = {name: host(name, group) for group in ("pbs", "pve") for name in members.get(group, ())}
+    voters = {one.values.get("pve_cluster_qdevice") for one in hosts.values()}
+    names = dict.fromkeys([*members.get("pve", ()), *members.get("pbs", ()), *members["all"]])
+    return [hosts.get(name) or host(name, "debian" if name in voters else None) for name in names]
+
+
+if __name__ == "__main__":
+    try:
+        Path(sys.argv[1]).write_text(json.dumps([asdict(one) for one in read(sys.argv[2:])], default=str))
+    except AnsibleError as error:
+        sys.exit(str(error))
