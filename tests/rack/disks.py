@@ -21,7 +21,7 @@ def serial_of(node: Node, index: int) -> str:
 
 def by_id(node: Node, index: int) -> str:
     """What udev would call the disk, if it ran in containers."""
-    return f"/dev/disk/by-id/scsi-0RACK_DISK_{serial_of(node, index)}"
+    return node.disks[index].link or f"/dev/disk/by-id/scsi-0RACK_DISK_{serial_of(node, index)}"
 
 
 def name_service(node: Node) -> str:
@@ -36,7 +36,7 @@ def name_service(node: Node) -> str:
             "[Service]",
             "Type=oneshot",
             "RemainAfterExit=yes",
-            "ExecStart=mkdir -p /dev/disk/by-id",
+            "ExecStart=mkdir -p /dev/disk/by-id /dev/disk/by-path",
             *links,
             "",
         ]

@@ -13,13 +13,17 @@ FIRST_SLOT = 18
 
 @dataclass(frozen=True)
 class Network:
-    """An Ethernet of its own; with `parent`, the VLAN `vlan` of that one."""
+    """An Ethernet of its own; with `parent`, the VLAN `vlan` of that one.
+
+    `addresses`: the rack's own, with their prefix lengths, if it is not the first one of the network.
+    """
 
     name: str
     cidr: str
     mtu: int = 1500
     parent: str | None = None
     vlan: int | None = None
+    addresses: list[str] | None = None
 
     @property
     def network(self) -> ipaddress.IPv4Network:
@@ -28,7 +32,11 @@ class Network:
     @property
     def gateway(self) -> str:
         """The rack's own address on this network."""
-        return str(self.network[1])
+        return self.own[0].partition("/")[0]
+
+    @property
+    def own(self) -> list[str]:
+        return [f"{self.network[1]}/{self.network.prefixlen}"] if self.addresses is None else self.addresses
 
 
 @dataclass(frozen=True)
@@ -37,6 +45,7 @@ class Nic:
 
     lag: ports of one node with the same name are one LACP group of the switch. native and tagged: the VLAN of untagged
     frames and the VLANs that pass with a tag (none given: every one). mtu: larger frames are lost in the switch.
+    name: what the machine calls it, instead of a name by its slot.
     """
 
     network: str
@@ -46,17 +55,19 @@ class Nic:
     native: int = 1
     tagged: list[int] | None = None
     mtu: int | None = None
+    name: str | None = None
 
 
 @dataclass(frozen=True)
 class Disk:
-    """`size` in bytes; `ssd` None: as the bus has it; `content`: what is on it already."""
+    """`size` in bytes; `ssd` None: as the bus has it; `content`: what is on it already; `link`: its name below /dev/disk."""
 
     size: int
     bus: str = "scsi"
     serial: str | None = None
     ssd: bool | None = None
     content: str | None = None
+    link: str | None = None
 
 
 @dataclass(frozen=True)
@@ -73,7 +84,7 @@ class Node:
     """`memory` in bytes; `clock` in seconds ahead of the true time; `smbios`: vendor, product, serial.
 
     `group` is where the inventory lists it: pve, or pbs for a backup server. `guests` are the stand-in's. `bare`: off, and
-    without an operating system.
+    without an operating system. `network_file`: its first /etc/network/interfaces, if the addresses are not on the NICs.
     """
 
     name: str
@@ -92,11 +103,14 @@ class Node:
     group: str = "pve"
     guests: list[Guest] = field(default_factory=list)
     bare: bool = False
+    network_file: str | None = None
 
     def interfaces(self) -> list[tuple[str, str, str | None]]:
         """(interface, network, address) in slot order, named as a KVM or bare-metal Debian names them."""
         prefix = "enp0s" if self.iommu else "ens"
-        return [(f"{prefix}{FIRST_SLOT + slot}", nic.network, nic.address) for slot, nic in enumerate(self.nics)]
+        return [
+            (nic.name or f"{prefix}{FIRST_SLOT + slot}", nic.network, nic.address) for slot, nic in enumerate(self.nics)
+        ]
 
     @property
     def addresses(self) -> dict[str, str]:

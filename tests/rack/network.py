@@ -11,7 +11,7 @@ from pathlib import Path
 
 from rack import kernel, processes
 from rack.errors import RackError
-from rack.spec import Node, Spec
+from rack.spec import Network, Node, Spec
 
 HANDLE = "netns"
 # The switch carries jumbo frames, so that the MTU of the machines decides
@@ -49,6 +49,10 @@ def hardware_address(spec: Spec, node: Node, slot: int) -> str:
     second = "" if [item.network for item in node.nics].index(nic.network) == slot else f"/{slot}"
     digest = hashlib.sha256(f"{spec.name}/{node.name}/{nic.network}{second}".encode()).hexdigest()
     return ":".join(["02", *(digest[index : index + 2] for index in range(0, 10, 2))])
+
+
+def own_addresses(network: Network, device: str) -> list[str]:
+    return [f"address add {one} dev {device}{' nodad' if ':' in one else ''}" for one in network.own]
 
 
 def run_ip(commands: list[str]) -> None:
@@ -104,7 +108,7 @@ def main(arguments: list[str]) -> int:
         name = bridge(spec, network.name)
         commands += [
             f"link add name {name} type bridge stp_state 0 forward_delay 0",
-            f"address add {network.gateway}/{network.network.prefixlen} dev {name}",
+            *own_addresses(network, name),
             # A bridge only keeps its own MTU, that of the gateway, once it has been changed
             f"link set dev {name} mtu {JUMBO}",
             f"link set dev {name} mtu {network.mtu} up",

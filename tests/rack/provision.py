@@ -195,7 +195,7 @@ def lay(
     layer.write("etc/hostname", f"{node.name}\n")
     layer.write("etc/machine-id", (node.machine_id or secrets.token_hex(16)) + "\n")
     layer.write("etc/hosts", hosts(spec, node))
-    layer.write("etc/network/interfaces", interfaces(spec, node))
+    layer.write("etc/network/interfaces", node.network_file or interfaces(spec, node))
     layer.write("etc/apt/sources.list.d/debian.sources", apt_sources(spec, with_security))
     layer.write("etc/apt/apt.conf.d/05rack-proxmox", apt_proxy(spec))
     layer.write("etc/shadow", set_root_password((layer.image / "etc/shadow").read_text(), password_hash))

@@ -18,6 +18,7 @@ class Host:
     given: the collection's variables that the inventory sets, templated, under their current names.
     values: the same with checked types, and with the roles' defaults.
     others: its other variables that are text, such as ansible_host.
+    renamed: the deprecated names under which it sets variables.
     """
 
     name: str
@@ -25,6 +26,7 @@ class Host:
     given: dict[str, Any] = field(default_factory=dict)
     values: dict[str, Any] = field(default_factory=dict)
     others: dict[str, str] = field(default_factory=dict)
+    renamed: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

@@ -31,6 +31,7 @@ def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataL
 
     if group is None:
         return Host(name, None)
+    old = [one for one in renamed.VARIABLES if one in variables]
     variables = dict(renamed.with_new_names(variables))
     values = Values(name, variables, loader, Shared())
     ours = {one: values.read(one) for one in SPECS.options}
@@ -41,6 +42,7 @@ def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataL
         given={one: read.source for one, read in ours.items() if one in variables and read.value is not None},
         values={one: read.value for one, read in ours.items() if read.value is not None},
         others={one: str(value) for one, value in rest.items() if isinstance(value, (str, int))},
+        renamed=old,
     )
 
 

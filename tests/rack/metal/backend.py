@@ -16,7 +16,7 @@ from rack.errors import RackError
 from rack.faults import REMOTE_EDIT
 from rack.image import ImageStore
 from rack.machine import node_dir
-from rack.metal import accelerator, burn, image, live, oob, qemu, qmp, switchd
+from rack.metal import accelerator, burn, image, live, oob, qemu, qmp, switchd, udev
 from rack.metal import machine as metal_machine
 from rack.model import Node, Spec
 from rack.state import cache_dir, locked
@@ -72,6 +72,8 @@ class Metal:
         skeleton = provision.Layer(layer, image / "skeleton")
         provision.lay(skeleton, self.rack_dir, self.spec, node, authorized, password_hash, with_security)
         skeleton.write("etc/rack/authorized_keys", authorized + "\n")
+        for path, text in udev.files(self.spec, node).items():
+            skeleton.write(path, text)
         for service in node.services:
             wants = skeleton.directory("etc/systemd/system/multi-user.target.wants")
             (wants / f"{service}.service").symlink_to(f"/usr/lib/systemd/system/{service}.service")

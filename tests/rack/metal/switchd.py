@@ -97,7 +97,7 @@ class Daemon:
             port = Port(f"rack/{item.name}", item.parent or item.name, item.vlan or 1, frozenset(), max(item.mtu, 9216))
             self._listen(port, tap, lambda tap=tap: os.read(tap, 65536), lambda frame, tap=tap: os.write(tap, frame))
             commands += [
-                f"address add {item.gateway}/{item.network.prefixlen} dev {name}",
+                *network.own_addresses(item, name),
                 f"link set dev {name} mtu {item.mtu} up",
             ]
         network.run_ip(commands)

@@ -1,0 +1,190 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A rehearsal, stage by stage. Its state is in the rack's directory, so that each stage can be a process of its own."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import subprocess
+import sys
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from rack import machine, network, provision, state
+from rack.errors import RackError
+from rack.metal import accelerator
+from rack.rack import Rack
+
+from rehearsal import overlay, summary, twin
+from rehearsal.addresses import login_address
+from rehearsal.controller import Controller, project_of
+from rehearsal.model import Host, Note, Setting
+from rehearsal.replacements import replace
+from rehearsal.sandbox import Sandbox
+
+PLAYBOOKS = state.REPOSITORY_ROOT / "playbooks"
+PLAN, LOG, SUMMARY = "plan.json", "rehearsal.log", "summary.md"
+REPORTS = ("report.html", "report.json")
+
+
+@dataclass(frozen=True)
+class Options:
+    """older: the inventory to build first. playbook: the user's own, in place of site.yml. tests: for pytest."""
+
+    inventory: Path
+    older: Path | None = None
+    playbook: Path | None = None
+    tests: Path | None = None
+    output: Path | None = None
+    release: str = "trixie"
+    backend: str | None = None
+
+
+def say(text: str) -> None:
+    print(f"rehearsal: {text}", flush=True)
+
+
+class Rehearsal:
+    """Stages raise RackError if they fail."""
+
+    def __init__(self, options: Options) -> None:
+        self.options = options
+        self.rack = Rack(f"rehearsal-{hashlib.sha256(bytes(options.inventory)).hexdigest()[:6]}")
+        self.sandbox = Sandbox(self.rack.directory)
+        self.output = options.output or state.state_dir() / "rehearsals" / self.rack.name
+        self._record = self.sandbox.directory / "record.json"
+
+    def _controller(self, inventory: Path, connected: bool = True) -> Controller:
+        if connected and not (network.is_up(self.rack.directory) and self._source(inventory).exists()):
+            raise RackError(f"{inventory} has no twin; the stage `create` builds it")
+        return Controller(self.sandbox, project_of(inventory), network.handle(self.rack.directory) if connected else None)
+
+    def _source(self, inventory: Path) -> Path:
+        return self.sandbox.shared / ("newer" if inventory == self.options.inventory else "older") / "hosts.yml"
+
+    def _play(self, playbook: Path, inventory: Path | None = None, **extra: object) -> dict[str, int]:
+        inventory = inventory or self.options.inventory
+        sources = [inventory, self._source(inventory)]
+        code, changes = self._controller(inventory).play(playbook, sources, self.output / LOG, **extra)
+        if code:
+            raise RackError(f"{playbook.name} has failed")
+        return changes
+
+    def _keep(self, *names: str) -> None:
+        for name in names:
+            if (file := self.sandbox.shared / name).is_file() and not file.is_symlink():
+                (self.output / name).write_bytes(file.read_bytes())
+
+    def stage(self, name: str) -> dict[str, int]:
+        """Runs one, and adds its result to the summary. Returns the number of changes by host."""
+        began, result = time.monotonic(), "interrupted"
+        say(name)
+        try:
+            changes: dict[str, int] = getattr(self, f"_{name}")() or {}
+            result = "passed"
+            return changes
+        except RackError as error:
+            result = f"FAILED: {error}"
+            raise
+        finally:
+            if self._record.exists():
+                self._note(stages=[name, result, round(time.monotonic() - began)])
+
+    def _note(self, **parts: object) -> None:
+        record = json.loads(self._record.read_text())
+        for key, value in parts.items():
+            record[key] = [*record[key], value] if key == "stages" else value
+        state.write_json(self._record, record)
+        (self.output / SUMMARY).write_text(summary.markdown(self.options.inventory.name, **record))
+
+    def _read(self, inventory: Path) -> list[Host]:
+        """Unchanged, so that an error is found even in what the twin replaces."""
+        controller, log = self._controller(inventory, connected=False), self.output / LOG
+        invalid, _changes = controller.play(PLAYBOOKS / "validate.yml", [inventory], log)
+        if invalid or not (hosts := controller.read(inventory, log)):
+            raise RackError(f"{inventory} is invalid, or cannot be read without a network")
+        return hosts
+
+    def _create(self) -> None:
+        self.rack.down()
+        self.output.mkdir(parents=True, exist_ok=True)
+        for name in (PLAN, LOG, SUMMARY, *REPORTS):
+            (self.output / name).unlink(missing_ok=True)
+        self.sandbox.create()
+        state.write_json(self._record, {"stages": [], "machines": "", "differences": []})
+        paths = list(filter(None, [self.options.older, self.options.inventory]))
+        inventories = [self._read(path) for path in paths]
+        made = twin.derive(self.rack.name, inventories, self.options.release, self.options.backend)
+        if made.spec.backend == "metal":
+            packages = str(state.state_dir() / "metal-packages")
+            subprocess.run(["make", "--silent", "-C", str(state.REPOSITORY_ROOT), packages], check=True)
+        Rack.bring_up(made.spec, say)
+        self._route(made)
+        self.sandbox.resolve(overlay.names([host for hosts in inventories for host in hosts]))
+        notes: list[Note] = []
+        for path, hosts in zip(paths, inventories, strict=True):
+            replaced = replace(hosts, self._setting(made, hosts))
+            overlay.write(self._source(path).parent, hosts, replaced, self.rack.directory)
+            notes = [*made.notes, *overlay.notes(hosts), *replaced.notes]
+        differences = summary.differences(notes, inventories[-1])
+        machines = summary.machines(made.spec)
+        self._note(machines=machines, differences=differences)
+        say("\n  ".join([f"{machines} They differ from the inventory:", *differences]))
+
+    def _route(self, made: twin.Twin) -> None:
+        enter = ["nsenter", f"--net={self.rack.check_network()}"]
+        subprocess.run([*enter, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"], check=True)
+        subprocess.run([*enter, "ip", "-batch", "-"], input="\n".join([*made.routes, ""]), text=True, check=True)
+
+    def _setting(self, made: twin.Twin, hosts: list[Host]) -> Setting:
+        spec = made.spec
+        first = machine.node_dir(self.rack.directory, spec.nodes[0].name)
+        return Setting(
+            backend=spec.backend,
+            emulated=spec.backend == "metal" and not accelerator.kvm_works(first),
+            release=spec.release,
+            proxy=provision.proxy_url(spec),
+            keyring_sha256=json.loads((self.rack.directory / "proxmox.json").read_text())["keyring_sha256"],
+            public_key=(self.rack.directory / "id_ed25519.pub").read_text().strip(),
+            addresses={host.name: str(login_address(host)) for host in hosts if host.group},
+        )
+
+    def _older(self) -> dict[str, int]:
+        return self._play(PLAYBOOKS / "site.yml", self.options.older) if self.options.older else {}
+
+    def _plan(self) -> None:
+        try:
+            self._play(PLAYBOOKS / "plan.yml", pve_plan_file=str(self.sandbox.shared / PLAN))
+        finally:
+            self._keep(PLAN)
+
+    def _site(self) -> dict[str, int]:
+        return self._play(self.options.playbook or PLAYBOOKS / "site.yml")
+
+    def _again(self) -> None:
+        if changes := self._site():
+            raise RackError(f"the second run has changed {', '.join(changes)}")
+
+    def _verify(self) -> None:
+        self._play(PLAYBOOKS / "verify.yml")
+
+    def _tests(self) -> None:
+        pytest = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "--connection=ansible", "--force-ansible"]
+        if self.options.tests and self.run([*pytest, str(self.options.tests)], self.output / LOG):
+            raise RackError(f"the tests in {self.options.tests} have failed")
+
+    def _report(self) -> None:
+        try:
+            self._play(PLAYBOOKS / "report.yml", pve_report_files=[str(self.sandbox.shared / one) for one in REPORTS])
+        finally:
+            self._keep(*REPORTS)
+
+    def run(self, command: Sequence[str], log: Path | None = None) -> int:
+        """Any command on the twin's controller. Ansible's default inventory is the twin."""
+        inventory = self.options.inventory
+        return self._controller(inventory).run(command, [inventory, self._source(inventory)], log)
