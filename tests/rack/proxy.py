@@ -26,6 +26,8 @@ from rack.upstream import Upstream
 PORT = 3142
 PROXMOX_HOSTS = (".proxmox.com",)
 """What some of Proxmox's commands write into apt's sources is found here, too."""
+PLACEHOLDER = "Placeholder for an image\n"
+"""Served as /placeholder. The stand-in takes it for an image of any format (pvestandin/storage/placeholders.py)."""
 _KEYRING = "proxmox-archive-keyring.gpg"
 _REAL_KEYRINGS = {
     "trixie": "debian/proxmox-archive-keyring-trixie.gpg",
@@ -70,6 +72,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             path = f"/proxmox{path}"  # asked as a proxy, by apt on a machine
         if path == "/health":
             self._text(200, "ok\n", with_body)
+            return
+        if path == "/placeholder":
+            self._text(200, PLACEHOLDER, with_body)
             return
         try:
             found = self.server.find(path)

@@ -13,7 +13,7 @@ from .errors import ApiError, Failure, bad_parameters
 from .filelock import file_lock
 from .guests import Guest
 from .storage import config as storage
-from .storage import volumes
+from .storage import placeholders, volumes
 from .text import split_list, truth
 
 
@@ -290,6 +290,7 @@ def template(volid: str) -> str:
     """What is known of the system in a template. Raises if there is none."""
     name, _colon, path = volid.partition(":")
     section = storage.get(storage.read(), name)
+    placeholders.receive()
     if not (paths.at(str(section["path"])) / "template/cache" / path.removeprefix("vztmpl/")).exists():
         raise ApiError(500, f"volume '{volid}' does not exist")
     system = re.match(r"[a-z]+", path.removeprefix("vztmpl/"))

@@ -13,7 +13,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from . import containers, devices, guests, paths
+from . import containers, devices, guests, paths, pvefiles
 from .devices import Config
 
 _OF_NODE = ("nsenter", "--net=/proc/1/ns/net", "ip", "link")
@@ -30,6 +30,9 @@ def _mount(vmid: str) -> Path:
 def _bridge(network: dict[str, str]) -> str | None:
     """The kernel of a rack has no VLANs on bridges. What Proxmox VE makes for other bridges has to be there: vmbr0v30."""
     bridge = network.get("bridge")
+    # SDN creates no interfaces here
+    if f"vnet: {bridge}" in (pvefiles.read("sdn/vnets.cfg") or "").splitlines():
+        return None
     if bridge and "tag" in network:
         bridge += f"v{network['tag']}"
         if subprocess.run([*_OF_NODE, "show", bridge], check=False, capture_output=True).returncode:

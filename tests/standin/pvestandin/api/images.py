@@ -13,7 +13,7 @@ from ..errors import Failure, bad_parameters
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import Section
-from ..storage import config, files, probe, volumes
+from ..storage import config, files, placeholders, probe, volumes
 from ..text import encode_text, truth
 from . import vzdump
 
@@ -86,6 +86,7 @@ def download(ctx: Context, params: dict[str, Any]) -> str:
         verify=truth(params.get("verify-certificates", 1)),
         compression=params.get("compression"),
         content=kind,
+        shared=truth(section.get("shared")),
     )
 
 
@@ -109,10 +110,12 @@ def pull_work(target: str, reference: str) -> None:
     paths.at(target).write_text(reference)
 
 
-def download_work(content: str, compression: str | None, **arguments: Any) -> None:
+def download_work(content: str, compression: str | None, shared: bool, **arguments: Any) -> None:
     if compression and content != "iso":
         raise Failure(f"decompression not supported for {content}")
     files.fetch(content=content, compression=compression, **arguments)
+    if shared:
+        placeholders.share(arguments["target"])
 
 
 @endpoint("DELETE", "/nodes/{node}/storage/{storage}/content/{volume}")
@@ -134,6 +137,7 @@ def remove(ctx: Context, params: dict[str, Any]) -> str:
 
 
 def remove_work(target: str, volume: str) -> None:
+    placeholders.forget(target)
     file = paths.at(target)
     if file.exists():
         file.unlink()

@@ -12,7 +12,7 @@ from typing import Any
 from .. import datacenter, paths
 from ..errors import Failure
 from ..section import Section
-from . import probe
+from . import placeholders, probe
 
 _FOLDERS = {"vztmpl": "template/cache", "iso": "template/iso", "import": "import", "snippets": "snippets"}
 LISTED = {
@@ -47,6 +47,7 @@ def listed(storage: str, section: Section, kind: str) -> list[dict[str, Any]]:
     if kind not in _FOLDERS or kind not in section["content"] or not section.get("path"):
         return []
     probe.activate(storage, section)
+    placeholders.receive()
     return [
         {
             "content": kind,
@@ -141,6 +142,6 @@ def _verify(content: str | None, target: str, file: Path) -> None:
     """What qemu-img says of an image that is none."""
     with file.open("rb") as stream:
         start = stream.read(4)
-    if content == "import" and target.endswith(".qcow2") and start != b"QFI\xfb":
+    if content == "import" and target.endswith(".qcow2") and start != b"QFI\xfb" and not placeholders.is_one(file):
         print(f"qemu-img: Could not open '{file}': Image is not in qcow2 format")
         raise Failure("failed to verify file: failed to query file information with qemu-img")

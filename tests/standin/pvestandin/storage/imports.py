@@ -19,7 +19,7 @@ from xml.etree import ElementTree
 from .. import paths
 from ..errors import Failure, not_implemented
 from ..section import Section
-from . import config, files
+from . import config, files, placeholders
 
 _SPACES = {
     "ovf": "http://schemas.dmtf.org/ovf/envelope/1",
@@ -35,7 +35,7 @@ def copy(source: str, volume: str) -> int | None:
     """The size of the image in bytes. Only directories have files of guests: elsewhere, a volume is just a name."""
     storage, _colon, name = volume.partition(":")
     section = config.read().ids.get(storage, {})
-    if not section.get("path"):
+    if not section.get("path") or _is_placeholder(source):
         return None
     target = _images(section) / name
     target.parent.mkdir(parents=True, exist_ok=True)
@@ -48,6 +48,15 @@ def copy(source: str, volume: str) -> int | None:
             target.unlink(missing_ok=True)
             raise Failure(f"cannot import from '{source}' - {failure}") from failure
     return int(info["virtual-size"])
+
+
+def _is_placeholder(source: str) -> bool:
+    if ":import/" not in source:
+        return False
+    placeholders.receive()
+    file = _file(source)
+    # the second one is an OVA archive
+    return placeholders.is_one(file) or placeholders.is_one(file.parent)
 
 
 def _images(section: Section) -> Path:

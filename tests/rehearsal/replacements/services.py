@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Servers outside the rack, and the controller's place in the network."""
+
+from __future__ import annotations
+
+from rehearsal.replacements.draft import Draft, Item, address, is_on, spelled, texts, without
+
+# The stand-in stores these without contacting anything
+_SIMULATED = {
+    "pve_host_ntp_servers": "configured, but not reachable",
+    "pve_host_multipath_wwids": "configured, but there are no LUNs",
+    "pve_certificate_domains": "certificates come from a simulated CA, which tests no challenge",
+    "pve_datacenter_notification_targets": "configured, but never contacted",
+    "pve_access_realm_sync_jobs": "configured, but never run",
+    "pve_mapping_resources": "configured, but there are no such devices",
+    "pve_sdn_controllers": "configured, but nothing is routed",
+    "pve_sdn_fabrics": "configured, but nothing is routed",
+    "pve_sdn_dns": "configured, but never contacted",
+    "pve_sdn_ipams": "configured, but never contacted",
+}
+_HISTORY = ("pve_verify_backup_max_age", "pve_verify_drill_max_age", "pve_guest_remove_backup_max_age")
+
+
+def replace(draft: Draft) -> None:
+    for variable, text in _SIMULATED.items():
+        if draft.get(variable):
+            draft.note(variable, text)
+    for variable in _HISTORY:
+        draft.set(variable, None, "left out, because the twin has no backups")
+    draft.edit("pve_access_realms", _realm)
+    draft.edit("pve_datacenter_metric_servers", _metric_server)
+    # Downloads would go through the proxy, and every lookup would wait for the DNS servers
+    for variable, option in (("pve_datacenter_options", "http_proxy"), ("pve_datacenter_node_dns", "servers")):
+        if spelled(draft.get(variable, {})).get(option):
+            draft.set(variable, without(draft.get(variable), option), f"{option} is left out")
+    _pings(draft)
+    _firewall(draft)
+
+
+def _realm(realm: Item) -> tuple[Item, str] | None:
+    if not is_on(spelled(realm).get("check_connection")):
+        return None
+    return without(realm, "check_connection"), f"the connection of {realm.get('realm')} is not checked"
+
+
+def _metric_server(server: Item) -> tuple[Item | None, str] | None:
+    """Proxmox connects to a server when it is defined, to one for OpenTelemetry even if it is disabled."""
+    if server.get("type") == "opentelemetry":
+        return None, f"{server.get('id')} (opentelemetry) is left out"
+    datagrams = (server.get("proto") or server.get("influxdbproto") or "udp") == "udp"
+    if is_on(server.get("disable")) or (datagrams and address(server.get("server"))):
+        return None
+    return server | {"disable": True}, f"{server.get('id')} is disabled"
+
+
+def _pings(draft: Draft) -> None:
+    variables = ("pve_network_interfaces", "pve_cluster_links", "pve_networks")
+    described = texts([host.values.get(variable) for host in draft.hosts for variable in variables])
+    answering = set(map(address, (*described, *draft.setting.addresses.values()))) - {None}
+    draft.edit(
+        "pve_network_confirm_pings",
+        lambda one: None if address(one["address"]) in answering else (None, f"{one['address']} is not pinged"),
+    )
+
+
+def _firewall(draft: Draft) -> None:
+    used = any(name.startswith("pve_firewall_") and value for name, value in draft.host.given.items())
+    if used and not any("rehearsal_controller_address" in host.others for host in draft.hosts):
+        note = "a lock-out is not detected. Set rehearsal_controller_address to rehearse the guard"
+        draft.set("pve_firewall_allow_lockout", True, note)
