@@ -11,6 +11,8 @@ RELEASE ?= trixie
 RACK_NAME ?= demo
 export RACK_NAME
 export RACK_STATE := $(STATE)
+export CALLER_HOME := $(or $(CALLER_HOME),$(HOME))
+export CALLER_DIRECTORY := $(or $(CALLER_DIRECTORY),$(PWD),$(CURDIR))
 # nothing of ours lands in the user's home
 export HOME := $(STATE)/home
 export PATH := $(VENV)/bin:$(PATH)
@@ -96,6 +98,16 @@ demo-net: ## run a command in the networks of the demo: CMD='curl …'
 .PHONY: demo-down
 demo-down: setup ## take the demo down
 	@python3 -m rack down $(RACK_NAME)
+
+# ---- the rehearsal
+
+# With the user's home, for the file with a vault's password
+.PHONY: rehearse
+rehearse: setup ## your inventory on a virtual twin of its machines: INVENTORY=path [FROM=older one], see docs/rehearsal.md
+	@cd "$$CALLER_DIRECTORY"
+	HOME=$$CALLER_HOME exec "$(CURDIR)/tools/rehearse" $${KEEP:+--keep} --release="$${RELEASE-}" --backend="$${BACKEND-}" \
+	  --inventory="$${INVENTORY-}" --from="$${FROM-}" --playbook="$${PLAYBOOK-}" --tests="$${TESTS-}" --vars="$${VARS-}" \
+	  --output="$${OUTPUT-}"
 
 # ---- the documentation
 

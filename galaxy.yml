@@ -25,6 +25,7 @@ build_ignore:
   - '*_cache'
   - Makefile
   - context
+  - examples
   - execution-environment.yml
   - inventories/rack
   - molecule

@@ -107,7 +107,9 @@ class Subnets:
                 has.append(address)
                 yield address
         ceph = [host.values.get(name) for name in ("pve_ceph_network", "pve_ceph_cluster_network")]
-        declared = [one["cidr"] for one in host.values.get("pve_networks", {}).values() if OF_NODES & {*one.get("purposes", ())}]
+        declared = [
+            one["cidr"] for one in host.values.get("pve_networks", {}).values() if OF_NODES & {*one.get("purposes", ())}
+        ]
         for cidr in filter(None, [*declared, *ceph] if host.group == "pve" else ()):
             subnet = self.of(ipaddress.ip_interface(cidr))
             if not any(address in subnet.net for address in has):

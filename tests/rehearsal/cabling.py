@@ -96,7 +96,9 @@ class Cabling:
         for port in ports:
             found.setdefault((self.ethernet(port), None), [])
         return [
-            Network(f"{name}-{tag}" if tag else name, "0.0.0.0/0", parent=name if tag else None, vlan=tag, addresses=own)
+            Network(
+                f"{name}-{tag}" if tag else name, "0.0.0.0/0", parent=name if tag else None, vlan=tag, addresses=own
+            )
             for (name, tag), own in found.items()
         ]
 

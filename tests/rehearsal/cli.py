@@ -25,6 +25,7 @@ _OPTIONS = {
     "from": "an older inventory, which is built first",
     "playbook": "your own playbook, in place of site.yml",
     "tests": "file or directory of testinfra tests",
+    "vars": "file with extra variables for all playbooks",
     "output": "directory for the results",
     "release": " or ".join(RELEASES),
     "backend": " or ".join(BACKENDS),
@@ -32,7 +33,9 @@ _OPTIONS = {
 
 
 def _parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="rehearse", description="Runs an inventory on a virtual twin of its machines.")
+    parser = argparse.ArgumentParser(
+        prog="rehearse", description="Runs an inventory on a virtual twin of its machines."
+    )
     for name, text in _OPTIONS.items():
         variable = f"REHEARSAL_{name.upper()}"
         parser.add_argument(f"--{name}", default=os.environ.get(variable), help=f"{text} (${variable})")
@@ -43,13 +46,12 @@ def _parser() -> argparse.ArgumentParser:
 
 
 def options(given: dict[str, str | None]) -> Options:
-    """Empty values are not set. Paths start where the user is, whichever directory make or Molecule changes to."""
-    start = Path(os.environ.get("REHEARSAL_DIRECTORY") or Path.cwd())
+    """Empty values are not set."""
 
     def path(name: str, exists: bool = True) -> Path | None:
         if not (text := given.get(name)):
             return None
-        found = (start / os.path.expanduser(text)).resolve()
+        found = Path(os.path.expanduser(text)).resolve()
         if exists and not found.exists():
             raise RackError(f"{name.upper()}: {found} does not exist")
         if name in ("inventory", "from") and "," in str(found):
@@ -66,7 +68,7 @@ def options(given: dict[str, str | None]) -> Options:
     if (output := path("output", exists=False)) and output.exists() and not output.is_dir():
         raise RackError(f"OUTPUT: {output} is no directory")
     release, backend = given.get("release") or "trixie", given.get("backend") or None
-    return Options(inventory, path("from"), path("playbook"), path("tests"), output, release, backend)
+    return Options(inventory, path("from"), path("playbook"), path("tests"), path("vars"), output, release, backend)
 
 
 def _all(rehearsal: Rehearsal, keep: bool) -> None:

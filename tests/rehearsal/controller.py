@@ -34,14 +34,17 @@ def _collections(config: Path) -> str:
     """This checkout, then the user's own."""
     parser = configparser.ConfigParser(interpolation=None, inline_comment_prefixes=(";",), strict=False)
     parser.read(config)
-    configured = parser.get("defaults", "collections_path", fallback="~/.ansible/collections:/usr/share/ansible/collections")
+    configured = parser.get(
+        "defaults", "collections_path", fallback="~/.ansible/collections:/usr/share/ansible/collections"
+    )
     theirs = [config.parent / os.path.expanduser(one) for one in configured.split(":")]
     ours = Path(next(iter(importlib.import_module("ansible_collections.baremetal.proxmox").__path__))).parents[2]
     return ":".join(map(str, filter(None, [ours, os.environ.get("ANSIBLE_COLLECTIONS_PATH"), *theirs])))
 
 
 class Controller:
-    def __init__(self, sandbox: Sandbox, project: Path, network: Path | None) -> None:
+    def __init__(self, sandbox: Sandbox, project: Path, network: Path | None, variables: Path | None = None) -> None:
+        self._extra = [f"@{variables}"] if variables else []
         self.sandbox, self.project, self.network = sandbox, project, network
         self._changes = sandbox.shared / "changes.json"
 
@@ -69,7 +72,9 @@ class Controller:
     def run(self, command: Sequence[str], sources: Sequence[Path], log: Path | None = None) -> int:
         """Shows the output, and adds it to `log`."""
         with state.locked(f"controller-{self.sandbox.rack_dir.name}"), open(log or os.devnull, "ab") as copy:
-            process = self.sandbox.start(command, self.network, self.project, self._environment(sources), subprocess.PIPE)
+            process = self.sandbox.start(
+                command, self.network, self.project, self._environment(sources), subprocess.PIPE
+            )
             try:
                 for line in process.stdout or ():
                     for stream in (sys.stdout.buffer, copy):
@@ -82,11 +87,14 @@ class Controller:
     def play(self, playbook: Path, sources: Sequence[Path], log: Path, **extra: object) -> tuple[int, dict[str, int]]:
         """The exit code, and the number of changes by host."""
         self._changes.unlink(missing_ok=True)
-        code = self.run(["ansible-playbook", str(playbook), *(["-e", json.dumps(extra)] if extra else [])], sources, log)
+        given = [*self._extra, *([json.dumps(extra)] if extra else [])]
+        code = self.run(["ansible-playbook", str(playbook), *(f"--extra-vars={one}" for one in given)], sources, log)
         return code, {} if code else json.loads(self._changes.read_text())
 
     def read(self, inventory: Path, log: Path) -> list[Host] | None:
         file = self.sandbox.shared / "hosts.json"
-        if self.run([sys.executable, "-m", "rehearsal.reader", str(file), str(inventory)], [inventory], log):
+        if self.run(
+            [sys.executable, "-m", "rehearsal.reader", str(file), str(inventory), *self._extra], [inventory], log
+        ):
             return None
         return [Host(**one) for one in json.loads(file.read_text())]

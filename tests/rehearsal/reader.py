@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Prints the hosts of an inventory as JSON. It runs in the sandbox, because plugins and lookups can do anything."""
+"""Writes the hosts of an inventory to a JSON file. It runs in the sandbox, because plugins and lookups can do anything."""
 
 from __future__ import annotations
 
@@ -12,12 +12,13 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from ansible import constants
+from ansible import constants, context
 from ansible.cli import CLI
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import init_plugin_loader
+from ansible.utils.context_objects import CLIArgs
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
@@ -46,14 +47,21 @@ def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataL
     )
 
 
-def read(sources: list[str]) -> list[Host]:
+def read(source: str, *extra: str) -> list[Host]:
+    """`extra`: as after -e."""
+    context.CLIARGS = CLIArgs({"extra_vars": extra})
     init_plugin_loader()
     loader = DataLoader()
     CLI.setup_vault_secrets(loader, list(constants.DEFAULT_VAULT_IDENTITY_LIST), auto_prompt=False)
-    inventory = InventoryManager(loader, sources)
+    inventory = InventoryManager(loader, [source])
     manager = VariableManager(loader, inventory)
     hostvars = HostVars(inventory, manager, loader)
-    members = inventory.get_groups_dict()
+    patterns = {group: manager.extra_vars.get(f"{group}_hosts", group) for group in ("pve", "pbs")} | {"all": "all"}
+    members = {
+        group: [one.name for one in inventory.get_hosts(pattern)]
+        for group, pattern in patterns.items()
+        if pattern != "pbs" or pattern in inventory.groups
+    }
 
     def host(name: str, group: str | None) -> Host:
         return _host(name, group, {**hostvars.raw_get(name), "hostvars": hostvars}, loader)
@@ -66,6 +74,6 @@ def read(sources: list[str]) -> list[Host]:
 
 if __name__ == "__main__":
     try:
-        Path(sys.argv[1]).write_text(json.dumps([asdict(one) for one in read(sys.argv[2:])], default=str))
+        Path(sys.argv[1]).write_text(json.dumps([asdict(one) for one in read(*sys.argv[2:])], default=str))
     except AnsibleError as error:
         sys.exit(str(error))

@@ -34,12 +34,16 @@ REPORTS = ("report.html", "report.json")
 
 @dataclass(frozen=True)
 class Options:
-    """older: the inventory to build first. playbook: the user's own, in place of site.yml. tests: for pytest."""
+    """older: the inventory to build first. playbook: the user's own, in place of site.yml. tests: for pytest.
+
+    variables: a file with extra variables.
+    """
 
     inventory: Path
     older: Path | None = None
     playbook: Path | None = None
     tests: Path | None = None
+    variables: Path | None = None
     output: Path | None = None
     release: str = "trixie"
     backend: str | None = None
@@ -62,7 +66,8 @@ class Rehearsal:
     def _controller(self, inventory: Path, connected: bool = True) -> Controller:
         if connected and not (network.is_up(self.rack.directory) and self._source(inventory).exists()):
             raise RackError(f"{inventory} has no twin; the stage `create` builds it")
-        return Controller(self.sandbox, project_of(inventory), network.handle(self.rack.directory) if connected else None)
+        namespace = network.handle(self.rack.directory) if connected else None
+        return Controller(self.sandbox, project_of(inventory), namespace, self.options.variables)
 
     def _source(self, inventory: Path) -> Path:
         return self.sandbox.shared / ("newer" if inventory == self.options.inventory else "older") / "hosts.yml"
@@ -174,7 +179,7 @@ class Rehearsal:
         self._play(PLAYBOOKS / "verify.yml")
 
     def _tests(self) -> None:
-        pytest = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "--connection=ansible", "--force-ansible"]
+        pytest = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "--force-ansible"]
         if self.options.tests and self.run([*pytest, str(self.options.tests)], self.output / LOG):
             raise RackError(f"the tests in {self.options.tests} have failed")
 

@@ -42,5 +42,12 @@ def markdown(name: str, stages: Sequence[Sequence[Any]], machines: str, differen
     lines = [f"# Rehearsal of {_text(name)}", "", "| Stage | Result | Seconds |", "|---|---|--:|"]
     lines += [f"| {stage} | {_text(result)} | {seconds} |" for stage, result, seconds in stages]
     if machines:
-        lines += ["", "## Differences from the inventory", "", machines, "", *(f"- {_text(one)}" for one in differences)]
+        lines += [
+            "",
+            "## Differences from the inventory",
+            "",
+            machines,
+            "",
+            *(f"- {_text(one)}" for one in differences),
+        ]
     return "\n".join(lines) + "\n"

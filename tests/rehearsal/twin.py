@@ -84,7 +84,11 @@ class _Machine:
                 if self.first.holder(address):
                     return
         subnet = self.subnets.of(ipaddress.ip_interface(address))
-        item: Item = {"name": self.first.new_nic(), "addresses": [f"{address}/{subnet.net.prefixlen}"], "mtu": subnet.mtu}
+        item: Item = {
+            "name": self.first.new_nic(),
+            "addresses": [f"{address}/{subnet.net.prefixlen}"],
+            "mtu": subnet.mtu,
+        }
         if address == main_address(self.host):
             if not self.first.with_gateway():
                 if not subnet.answering:
@@ -104,14 +108,22 @@ class _Machine:
             raise RackError(f"{self.host.name}: {VARIABLE}: {login_address(self.host)} is on a bridge without ports")
         names = list(dict.fromkeys([exits[0].nic, *(name for one in self.all for name in one.nics())]))
         if len(names) > MOST_NICS:
-            raise RackError(f"{self.host.name}: {VARIABLE}: {len(names)} NICs, but a machine of the twin can have {MOST_NICS}")
+            raise RackError(
+                f"{self.host.name}: {VARIABLE}: {len(names)} NICs, but a machine of the twin can have {MOST_NICS}"
+            )
         return names
 
     def node(self, name: str, cabling: Cabling) -> Node:
         host, names = self.host.name, self.nics()
         lags = {nic: bond for one in reversed(self.all) for nic, bond in one.lags().items()}
         nics = [
-            Nic(cabling.ethernet((host, nic)), lag=lags.get(nic), native=cabling.native(host, nic), mtu=PORT_MTU, name=nic)
+            Nic(
+                cabling.ethernet((host, nic)),
+                lag=lags.get(nic),
+                native=cabling.native(host, nic),
+                mtu=PORT_MTU,
+                name=nic,
+            )
             for nic in names
         ]
         nics[0] = replace(nics[0], address=str(login_address(self.host)))
@@ -208,6 +220,8 @@ def derive(name: str, inventories: list[list[Host]], release: str, backend: str 
     networks = cabling.networks(first, [(host, nic) for host, one in machines.items() for nic in one.nics()])
     zfs = backend == "metal" and any(map(disks.has_zfs, everyone))
     notes = [note for host in used[-1] for note in machines[host.name].notes()]
-    notes += [Note(one.name, "", "has no machine") for one in inventories[-1] if not one.group and one.name != "localhost"]
+    notes += [
+        Note(one.name, "", "has no machine") for one in inventories[-1] if not one.group and one.name != "localhost"
+    ]
     spec = Spec(name, release, networks, nodes, backend, zfs=zfs)
     return Twin(spec, names, list(_routes(spec, cabling, machines, _controller(used[-1]))), notes)

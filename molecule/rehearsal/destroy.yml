@@ -1,0 +1,5 @@
+---
+- name: Remove the twin
+  ansible.builtin.import_playbook: stages.yml
+  vars:
+    stages: [destroy]
