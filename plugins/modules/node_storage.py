@@ -18,7 +18,7 @@ description:
   - Imports the ZFS pools in O(allow_import), and extends those in O(allow_extend).
 notes:
   - Otherwise, existing pools, volume groups and file systems are not changed, except that log, cache and special devices are
-    added.
+    added. Special devices cause a warning, unless O(allow_extend) names the pool.
   - A run that imports a pool does not change its disks. The next run compares them.
   - A new disk of a pool that the node boots from also gets the partitions of the other disks, and a boot loader.
   - A disk without partitions, file systems or other signatures counts as empty, even if it has encrypted data without a header.

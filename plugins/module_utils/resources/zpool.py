@@ -85,6 +85,9 @@ def compare(tree: Mapping[str, Any], disks: Disks, pool: FileSystem) -> Iterator
             yield from refused
         elif not own or option == "cache":
             yield from [Step(pool, option, tuple(new))] if new else []
+            if option == "special" and "allow_extend" not in pool.consents:
+                problem = f"the run adds {listed(new)} as a special vdev, which cannot be undone"
+                yield replace(pool.finding(option, problem, "The pool is lost if that vdev fails"), warning=True)
         elif len(new) > len(unlisted) and pool.mounts == NODE_MOUNTS:
             yield from unusable(disks, pool, option, others)
             if unlisted:

@@ -127,6 +127,19 @@ def test_special_vdev_grows_with_the_mirror():
     ]
 
 
+@pytest.mark.parametrize(("allowed", "warns"), [((), True), (("other",), True), (("tank",), False)])
+def test_first_special_vdev_warns_without_consent(allowed, warns):
+    """Existing inventories add it without the option."""
+    one = item("AB", "mirror", allowed, special=[C, link("D")], log=[link("E")], cache=[link("F")])
+    planned = plan(pool("mirror:AB"), shelf("mirror:AB"), [one])
+    assert [step.option for step in planned.steps] == ["log", "cache", "special"]
+    assert [str(found).replace(link(""), "") for found in planned.warnings] == warns * [
+        "config[tank].special: the run adds C, D as a special vdev, which cannot be undone. The pool is lost if that vdev"
+        " fails"
+    ]
+    assert plan(FakeApi(), Shelf("", "ABCDEF"), [one]).warnings == []
+
+
 def test_boot_pool_gets_a_bootable_mirror_but_no_vdev(tmp_path):
     (tmp_path / "etc/kernel").mkdir(parents=True)
     (tmp_path / "etc/kernel/proxmox-boot-uuids").write_text("AAAA-BBBB\n")
