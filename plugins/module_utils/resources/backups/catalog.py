@@ -75,8 +75,12 @@ class Catalog:
         return {str(row["storage"]): row for row in self.api.get("/storage")}
 
     @cached_property
+    def _status(self) -> dict[str, str]:
+        return {str(row["node"]): row["status"] for row in self.api.get("/nodes")}
+
+    @cached_property
     def online(self) -> list[str]:
-        return sorted(str(row["node"]) for row in self.api.get("/nodes") if row["status"] != "offline")
+        return sorted(node for node, status in self._status.items() if status != "offline")
 
     @cached_property
     def stores(self) -> list[str]:
@@ -112,6 +116,17 @@ class Catalog:
     def problems(self) -> list[str]:
         """Why the list is incomplete."""
         return self._listing[1]
+
+    @property
+    def offline(self) -> list[tuple[str, str]]:
+        """Node and storage of the backups that the list lacks because the node is offline."""
+        return [
+            (node, storage)
+            for storage in self.stores
+            if (storage in self._only or not self._only) and not (self.is_shared(storage) and self.nodes(storage))
+            for node in sorted(map(str, read_list(self.definitions[storage].get("nodes") or list(self._status))))
+            if self._status.get(node) == "offline"
+        ]
 
     @property
     def vmids(self) -> list[int]:

@@ -104,6 +104,11 @@ class Plan:
             hint = "To use only one storage, name it"
             self.findings += [Finding("backup_storage", text, hint) for text in self.catalog.problems]
             return self
+        if self.options["all"] or not all(one["backup"] for one in items):
+            # no error, because a lost node is a common reason for a restore
+            for node, storage in self.catalog.offline:
+                problem = f"{node} is offline, so the backups on its storage {storage} are left out"
+                self.findings.append(Finding("", problem, "They may be newer than the chosen ones", warning=True))
         sources = {one["vmid"] for one in self.options["guests"]}
         # those that have a node come first, so that others can avoid it
         for number, item in sorted(enumerate(items), key=lambda one: not one[1]["node"]):

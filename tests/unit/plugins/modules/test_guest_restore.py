@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import itertools
+import json
 import os
 import time
 
@@ -59,6 +60,32 @@ def test_choice_of_the_backup(site):
 
     assert [chosen(110), chosen(110, before=limit), chosen({"vmid": 110, "before": limit})] == [new, middle, middle]
     assert chosen({"backup": old}, before=limit) == old
+
+
+@pytest.mark.parametrize(
+    ("storage", "options", "warns"),
+    [
+        ("", {}, True),
+        ("\tnodes pve2\n\tshared 1\n", {}, True),
+        ("\tshared 1\n", {}, False),
+        ("\tnodes pve1\n", {}, False),
+        ("\tdisable\n", {}, False),
+        ("", {"backup_storage": "backup"}, False),
+    ],
+)
+def test_storage_of_an_offline_node_is_warned_of(site, storage, options, warns):
+    volume = site.saved(110)
+    site.lose(110)
+    site.write("storage.cfg", f"{site.read('storage.cfg')}\ndir: dumps\n\tpath /srv/dumps\n\tcontent backup\n{storage}")
+    assert not site.restore(110, check=True, **options).get("warnings")
+    members = json.loads(site.read(".members"))
+    members["nodelist"]["pve2"]["online"] = 0
+    site.write(".members", json.dumps(members))
+    result = site.restore(110, check=True, **options)
+    assert result["changes"][0]["backup"] == volume
+    assert list(result.get("warnings", ())) == warns * [
+        "pve2 is offline, so the backups on its storage dumps are left out. They may be newer than the chosen ones."
+    ]
 
 
 def test_beside_its_original_it_stays_off(site):
