@@ -23,6 +23,8 @@ extends_documentation_fragment:
 notes:
   - Removing a datastore keeps its backups on disk. Its jobs, including tape jobs, and ACL entries are removed.
     A datastore that is in use is not removed.
+  - The module fails for a datastore that a failed S3 refresh has left in maintenance mode, and says how to repeat
+    it.
   - Removable datastores cannot be created. To change one, omit O(config[].path).
   - The file system for O(config[].path) has to be mounted. M(baremetal.proxmox.pbs_disk) can create it.
   - M(baremetal.proxmox.pbs_prune_job) sets how long backups are kept.

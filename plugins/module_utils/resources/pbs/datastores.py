@@ -14,6 +14,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ...core.changes import read_present
 from ...core.effects import INTERRUPTS
 from ...core.errors import ApiError
 from ...core.findings import Finding, Invalid, expected, listed
@@ -86,6 +87,11 @@ def _on_s3(item: Mapping[str, Any]) -> bool:
     return (item.get("backend") or {}).get("type") == "s3"
 
 
+def _refreshing(rows: Iterable[Mapping[str, Any]]) -> set[str]:
+    modes = {row["name"]: _read_maintenance(row.get("maintenance-mode") or "") or {} for row in rows}
+    return {name for name, mode in modes.items() if mode.get("type") == "s3-refresh"}
+
+
 def _on_own_disk(api: Any, path: str) -> bool:
     """Whether no other server can be using the directory, as one could on NFS."""
     disks = "/nodes/{node}/disks"
@@ -125,6 +131,7 @@ class Datastore(BackupServerResource):
     notes = (
         "Removing a datastore keeps its backups on disk. Its jobs, including tape jobs, and ACL entries are removed."
         " A datastore that is in use is not removed.",
+        "The module fails for a datastore that a failed S3 refresh has left in maintenance mode, and says how to repeat it.",
         "Removable datastores cannot be created. To change one, omit O(config[].path).",
         "The file system for O(config[].path) has to be mounted. M(baremetal.proxmox.pbs_disk) can create it.",
         "M(baremetal.proxmox.pbs_prune_job) sets how long backups are kept.",
@@ -218,6 +225,8 @@ class Datastore(BackupServerResource):
     workers = frozenset({"create-datastore", "delete-datastore"})
     # reusing a bucket downloads the index of all its backups
     patience = 3600
+    # names by path
+    _unrefreshed: Mapping[str, str] = {}
 
     @classmethod
     def built_on(cls) -> set[type[Resource]]:
@@ -227,10 +236,29 @@ class Datastore(BackupServerResource):
         if client := (item.get("backend") or {}).get("client"):
             yield Reference("backend.client", S3Endpoint, client)
 
+    def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
+        """A refresh that fails leaves its maintenance mode (run_maintenance_locked in src/api2/admin/datastore.rs)."""
+        rows = list(super().rows(api, identity))
+        self._unrefreshed = {}
+        if names := _refreshing(rows):
+            tasks = api.get("/nodes/{node}/tasks", **api.client.product.running)
+            names -= {row.get("worker_id") for row in tasks if row["worker_type"] in ("create-datastore", "s3-refresh")}
+            # it may just have ended
+            rows = list(super().rows(api, identity))
+            found = read_present(self, rows)
+            self._unrefreshed = {found[name].values["path"]: name for name in names & _refreshing(rows)}
+        return rows
+
     def prepare(self, values: Item, present: Item | None) -> Item:
         mode = (present or {}).get("maintenance_mode") or {}
         if mode.get("type") == "delete":
             raise Invalid("unusable, because its removal has failed", _HALF_REMOVED)
+        if present and (name := self._unrefreshed.get(present.get("path", ""))):
+            hint = (
+                f"Fix the cause in its task log, and run 'proxmox-backup-manager datastore s3-refresh {name}' on the server."
+                " Do not just end the mode: garbage collection would remove the data of backups that were not read"
+            )
+            raise Invalid("still in maintenance mode, because its S3 refresh has failed", hint)
         if mode and mode.get("type") not in _MODES:
             # the server unmounts or refreshes it, and ends this mode itself
             values.setdefault("maintenance_mode", mode)

@@ -144,3 +144,31 @@ def test_bucket_that_is_not_read_is_warned_of(gateway, tmp_path, monkeypatch):
     server = installed(tmp_path / "server", monkeypatch, gateway.endpoint)
     result = server.module(datastores.Datastore, config=[{**COLD, "reuse_datastore": False}])
     assert result["changed"] and "would remove the backups in the bucket" in str(result["warnings"])
+
+
+@pytest.mark.parametrize(
+    ("running", "more", "fails"),
+    [
+        ([], {}, True),
+        ([], {"maintenance_mode": None}, True),
+        ([("s3-refresh", "other"), ("reader", "cold")], {}, True),
+        ([("s3-refresh", "cold")], {}, False),
+        ([("create-datastore", "cold")], {}, False),
+    ],
+)
+def test_failed_refresh_is_reported(tmp_path, monkeypatch, running, more, fails):
+    server = BackupStandIn(tmp_path, monkeypatch, "4.2")
+    settings = ("path /srv/cold", "backend type=s3,client=ceph,bucket=backup", "maintenance-mode type=s3-refresh")
+    server.write(
+        "datastore.cfg", "\n\t".join(("datastore: cold", *settings)) + "\n\ndatastore: warm\n\tpath /srv/warm\n"
+    )
+    tasks, send = [{"worker_type": kind, "worker_id": store} for kind, store in running], server.send
+    server.send = lambda method, path, *rest: tasks if path.endswith("/tasks") else send(method, path, *rest)
+    for check in (True, False):
+        result = server.module(datastores.Datastore, config=[{**COLD, **more}], check=check)
+        assert (result["failed"], server.writes) == (fails, [])
+        assert ("'proxmox-backup-manager datastore s3-refresh cold'" in result.get("msg", "")) is fails
+    assert not server.module(datastores.Datastore, config=[{"name": "warm"}])["failed"]
+    assert not server.module(datastores.Datastore, config=[{"name": "cold"}], state="gathered")["failed"]
+    removal = {"config": [{"name": "cold"}], "state": "deleted", "allow_remove": ["cold"]}
+    assert server.module(datastores.Datastore, check=True, **removal)["changed"]
