@@ -19,6 +19,7 @@ import fcntl
 import json
 import os
 import re
+import shutil
 import socket
 import sqlite3
 import subprocess
@@ -94,7 +95,8 @@ def database(job: Job) -> Iterator[Path | None]:
     if not job["node_configuration"]:
         yield None
         return
-    with tempfile.TemporaryDirectory(dir=RUNTIME) as stage:
+    stage = _stage(job["name"])
+    try:
         copy = Path(stage, DATABASE.lstrip("/"))
         copy.parent.mkdir(parents=True)
         with (
@@ -103,7 +105,19 @@ def database(job: Job) -> Iterator[Path | None]:
         ):
             live.backup(target)
         copy.chmod(0o600)
-        yield Path(stage)
+        yield stage
+    finally:
+        _remove_stage(job["name"])
+
+
+def _stage(name: str) -> Path:
+    return Path(RUNTIME, f"{name}.stage")
+
+
+def _remove_stage(name: str) -> None:
+    """Requires the lock of the job."""
+    with contextlib.suppress(FileNotFoundError):
+        shutil.rmtree(_stage(name))
 
 
 # -- tar
@@ -243,12 +257,20 @@ def to_server(job: Job, paths: Sequence[str], stage: Path | None) -> str:
 # -- commands
 
 
-def run(job: Job) -> None:
-    with Path(RUNTIME, f"{job['name']}.lock").open("w", encoding="utf-8") as lock:
+@contextlib.contextmanager
+def locked(name: str) -> Iterator[None]:
+    """Takes the lock of a job, and removes the copy of the database that a killed run has left."""
+    with Path(RUNTIME, f"{name}.lock").open("w", encoding="utf-8") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise Failed("the job is already running") from None
+        _remove_stage(name)
+        yield
+
+
+def run(job: Job) -> None:
+    with locked(job["name"]):
         if job["before"]:
             call(job["before"], stdin=subprocess.DEVNULL)
         paths = sources(job)
@@ -264,6 +286,8 @@ def _outcome(name: str) -> Path:
 
 def notify(job: Job) -> None:
     """systemd runs this after the backup, also after a kill or a timeout (systemd.exec, $SERVICE_RESULT)."""
+    with contextlib.suppress(Failed, OSError), locked(job["name"]):
+        pass
     result, file = os.environ.get("SERVICE_RESULT", "success"), _outcome(job["name"])
     detail = file.read_text() if file.exists() else f"The service ended with the result {result}."
     file.unlink(missing_ok=True)

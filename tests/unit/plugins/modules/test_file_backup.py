@@ -6,8 +6,10 @@
 
 import http.server
 import json
+import multiprocessing
 import os
 import shutil
+import signal
 import sqlite3
 import subprocess
 import tarfile
@@ -282,6 +284,26 @@ def test_database_has_what_is_only_in_its_log(node):
     copy = sqlite3.connect(node.root / "copy")
     assert copy.execute("select name from tree").fetchall() == [("in the log",)]
     copy.close()
+
+
+@pytest.mark.parametrize("command", ["notify", "run"])
+def test_copy_of_the_database_is_removed_after_a_kill(node, monkeypatch, command):
+    node.converge({**node.job, "paths": [], "node_configuration": True, "unencrypted": True})
+    runtime = node.root / "run"
+
+    def killed(*_arguments):
+        # the service may end while the job runs by hand
+        runner.main(["notify", "wiki"])
+        os.kill(os.getpid(), signal.SIGKILL)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(runner, "to_share", killed)
+        child = multiprocessing.get_context("fork").Process(target=runner.main, args=(["run", "wiki"],))
+        child.start()
+        child.join()
+    assert (child.exitcode, len(list(runtime.rglob("config.db")))) == (-signal.SIGKILL, 1)
+    assert runner.main([command, "wiki"]) == 0
+    assert list(runtime.rglob("config.db")) == []
 
 
 def test_node_uses_token_and_key_of_its_storage(node, capsys):
