@@ -9,6 +9,7 @@ import yaml
 from site_playbook import Play
 
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
+IMPORT = "ansible.builtin.import_playbook"
 PLAYS = {
     f"{path.stem}: {play['name']}": play
     for path in sorted(PLAYBOOKS.glob("*.yml"))
@@ -21,6 +22,20 @@ PLAYS = {
 def test_hosts_go_through_a_play_together(play: dict) -> None:
     """With strategy = free, all members of a cluster changed their network, or rebooted, at the same second."""
     assert play.get("strategy") == "ansible.builtin.linear"
+
+
+def imports(name: str) -> list[tuple[str, dict]]:
+    plays = yaml.safe_load((PLAYBOOKS / name).read_text())
+    return [(one[IMPORT], one.get("vars", {})) for one in plays if IMPORT in one]
+
+
+def test_restore_has_the_phases_of_site() -> None:
+    """A restore makes no plan, which packages.yml needs, and creates the resources of the guests before it restores them."""
+    expected = [one for one in imports("site.yml") if one[0] not in ("compare.yml", "packages.yml")]
+    resources = [name for name, _variables in expected].index("resources.yml")
+    expected.insert(resources, ("resources.yml", {**expected[resources][1], "__pve_before_guests": True}))
+    assert imports("restore.yml") == expected
+    assert all(IMPORT in one for one in yaml.safe_load((PLAYBOOKS / "site.yml").read_text()))
 
 
 def test_guests_without_packages_and_pairs_cost_nothing(play: Play) -> None:
