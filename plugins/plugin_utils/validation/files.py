@@ -113,7 +113,7 @@ def unreadable(sources: Iterable[str]) -> Iterator[Finding]:
                 found = (0, " ".join(str(error).split()))
             if found:
                 line, problem = found
-                row = (text.splitlines() or [""])[min(line, text.count("\n"))]
+                row = text.split("\n")[min(line, text.count("\n"))]
                 if "\t" in row[: len(row) - len(row.lstrip())]:
                     problem, hint = "a tab in the indentation", "Use spaces"
                 elif re.search(r"[:-] +{{", row):

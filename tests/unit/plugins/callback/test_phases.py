@@ -140,6 +140,7 @@ def test_files_that_are_no_yaml(tmp_path: Path) -> None:
         "a.yml": ("x: 1\ny:\n\tz: 2\n", "line 3: a tab in the indentation. Use spaces"),
         "b.yml": ("x: 1\ny: {{ x }}\n", 'line 2: a value that begins with {{ has no quotes. Write "{{ … }}"'),
         "c.yml": ("x: [1, 2\ny: 3\n", "line 2: did not find expected ',' or ']'"),
+        "c2.yml": ("x: [1, 2\n", "line 2: did not find expected ',' or ']'"),
         "d.yml": ("x: !vault |\n  $ANSIBLE_VAULT;1.1;AES256\n  00\ny: '{{ x }}'\n", ""),
     }
     (tmp_path / "hosts.yml").write_text("all: {hosts: {pve1: {}}}\n")
