@@ -1,10 +1,10 @@
 ---
 minor_changes:
-  - pve_backup - ``pve_backup_files`` schedules backups of the nodes' configuration and of directories in guests, to a backup server
-    or an NFS share (module ``file_backup``).
-  - pbs_server - A reinstalled server takes over a disk or ZFS pool of ``pbs_server_disks`` that holds a datastore.
-  - pbs_server - The run stops before it creates an empty datastore that a sync job with ``remove_vanished`` would copy over the
-    backups of another server.
-  - pbs_server - The validation compares an S3 endpoint with the cluster's own object gateways.
-bugfixes:
-  - pbs_datastore - A new datastore on S3 reads the backups that its bucket already has, so that garbage collection keeps their data.
+  - >-
+    pve_backup - ``pve_backup_files`` schedules backups of the nodes' configuration and of directories in guests, to a backup
+    server or an NFS share (module ``file_backup``).
+  - >-
+    pbs_server - a reinstalled server takes over a disk or ZFS pool of ``pbs_server_disks`` that holds a datastore.
+  - >-
+    pbs_server - stops before it creates an empty datastore that a sync job with ``remove_vanished`` would copy over the backups
+    of another server.

@@ -1,7 +1,9 @@
 ---
-major_changes:
+minor_changes:
   - >-
-    ``install.yml`` installs Proxmox VE on bare machines through their BMCs.
+    pve_preflight - in ``site.yml``, too little hardware on a node that is in use is a warning.
+  - >-
+    ``pve_datacenter_node_dns`` and the module ``node_dns`` set the search domains and DNS servers of a node.
 breaking_changes:
   - >-
     bmc - upgrade ``sushy`` on the controller to 5.11 or later.
@@ -11,17 +13,16 @@ breaking_changes:
   - >-
     pve_host, pbs_server - a mirror with its own key needs ``pve_host_keyring_checksum`` or ``pbs_server_keyring_checksum``.
   - >-
-    pve_ha - no longer replaces a hardware watchdog with ``softdog`` by default. Set ``pve_ha_watchdog`` to change it.
-minor_changes:
-  - pve_preflight - in ``site.yml``, too little hardware on a node that is in use is a warning.
+    pve_ha - ``pve_ha_watchdog`` no longer defaults to ``softdog``, so a node keeps its watchdog. Set the variable to enforce
+    one.
   - >-
-    ``pve_datacenter_node_dns`` and the module ``node_dns`` set the search domains and DNS servers of a node.
-  - >-
-    pve_host - enables services of Proxmox VE that are disabled at boot, and starts ``pvescheduler``.
+    pve_host - enables services of Proxmox VE that are disabled at boot, and starts ``pvescheduler``, which runs backup and
+    replication jobs.
 bugfixes:
   - >-
-    pve_install - no longer installs over a running machine with another image in its virtual drive, or selects other disks
-    than those in ``pve_install_disks``. iDRAC 8, 9 and 10 boot from the virtual drive.
+    pve_install - no longer installs over a running machine with another image in its virtual drive, or selects other disks than
+    those in ``pve_install_disks``. iDRAC 8, 9 and 10 boot from the virtual drive.
   - >-
     A first run copes with DHCP, the ISO's enterprise repositories, and interrupted package installations.
-  - pve_install - an empty ``pve_install_known_hosts`` is refused, because a node that is off would count as a bare machine.
+  - >-
+    pve_install - an empty ``pve_install_known_hosts`` is refused, because a node that is off would count as a bare machine.
