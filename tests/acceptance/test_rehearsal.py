@@ -1,0 +1,185 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Rehearsals from a directory outside the checkout: the example inventories, a bad change, isolation and Molecule."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import socket
+import subprocess
+import sys
+import threading
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+from rack import kernel, processes
+from rack.rack import Rack
+from rehearsal.stages import Options, Rehearsal
+from site_under_test import ROOT, SPEC
+
+EXAMPLES = sorted(path.parent.name for path in ROOT.glob("inventories/*/hosts.yml"))
+PASSED = ["create", "plan", "site", "again", "verify", "report"]
+CHANGED = """
+pve_network_interfaces:
+  - {name: eno1, type: eth}
+  - {name: vmbr0, bridge_ports: [eno1], addresses: ["{{ ansible_host }}/24"], gateway: 192.0.2.1}
+  - {name: eno2, addresses: %s}
+  - {name: eno3, addresses: %s}
+"""
+CLUSTER, STORAGE = """["{{ cluster_address }}/24"]""", """["{{ storage_address }}/24"], mtu: 9000"""
+
+
+def files(directory):
+    return {path: path.read_bytes() for path in directory.rglob("*") if path.is_file()}
+
+
+def rehearse(directory, *options, enter=()):
+    """As a user types it."""
+    environment = {name: value for name, value in os.environ.items() if not name.startswith(("CALLER_", "MAKE"))}
+    done = subprocess.run(
+        [*enter, "make", "-C", ROOT, "rehearse", "OUTPUT=results", *options],
+        cwd=directory,
+        env={**environment, "PWD": str(directory)},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        check=False,
+    )
+    print(done.stdout)
+    return done
+
+
+def results(directory):
+    return dict(re.findall(r"(?m)^\| ([a-z]+) \| (.*) \| \d+ \|$", (directory / "summary.md").read_text()))
+
+
+@pytest.mark.parametrize("name", EXAMPLES)
+def test_an_example_passes_unchanged(tmp_path, name):
+    inventory = shutil.copytree(ROOT / "inventories" / name, tmp_path / "my inventory")
+    before, racks = files(inventory), Rack.names()
+    assert rehearse(tmp_path, "INVENTORY=my inventory").returncode == 0
+    assert results(tmp_path / "results") == dict.fromkeys(PASSED, "passed")
+    assert json.loads((tmp_path / "results/plan.json").read_text())
+    assert "<html" in (tmp_path / "results/report.html").read_text()
+    assert (files(inventory), Rack.names()) == (before, racks)
+
+
+def test_a_change_that_cuts_corosync_fails(tmp_path):
+    """The addresses of corosync and of the storage network change places, but the cables do not."""
+    for name, addresses in (("old", (CLUSTER, STORAGE)), ("new", (STORAGE, CLUSTER))):
+        shutil.copytree(ROOT / "inventories/three_node", tmp_path / name)
+        with (tmp_path / name / "group_vars/pve.yml").open("a") as file:
+            file.write(CHANGED % addresses)
+    done = rehearse(tmp_path, "INVENTORY=new", "FROM=old")
+    assert done.returncode != 0
+    assert results(tmp_path / "results") == {
+        **dict.fromkeys(("create", "older", "plan", "report"), "passed"),
+        "site": "FAILED: site.yml has failed",
+    }
+    assert "corosync" in done.stdout.partition("rehearsal: site")[2].partition("rehearsal: report")[0]
+
+
+def in_namespace(pid, work):
+    found = []
+
+    def run():
+        with open(f"/proc/{pid}/ns/net") as handle:
+            kernel.setns(handle.fileno(), kernel.CLONE_NEWNET)
+        found.append(work())
+
+    thread = threading.Thread(target=run)
+    thread.start()
+    thread.join()
+    return found[0]
+
+
+def namespace(stack):
+    process = subprocess.Popen(["unshare", "--net", "cat"], stdin=subprocess.PIPE)
+    stack.callback(process.communicate)
+    own = os.readlink("/proc/self/ns/net")
+    processes.wait_until(lambda: os.readlink(f"/proc/{process.pid}/ns/net") != own, 10, "a namespace")
+    return process.pid
+
+
+def ip(pid, *commands):
+    subprocess.run(["nsenter", f"-n/proc/{pid}/ns/net", "ip", "-b", "-"], input="\n".join(commands), text=True, check=True)
+
+
+def frames(listener):
+    """Without IPv6, which the kernel speaks by itself."""
+    found = []
+    try:
+        while True:
+            found.append(listener.recv(2000))
+    except BlockingIOError:
+        return [frame for frame in found if frame[12:14] != b"\x86\xdd"]
+
+
+OWN_PLAYBOOK = """
+- ansible.builtin.import_playbook: baremetal.proxmox.site
+- hosts: localhost, pve
+  gather_facts: false
+  tasks:
+    - name: Call a webhook
+      ansible.builtin.uri: {url: "http://192.0.2.99/", timeout: 5}
+      register: called
+      failed_when: called.status != -1
+"""
+
+
+def test_real_machines_get_no_packet(tmp_path):
+    """The user is in a namespace with a cable to another one, which has the inventory's addresses."""
+    inventory = shutil.copytree(ROOT / "inventories/single", tmp_path / "inventory")
+    (tmp_path / "site.yml").write_text(OWN_PLAYBOOK)
+    (tmp_path / "ansible.cfg").write_text(f"[ssh_connection]\ncontrol_path_dir = {tmp_path}/sockets\n")
+    (inventory / "group_vars/all.yml").write_text(
+        f"ansible_ssh_common_args: -o UserKnownHostsFile={tmp_path}/known_hosts -J 192.0.2.99\n"
+        "from_netbox: \"{{ query('ansible.builtin.url', 'http://192.0.2.99/', errors='ignore') }}\"\n"
+    )
+    before = files(tmp_path)
+    subprocess.run([sys.executable, "-m", "rack", "image", SPEC], check=True)
+    with ExitStack() as stack:
+        user, real = namespace(stack), namespace(stack)
+        ip(user, f"link add lan type veth peer name lan netns {real}", "address add 192.0.2.5/24 dev lan", "link set lan up")
+        ip(real, *(f"address add 192.0.2.{number}/24 dev lan" for number in (1, 11, 20, 99)), "link set lan up")
+        listener = stack.enter_context(
+            in_namespace(real, lambda: socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3)))
+        )
+        listener.setblocking(False)
+        rack = Rehearsal(Options(inventory)).rack
+        stack.callback(rack.down)
+        command = ["nsenter", f"-n/proc/{user}/ns/net", ROOT / "tools/rehearse", "--inventory=inventory", "--playbook=site.yml"]
+        for stage in PASSED:
+            subprocess.run([*command, stage], cwd=tmp_path, check=True)
+            if stage == "create":
+                # The package proxy needs the mirror, which only this test's namespace reaches
+                processes.kill_all(rack.directory, {"proxy"})
+                Rack.bring_up(rack.spec)
+        assert frames(listener) == []
+        assert files(tmp_path) == before
+
+        # A real run would have been heard
+        with in_namespace(user, socket.socket) as connection:
+            connection.connect_ex(("192.0.2.11", 22))
+        assert frames(listener)
+
+
+def test_the_molecule_scenario(tmp_path):
+    """With a role and tests of its own, and a pull request that adds a node."""
+    project = Path(shutil.copytree(ROOT / "examples/rehearsal", tmp_path / "project"))
+    older = shutil.copytree(project, project / "before") / "inventory/hosts.yml"
+    older.write_text(re.sub(r".*pve[23].*\n", "", older.read_text()))
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    environment |= {"BAREMETAL_PROXMOX": str(ROOT), "REHEARSAL_FROM": "before/inventory"}
+    subprocess.run(["molecule", "test"], cwd=project, env=environment, check=True)
+    stages = ["create", "older", "plan", "site", "verify", "tests", "report"]
+    assert results(project / "rehearsal") == dict.fromkeys(stages, "passed")
+    assert "2 passed" in (project / "rehearsal/rehearsal.log").read_text()
+    hosts = {line["host"] for line in json.loads((project / "rehearsal/plan.json").read_text())}
+    assert {"pve2.example.org", "pve3.example.org"} <= hosts
