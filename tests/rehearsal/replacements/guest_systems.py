@@ -43,7 +43,8 @@ def _obstacle(draft: Draft, guest: Guest, listed: list[Guest]) -> str:
 
 
 def _emptied(guest: Guest, reason: str) -> guests.Change:
-    work = {option: empty for option, empty in (("packages", []), ("locale", None)) if guest.values.get(option)}
+    nothing: Item = {"packages": [], "locale": None}
+    work = {option: empty for option, empty in nothing.items() if guest.values.get(option)}
     if not (reason and work):
         return None
     return guest.item | work, f"{guest.name} gets no {' and no '.join(work)}, because {reason}"
