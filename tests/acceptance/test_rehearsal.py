@@ -108,7 +108,9 @@ def namespace(stack):
 
 
 def ip(pid, *commands):
-    subprocess.run(["nsenter", f"-n/proc/{pid}/ns/net", "ip", "-b", "-"], input="\n".join(commands), text=True, check=True)
+    subprocess.run(
+        ["nsenter", f"-n/proc/{pid}/ns/net", "ip", "-b", "-"], input="\n".join(commands), text=True, check=True
+    )
 
 
 def frames(listener):
@@ -146,7 +148,12 @@ def test_real_machines_get_no_packet(tmp_path):
     subprocess.run([sys.executable, "-m", "rack", "image", SPEC], check=True)
     with ExitStack() as stack:
         user, real = namespace(stack), namespace(stack)
-        ip(user, f"link add lan type veth peer name lan netns {real}", "address add 192.0.2.5/24 dev lan", "link set lan up")
+        ip(
+            user,
+            f"link add lan type veth peer name lan netns {real}",
+            "address add 192.0.2.5/24 dev lan",
+            "link set lan up",
+        )
         ip(real, *(f"address add 192.0.2.{number}/24 dev lan" for number in (1, 11, 20, 99)), "link set lan up")
         listener = stack.enter_context(
             in_namespace(real, lambda: socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3)))
@@ -154,7 +161,13 @@ def test_real_machines_get_no_packet(tmp_path):
         listener.setblocking(False)
         rack = Rehearsal(Options(inventory)).rack
         stack.callback(rack.down)
-        command = ["nsenter", f"-n/proc/{user}/ns/net", ROOT / "tools/rehearse", "--inventory=inventory", "--playbook=site.yml"]
+        command = [
+            "nsenter",
+            f"-n/proc/{user}/ns/net",
+            ROOT / "tools/rehearse",
+            "--inventory=inventory",
+            "--playbook=site.yml",
+        ]
         for stage in PASSED:
             subprocess.run([*command, stage], cwd=tmp_path, check=True)
             if stage == "create":

@@ -14,7 +14,7 @@ from ipaddress import IPv4Address, IPv4Interface, IPv4Network, IPv6Interface, IP
 
 from rack.errors import RackError
 
-from rehearsal.interfaces import Address
+from rehearsal.interfaces import VARIABLE, Address, Interfaces
 from rehearsal.model import Host
 
 Net = IPv4Network | IPv6Network
@@ -68,6 +68,10 @@ class Subnets:
                 if not any(other.net.version == net.version and other.net.overlaps(net) for other in self.all):
                     self.all.append(Subnet(net, one.get("mtu"), frozenset(one.get("purposes") or ())))
                 self.answer(self.of(ipaddress.ip_interface(net)), one.get("gateway"))
+        for host in hosts:
+            interfaces = Interfaces(host.values.get(VARIABLE, []) if host.group == "pve" else [])
+            for name, address in interfaces.addresses():
+                self.answer(self.of(address), interfaces.items[name]["gateway" if address.version == 4 else "gateway6"])
 
     def find(self, address: Address) -> Subnet | None:
         return next((one for one in self.all if address in one.net), None)

@@ -53,8 +53,7 @@ class Cabling:
             if not (exits := interfaces.exits(name)):
                 self.routed.setdefault(str(address.network), host)
                 continue
-            subnet, item = self.subnets.of(address), interfaces.items[name]
-            self.subnets.answer(subnet, item["gateway" if address.version == 4 else "gateway6"])
+            subnet = self.subnets.of(address)
             if subnet.net not in self._fixed:
                 subnet.tag = subnet.tag or exits[0].tag
             for one in exits:
@@ -74,7 +73,8 @@ class Cabling:
 
     def ethernet(self, key: Hashable) -> str:
         """The name in the rack's spec, for a (host, NIC) or a network."""
-        return f"switch{list(self._joined).index(self._root(key))}"
+        root = self._root(key)
+        return f"switch{list(self._joined).index(root)}"
 
     def native(self, host: str, nic: str) -> int:
         subnet = self._untagged.get((host, nic))
