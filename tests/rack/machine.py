@@ -10,7 +10,7 @@ import traceback
 from collections.abc import Sequence
 from pathlib import Path
 
-from rack import cgroup, cpuinfo, disks, kernel, network
+from rack import cgroup, cpuinfo, disks, kernel, netfiles, network
 from rack.errors import RackError
 from rack.spec import Node, Spec
 
@@ -111,6 +111,8 @@ def _boot(rack_dir: Path, spec: Spec, node: Node) -> None:
     command = nspawn_command(node, devices, bool(node.cpu_flags), with_containers)
     mount_root(directory)
     disks.name(Path(ROOT), node)
+    if node.network_file:
+        netfiles.allow(Path(ROOT))
     if node.cpu_flags:
         Path("/run/cpuinfo").write_text(cpuinfo.edit(Path("/proc/cpuinfo").read_text(), node.cpu_flags))
     kernel.mount("tmpfs", "/tmp", "tmpfs", 0, "mode=1777")

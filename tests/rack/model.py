@@ -84,7 +84,8 @@ class Node:
     """`memory` in bytes; `clock` in seconds ahead of the true time; `smbios`: vendor, product, serial.
 
     `group` is where the inventory lists it: pve, or pbs for a backup server. `guests` are the stand-in's. `bare`: off, and
-    without an operating system. `network_file`: its first /etc/network/interfaces, if the addresses are not on the NICs.
+    without an operating system. `network_file`: its first /etc/network/interfaces, instead of one made from the NICs.
+    In a container, it can also set MTUs and sysctls.
     """
 
     name: str
