@@ -35,7 +35,6 @@ HEADER = """\
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """
-VERSION_ADDED = "0.1.0"
 
 
 class Dumper(yaml.SafeDumper):
@@ -225,6 +224,13 @@ ALLOW_REMOVE = {
 }
 
 
+def version_added(name: str) -> str:
+    """A module keeps the one in its file. A new one gets that of galaxy.yml."""
+    path = ROOT / f"plugins/modules/{name}.py"
+    found = re.search(r"(?m)^version_added: (\S+)$", path.read_text()) if path.exists() else None
+    return found[1] if found else str(yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"])
+
+
 def documentation(resources: Sequence[Any], runner: Any) -> str:
     first = resources[0]
     lists = {"config": config(first)} if len(resources) == 1 else {one.option: config(one) for one in resources}
@@ -241,7 +247,7 @@ def documentation(resources: Sequence[Any], runner: Any) -> str:
         {
             "module": first.module,
             "short_description": f"Manage {plural}{where}",
-            "version_added": VERSION_ADDED,
+            "version_added": version_added(first.module),
             "description": list(first.description),
             "author": ["The baremetal.proxmox authors (@baremetal-proxmox)"],
             "extends_documentation_fragment": [f"baremetal.proxmox.{one}" for one in runner.fragments],

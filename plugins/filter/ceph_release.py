@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: ceph_release
 short_description: Choose the Ceph release whose repository the nodes get
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - If any member has Ceph, the result is its release.
   - A new cluster gets O(release), or else the release that O(url) names, or else the newest one that Proxmox VE supports.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: host_upgrade_due
 short_description: Decide whether to upgrade a fresh node before it uses Ceph
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - The packages of the ISO reject the keys of a current Ceph.
   - A node is not fresh if it is in a cluster, or has guests, Ceph, a backup server or a QDevice server.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: switch
 short_description: Read a boolean variable that may be text
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Accepts the same values as a boolean option of a module, and fails on all others. Null is false.
   - Unlike P(ansible.builtin.bool#filter), it does not read V(y) or a typo as false, which would turn a safety check off.

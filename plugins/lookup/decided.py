@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: decided
 short_description: Return the items of a step, or the value of a decision
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - For the keywords of tasks in the roles of this collection, see M(baremetal.proxmox.step). The names are private.
   - Use C(query) for lists.

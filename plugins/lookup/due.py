@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: due
 short_description: Tell whether a phase or a step has something to do
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - For the keywords of tasks in the roles of this collection, see M(baremetal.proxmox.step). The names are private.
   - A decision counts if its value is true or not empty.

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ceph_upgrade
 short_description: Run one step of a Ceph release upgrade
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - The playbook C(baremetal.proxmox.ceph_upgrade) runs all steps in order. A step that has nothing left to do changes nothing.
   - Refuses downgrades, jumps of more than two releases, releases that this Proxmox VE does not offer, and restarts out of order.

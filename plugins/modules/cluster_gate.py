@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_gate
 short_description: Ask the live cluster before and after a disruptive step
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Lets one run at a time reboot nodes, change their network or restart their daemons. A second run is refused, and told who
     holds the cluster and since when.

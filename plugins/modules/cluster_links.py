@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_links
 short_description: Change the corosync links of a running cluster
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Adds, changes and removes corosync links one at a time, without restarting corosync. Run it on one member.
   - A new link has to connect every pair of nodes, or it is removed again. A link is only removed while another one connects them.

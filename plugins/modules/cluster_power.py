@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_power
 short_description: Stop all guests of a cluster for a shutdown, and start them again
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - V(stopped) sets HA resources to C(ignored), disarms HA, shuts the guests down in reverse C(startup) order, and sets the Ceph
     flag C(noout). It refuses running tasks, locked or paused guests, nodes in maintenance, and an unhealthy Ceph.

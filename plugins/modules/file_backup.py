@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: file_backup
 short_description: Schedule backups of files
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Sets up systemd timers that back up files to Proxmox Backup Server, or with tar to a share. Jobs that are not listed are kept.
   - Runs on a node or in a guest, with Debian or Ubuntu. It installs what the jobs need.

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: guest_backup
 short_description: Back up guests now
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Backs up VMs and containers, unless they have a backup that is young enough. For a schedule, see
     M(baremetal.proxmox.backup_job).

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: guest_drill
 short_description: Prove that backups can be restored and boot
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Restores the latest backup of each guest on this node under a spare VMID, boots the copy, and removes it.
   - The copy has no network, no devices or directories of the node, and no hook script. Its name begins with C(drill-).

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: guest_firewall
 short_description: Manage firewalls of guests
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Manages the firewall options, aliases, IP sets and rules of VMs and containers, on whatever node they
     are.

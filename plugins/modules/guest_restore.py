@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: guest_restore
 short_description: Restore guests from their backups
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Restores VMs and containers on any node of the cluster, and starts them by their setting C(startup).
   - A guest that exists with the VMID, kind and name of the backup stays as it is, unless O(allow_replace) names it.

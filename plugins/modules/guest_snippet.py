@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: guest_snippet
 short_description: Manage snippets
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - 'Writes cloud-init files and hook scripts to the storages of a Proxmox VE cluster: to a shared storage once, to a local
     storage on each node that is online.'

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: host_connection
 short_description: Check whether a host accepts logins, or wait until that changes
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Connects like any other task, so that proxies and ports of the inventory count. A host that is off is not an error.
 options:

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: node_dns
 short_description: Manage DNS resolvers
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Manages the search domains and DNS servers of the node that the module runs on (C(/etc/resolv.conf)).
   - An option that is not set stays as it is, in every state. Other lines of the file, such as C(options), are kept.

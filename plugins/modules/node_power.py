@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: node_power
 short_description: Prepare a node for the shutdown of its cluster, and turn it off
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Performs the steps of C(shutdown.yml) and C(startup.yml) on each machine, around M(baremetal.proxmox.cluster_power).
   - A node only becomes V(idle) or V(off) if its cluster has been stopped, and none of its guests is running.

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_backup_info
 short_description: List the backups of guests on a Proxmox Backup Server
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Asks the server itself, so it works while there is no cluster. It needs no encryption key.
 author:

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: step
 short_description: Run a step of one of this collection's roles
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Computes the options of a module from the variables and the state of the host, and runs it. C(plan.yml) uses the same
     description of the step.

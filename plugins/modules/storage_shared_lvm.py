@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: storage_shared_lvm
 short_description: Create shared LVM storage on the LUNs of a SAN
-version_added: 0.1.0
+version_added: 0.2.0
 description:
   - Creates a volume group on an empty LUN, or adopts the one that is on it, and defines it as a shared storage for all nodes.
   - Run it on one node of the cluster. It takes a cluster-wide lock and reads the LUN again before it writes.

@@ -1,6 +1,7 @@
 ---
 argument_specs:
   main:
+    version_added: 0.2.0
     short_description: Prove that backups can be restored and boot
     description:
       - Restores guests under spare VMIDs, boots the copies without a network, and removes them.

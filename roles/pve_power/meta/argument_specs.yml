@@ -1,6 +1,7 @@
 ---
 argument_specs:
   main:
+    version_added: 0.2.0
     short_description: Shut a whole cluster down, and start it again
     description:
       - Stops HA, the guests, Ceph and the nodes in this order. With C(tasks_from=startup), it starts them again.

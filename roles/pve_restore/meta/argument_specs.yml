@@ -1,6 +1,7 @@
 ---
 argument_specs:
   main:
+    version_added: 0.2.0
     short_description: Restore guests from their backups
     description:
       - Restores some or all guests, on several nodes at a time, and starts them in their order.
