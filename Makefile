@@ -345,6 +345,7 @@ acceptance: metal ## the long tests: kills, cuts, wrong clusters, growth (an hou
 bench: setup ## how long things take, on one rack
 	@python3 tests/bench.py
 	python3 tests/bench_restore.py
+	python3 tests/bench_rehearsal.py
 
 .PHONY: clean
 clean: ## take all racks down and remove the state directory
