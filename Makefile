@@ -11,8 +11,11 @@ RELEASE ?= trixie
 RACK_NAME ?= demo
 export RACK_NAME
 export RACK_STATE := $(STATE)
+# For rehearsals. sudo removes PWD, but stays in that directory.
 export CALLER_HOME := $(or $(CALLER_HOME),$(HOME))
-export CALLER_DIRECTORY := $(or $(CALLER_DIRECTORY),$(PWD),$(CURDIR))
+export CALLER_DIRECTORY := $(or $(CALLER_DIRECTORY),$(PWD),$(shell readlink /proc/$$(cut -d' ' -f4 /proc/$$PPID/stat)/cwd),$(CURDIR))
+export CALLER_CONFIG := $(ANSIBLE_CONFIG)
+export CALLER_COLLECTIONS := $(ANSIBLE_COLLECTIONS_PATH)
 # nothing of ours lands in the user's home
 export HOME := $(STATE)/home
 export PATH := $(VENV)/bin:$(PATH)
@@ -101,11 +104,11 @@ demo-down: setup ## take the demo down
 
 # ---- the rehearsal
 
-# With the user's home, for the file with a vault's password
 .PHONY: rehearse
 rehearse: setup ## your inventory on a virtual twin of its machines: INVENTORY=path [FROM=older one], see docs/rehearsal.md
 	@cd "$$CALLER_DIRECTORY"
-	HOME=$$CALLER_HOME exec "$(CURDIR)/tools/rehearse" $${KEEP:+--keep} --release="$${RELEASE-}" --backend="$${BACKEND-}" \
+	export HOME=$$CALLER_HOME ANSIBLE_CONFIG=$$CALLER_CONFIG ANSIBLE_COLLECTIONS_PATH=$$CALLER_COLLECTIONS
+	exec "$(CURDIR)/tools/rehearse" $${KEEP:+--keep} --release="$${RELEASE-}" --backend="$${BACKEND-}" \
 	  --inventory="$${INVENTORY-}" --from="$${FROM-}" --playbook="$${PLAYBOOK-}" --tests="$${TESTS-}" --vars="$${VARS-}" \
 	  --output="$${OUTPUT-}"
 
@@ -237,6 +240,7 @@ lint: setup
 types: setup
 	@files=$$(git ls-files -co --exclude-standard 'plugins/*.py' 'tools/*.py' | grep -vxFf tools/untyped.txt)
 	mypy --cache-dir $(STATE)/mypy $$files
+	MYPYPATH=tests mypy --cache-dir $(STATE)/mypy-rehearsal --package rehearsal
 
 # No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time.
 # Without SSL_CERT_FILE, OpenSSL would read all public authorities for every connection.

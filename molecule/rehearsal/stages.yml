@@ -9,6 +9,9 @@
       ansible.builtin.command:
         argv: ["{{ playbook_dir }}/../../tools/rehearse", "{{ item }}"]
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
+      environment:
+        # That of Molecule
+        ANSIBLE_CONFIG: ""
       loop: "{{ stages }}"
       register: rehearsed
       changed_when: "rehearsed.stdout is search('rehearsal: changes: [1-9][0-9]*$')"

@@ -83,7 +83,7 @@ def plug(rack_dir: Path, spec: Spec, node: Node) -> None:
         for slot, (interface, _network, _address) in enumerate(node.interfaces())
     ]
     theirs = [
-        f"link set dev {port(spec, node, slot)} master {bridge(spec, network)} mtu {JUMBO} up"
+        f"link set dev {port(spec, node, slot)} master {bridge(spec, network)} mtu {node.nics[slot].mtu or JUMBO} up"
         for slot, (_interface, network, _address) in enumerate(node.interfaces())
     ]
     run_ip(ours)

@@ -15,7 +15,7 @@ from ipaddress import IPv4Address, IPv4Interface, IPv4Network, IPv6Interface, IP
 from rack.errors import RackError
 
 from rehearsal.interfaces import VARIABLE, Address, Interfaces
-from rehearsal.model import Host
+from rehearsal.model import QDEVICE, Host
 
 Net = IPv4Network | IPv6Network
 # Purposes of the networks in which every node has an address
@@ -33,15 +33,23 @@ def main_address(host: Host) -> IPv4Address:
     own = {"pve": "pve_host_address", "pbs": "pbs_server_address"}.get(host.group or "", "ansible_host")
     variable = own if own in host.given else "ansible_host"
     text = host.given.get(own) or host.others.get("ansible_host") or host.name
+    text = text if parsed(text) else host.others.get(QDEVICE, text)
     if not isinstance(found := parsed(text), IPv4Address) or found.is_loopback:
         raise RackError(f"{host.name}: {variable}: a rehearsal needs the IPv4 address of the machine, found {text!r}")
     return found
 
 
 def login_address(host: Host) -> IPv4Address:
-    """A name stands for the main address."""
+    """The main address stands in for a name, and for an address of NAT or a VPN, which the inventory does not describe."""
     found = parsed(host.others.get("ansible_host"))
-    return found if isinstance(found, IPv4Address) and not found.is_loopback else main_address(host)
+    networks = [ipaddress.ip_network(one["cidr"], strict=False) for one in host.values.get("pve_networks", {}).values()]
+    if isinstance(found, IPv4Address) and (_listed(host).holder(found) or any(found in one for one in networks)):
+        return found
+    return main_address(host)
+
+
+def _listed(host: Host) -> Interfaces:
+    return Interfaces(host.values.get(VARIABLE, []) if host.group == "pve" else [])
 
 
 @dataclass
@@ -69,9 +77,15 @@ class Subnets:
                     self.all.append(Subnet(net, one.get("mtu"), frozenset(one.get("purposes") or ())))
                 self.answer(self.of(ipaddress.ip_interface(net)), one.get("gateway"))
         for host in hosts:
-            interfaces = Interfaces(host.values.get(VARIABLE, []) if host.group == "pve" else [])
-            for name, address in interfaces.addresses():
-                self.answer(self.of(address), interfaces.items[name]["gateway" if address.version == 4 else "gateway6"])
+            self.add_routers(_listed(host))
+
+    def add_routers(self, interfaces: Interfaces) -> None:
+        for name, address in interfaces.addresses():
+            item, subnet = interfaces.items[name], self.of(address)
+            self.answer(subnet, item["gateway" if address.version == 4 else "gateway6"])
+            for route in item["routes"]:
+                if (via := parsed(route["via"])) and via in subnet.net:
+                    self.answer(subnet, via)
 
     def find(self, address: Address) -> Subnet | None:
         return next((one for one in self.all if address in one.net), None)
@@ -106,7 +120,8 @@ class Subnets:
         """Those that the host needs besides `has`. For a network of all nodes, any variable of the host may give one."""
         has = list(has)
         links = [parsed(link["address"]) for link in host.values.get("pve_cluster_links", ())]
-        for address in (login_address(host), main_address(host), *(links if host.group == "pve" else ())):
+        further = links if host.group == "pve" else [parsed(host.others.get(QDEVICE))]
+        for address in (login_address(host), main_address(host), *further):
             if address and address not in has:
                 has.append(address)
                 yield address

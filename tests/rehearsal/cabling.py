@@ -16,6 +16,8 @@ from rehearsal.addresses import Subnet, Subnets, parsed
 from rehearsal.interfaces import Address, Interfaces
 from rehearsal.model import Host
 
+MTU = 9216
+
 
 class Cabling:
     def __init__(self, subnets: Subnets) -> None:
@@ -44,6 +46,7 @@ class Cabling:
         self._fixed = set(self._joined)
 
     def add(self, host: str, interfaces: Interfaces) -> None:
+        self.subnets.add_routers(interfaces)
         for name in interfaces.items:
             ports = [(host, one.nic) for one in interfaces.exits(name)]
             for key in [*ports[1:], *([name] if ports and interfaces.is_bridge(name) else [])]:
@@ -96,9 +99,7 @@ class Cabling:
         for port in ports:
             found.setdefault((self.ethernet(port), None), [])
         return [
-            Network(
-                f"{name}-{tag}" if tag else name, "0.0.0.0/0", parent=name if tag else None, vlan=tag, addresses=own
-            )
+            Network(f"{name}-{tag}" if tag else name, "0.0.0.0/0", MTU, name if tag else None, tag, own)
             for (name, tag), own in found.items()
         ]
 

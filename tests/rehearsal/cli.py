@@ -51,7 +51,8 @@ def options(given: dict[str, str | None]) -> Options:
     def path(name: str, exists: bool = True) -> Path | None:
         if not (text := given.get(name)):
             return None
-        found = Path(os.path.expanduser(text)).resolve()
+        # Not resolved, because Ansible looks for group_vars next to a link
+        found = Path(os.path.abspath(os.path.expanduser(text)))
         if exists and not found.exists():
             raise RackError(f"{name.upper()}: {found} does not exist")
         if name in ("inventory", "from") and "," in str(found):

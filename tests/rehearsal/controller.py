@@ -18,44 +18,51 @@ from pathlib import Path
 from rack import state
 
 from rehearsal.model import Host
-from rehearsal.overlay import SSH_ARGS
+from rehearsal.overlay import LOGIN, SSH_ARGS
 from rehearsal.sandbox import Sandbox
 
 CONFIG = "ansible.cfg"
 _NOT_PASSED = ("SSH_AUTH_SOCK", "ANSIBLE_LOG_PATH", "ANSIBLE_SSH_EXTRA_ARGS", "ANSIBLE_SSH_COMMON_ARGS")
 
 
-def project_of(inventory: Path) -> Path:
-    """The nearest directory with an ansible.cfg, or else the one that the inventory is in."""
-    return next((one for one in (inventory, *inventory.parents) if (one / CONFIG).is_file()), inventory.parent)
+def project_of(inventory: Path) -> tuple[Path, Path]:
+    """The directory to run Ansible in, and its configuration. An inventory's own comes before the current directory's."""
+    here = Path.cwd()
+    if given := os.environ.get("ANSIBLE_CONFIG"):
+        file = here / os.path.expanduser(given)
+        return here, file / CONFIG if file.is_dir() else file
+    for directory in (inventory, *inventory.parents, here):
+        if (directory / CONFIG).is_file():
+            return directory, directory / CONFIG
+    own = Path.home() / f".{CONFIG}"
+    return here, own if own.is_file() else state.REPOSITORY_ROOT / CONFIG
 
 
 def _collections(config: Path) -> str:
     """This checkout, then the user's own."""
     parser = configparser.ConfigParser(interpolation=None, inline_comment_prefixes=(";",), strict=False)
     parser.read(config)
-    configured = parser.get(
-        "defaults", "collections_path", fallback="~/.ansible/collections:/usr/share/ansible/collections"
-    )
-    theirs = [config.parent / os.path.expanduser(one) for one in configured.split(":")]
+    configured = parser.get("defaults", "collections_path", fallback="")
+    configured += ":~/.ansible/collections:/usr/share/ansible/collections"
+    theirs = [config.parent / os.path.expanduser(one) for one in configured.split(":") if one]
     ours = Path(next(iter(importlib.import_module("ansible_collections.baremetal.proxmox").__path__))).parents[2]
     return ":".join(map(str, filter(None, [ours, os.environ.get("ANSIBLE_COLLECTIONS_PATH"), *theirs])))
 
 
 class Controller:
-    def __init__(self, sandbox: Sandbox, project: Path, network: Path | None, variables: Path | None = None) -> None:
+    def __init__(self, sandbox: Sandbox, inventory: Path, network: Path | None, variables: Path | None = None) -> None:
         self._extra = [f"@{variables}"] if variables else []
-        self.sandbox, self.project, self.network = sandbox, project, network
+        self.sandbox, self.network = sandbox, network
+        self.project, self._config = project_of(inventory)
         self._changes = sandbox.shared / "changes.json"
 
     def _environment(self, sources: Sequence[Path]) -> dict[str, str]:
-        config = self.project / CONFIG if (self.project / CONFIG).is_file() else state.REPOSITORY_ROOT / CONFIG
         return {
             **{name: value for name, value in os.environ.items() if name not in _NOT_PASSED},
             "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
             "PYTHONUNBUFFERED": "1",
-            "ANSIBLE_CONFIG": str(config),
-            "ANSIBLE_COLLECTIONS_PATH": _collections(config),
+            "ANSIBLE_CONFIG": str(self._config),
+            "ANSIBLE_COLLECTIONS_PATH": _collections(self._config),
             "ANSIBLE_INVENTORY": ",".join(map(str, sources)),
             "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true",
             "ANSIBLE_STDOUT_CALLBACK": "baremetal.proxmox.phases",
@@ -85,9 +92,10 @@ class Controller:
                 process.kill()
 
     def play(self, playbook: Path, sources: Sequence[Path], log: Path, **extra: object) -> tuple[int, dict[str, int]]:
-        """The exit code, and the number of changes by host."""
+        """`sources`: the inventory, and its overlay if there is a twin. Returns the exit code and the changes by host."""
         self._changes.unlink(missing_ok=True)
-        given = [*self._extra, *([json.dumps(extra)] if extra else [])]
+        logins = [f"@{source.with_name(LOGIN)}" for source in sources[1:]]
+        given = [*self._extra, *logins, *([json.dumps(extra)] if extra else [])]
         code = self.run(["ansible-playbook", str(playbook), *(f"--extra-vars={one}" for one in given)], sources, log)
         return code, {} if code else json.loads(self._changes.read_text())
 

@@ -97,7 +97,9 @@ class Interfaces:
             yield from ((name, ipaddress.ip_interface(text)) for text in item["addresses"])
 
     def holder(self, address: Address) -> str | None:
-        return next((name for name, own in self.addresses() if own.ip == address), None)
+        """With routed guests, a bridge without ports has the address of the NIC, too."""
+        names = [name for name, own in self.addresses() if own.ip == address]
+        return min(names, key=lambda name: bool(terms.isolated(self.items[name], self.items)), default=None)
 
     def with_gateway(self) -> list[str]:
         return [name for name, item in self.items.items() if item["gateway"]]

@@ -9,6 +9,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
+# The reader hands this variable of the nodes to the host that it is about
+QDEVICE = "pve_cluster_qdevice_address"
+
 
 @dataclass(frozen=True)
 class Host:
@@ -18,7 +21,8 @@ class Host:
     given: the collection's variables that the inventory sets, templated, under their current names.
     values: the same with checked types, and with the roles' defaults.
     others: its other variables that are text, such as ansible_host.
-    renamed: the deprecated names under which it sets variables.
+    renamed: the deprecated names under which it sets variables. extra: the names of extra variables.
+    secrets: what no note may show. also_server: a node that is in the group pbs, too.
     """
 
     name: str
@@ -27,6 +31,13 @@ class Host:
     values: dict[str, Any] = field(default_factory=dict)
     others: dict[str, str] = field(default_factory=dict)
     renamed: list[str] = field(default_factory=list)
+    extra: list[str] = field(default_factory=list)
+    secrets: list[str] = field(default_factory=list)
+    also_server: bool = False
+
+    @property
+    def groups(self) -> list[str]:
+        return list(filter(None, [self.group, "pbs" if self.also_server else None]))
 
 
 @dataclass(frozen=True)

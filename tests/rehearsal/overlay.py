@@ -13,13 +13,15 @@ from typing import Any
 
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.deprecated import VARIABLES
+from rack.errors import RackError
 
-from rehearsal import twin
+from rehearsal import machine
 from rehearsal.addresses import login_address, parsed
 from rehearsal.interfaces import VARIABLE
 from rehearsal.model import Host, Note, Replaced
 
 SSH_ARGS = "-o ControlMaster=auto -o ControlPersist=120s -o ServerAliveInterval=10 -o ServerAliveCountMax=60"
+LOGIN = "login.yml"
 # For real runs only
 _PLAN = ("pve_plan_approved", "pve_plan_fail", "pve_plan_file")
 
@@ -58,7 +60,7 @@ def _own(host: Host, rack_dir: Path) -> dict[str, Any]:
     found |= {"ansible_connection": "ssh", "ansible_python_interpreter": "/usr/bin/python3"}
     # ansible_host may be part of other values
     found["ansible_ssh_host"] = str(login_address(host))
-    if host.group == "pve" and (items := twin.listed(host, "given")) != host.given.get(VARIABLE, []):
+    if host.group == "pve" and (items := machine.listed(host, "given")) != host.given.get(VARIABLE, []):
         found[VARIABLE] = items
     return found
 
@@ -66,6 +68,8 @@ def _own(host: Host, rack_dir: Path) -> dict[str, Any]:
 def notes(hosts: list[Host]) -> Iterator[Note]:
     for host in filter(lambda one: one.group, hosts):
         yield from (Note(host.name, name, "is not set") for name in _PLAN if name in host.given)
+        if (given := parsed(host.others.get("ansible_host"))) and given != login_address(host):
+            yield Note(host.name, "ansible_host", f"the controller connects to {login_address(host)}")
         for name, usual in (("ansible_user", "root"), ("ansible_port", "22"), ("ansible_connection", "ssh")):
             if host.others.get(name, usual) != usual:
                 yield Note(host.name, name, f"is {usual}")
@@ -86,10 +90,14 @@ _Dumper.add_representer(str, _text)
 
 
 def write(directory: Path, hosts: list[Host], replaced: Replaced, rack_dir: Path) -> None:
-    """The source is the file `hosts.yml` in `directory`."""
+    """The source is the file `hosts.yml` in `directory`. LOGIN is for -e, so that no playbook overrides it."""
     files = {"hosts.yml": {"all": {}}, "group_vars/all.yml": login(rack_dir)}
+    # Guests have arguments of their own
+    files[LOGIN] = {name: value for name, value in login(rack_dir).items() if name != "ansible_ssh_args"}
     for host in hosts:
         found = _own(host, rack_dir) | replaced.variables.get(host.name, {}) if host.group else login(rack_dir)
+        if stuck := sorted(found.keys() & set(host.extra) - files[LOGIN].keys()):
+            raise RackError(f"{host.name}: {stuck[0]}: the twin has to replace it, so it cannot be in VARS")
         old = {new: old for old, new in VARIABLES.items() if old in host.renamed}
         files[f"host_vars/{host.name}.yml"] = {old.get(name, name): value for name, value in found.items()}
     for name, variables in files.items():

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 import sys
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
@@ -22,7 +22,7 @@ from ansible.utils.context_objects import CLIArgs
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
-from rehearsal.model import Host
+from rehearsal.model import QDEVICE, Host
 
 
 def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataLoader) -> Host:
@@ -44,6 +44,7 @@ def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataL
         values={one: read.value for one, read in ours.items() if read.value is not None},
         others={one: str(value) for one, value in rest.items() if isinstance(value, (str, int))},
         renamed=old,
+        secrets=sorted(values.secrets()),
     )
 
 
@@ -64,12 +65,18 @@ def read(source: str, *extra: str) -> list[Host]:
     }
 
     def host(name: str, group: str | None) -> Host:
-        return _host(name, group, {**hostvars.raw_get(name), "hostvars": hostvars}, loader)
+        found = _host(name, group, {**hostvars.raw_get(name), "hostvars": hostvars}, loader)
+        both = group == "pve" and name in members.get("pbs", ())
+        return replace(found, extra=list(manager.extra_vars), also_server=both)
 
     hosts = {name: host(name, group) for group in ("pbs", "pve") for name in members.get(group, ())}
-    voters = {one.values.get("pve_cluster_qdevice") for one in hosts.values()}
+    voters = {one.values.get("pve_cluster_qdevice"): one.given.get(QDEVICE) for one in hosts.values()}
     names = dict.fromkeys([*members.get("pve", ()), *members.get("pbs", ()), *members["all"]])
-    return [hosts.get(name) or host(name, "debian" if name in voters else None) for name in names]
+    found = [hosts.get(name) or host(name, "debian" if name in voters else None) for name in names]
+    for one in found:
+        if address := voters.get(one.name):
+            one.others[QDEVICE] = address
+    return found
 
 
 if __name__ == "__main__":

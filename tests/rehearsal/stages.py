@@ -22,7 +22,7 @@ from rack.rack import Rack
 
 from rehearsal import overlay, summary, twin
 from rehearsal.addresses import login_address
-from rehearsal.controller import Controller, project_of
+from rehearsal.controller import Controller
 from rehearsal.model import Host, Note, Setting
 from rehearsal.replacements import replace
 from rehearsal.sandbox import Sandbox
@@ -67,7 +67,7 @@ class Rehearsal:
         if connected and not (network.is_up(self.rack.directory) and self._source(inventory).exists()):
             raise RackError(f"{inventory} has no twin; the stage `create` builds it")
         namespace = network.handle(self.rack.directory) if connected else None
-        return Controller(self.sandbox, project_of(inventory), namespace, self.options.variables)
+        return Controller(self.sandbox, self.options.inventory, namespace, self.options.variables)
 
     def _source(self, inventory: Path) -> Path:
         return self.sandbox.shared / ("newer" if inventory == self.options.inventory else "older") / "hosts.yml"

@@ -10,6 +10,7 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import masked
 from rack.model import Spec
 
 from rehearsal.model import Host, Note
@@ -23,8 +24,9 @@ def machines(spec: Spec) -> str:
 def differences(notes: list[Note], hosts: list[Host]) -> list[str]:
     """Each once, with its hosts unless it holds for whole groups."""
     merged: dict[tuple[str, str], dict[str, None]] = {}
+    secrets = {secret for host in hosts for secret in host.secrets}
     for note in notes:
-        merged.setdefault((note.variable, note.text), {})[note.host] = None
+        merged.setdefault((note.variable, masked(note.text, secrets, "***")), {})[note.host] = None
     lines = []
     for (variable, text), names in merged.items():
         groups = {host.group for host in hosts if host.name in names} - {None}

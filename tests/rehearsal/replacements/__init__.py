@@ -51,7 +51,7 @@ def replace(hosts: list[Host], setting: Setting) -> Replaced:
     """Return the variables that differ on the twin. None stands for a variable that is not set."""
     drafts = [Draft(host, hosts, setting) for host in hosts if host.group in STEPS]
     for draft in drafts:
-        for step in STEPS[str(draft.host.group)]:
+        for step in (one for group in draft.host.groups for one in STEPS[group]):
             step(draft)
     return Replaced(
         {draft.host.name: draft.changed for draft in drafts if draft.changed},

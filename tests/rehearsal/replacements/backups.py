@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import os
+
 from rehearsal.replacements.draft import Draft, Item, address, is_on, spelled, without
 
 _UNCONTACTED = ("pbs_server_remotes", "pbs_server_s3_endpoints")
@@ -36,7 +38,7 @@ def _ext4(disk: Item) -> tuple[Item, str] | None:
 
 def is_external(draft: Draft, storage: Item) -> bool:
     """Whether no playbook installs the server of an item of pve_backup_storages. storages.py replaces these."""
-    return not any(host.name == storage["host"] and host.group == "pbs" for host in draft.hosts)
+    return not any(host.name == storage["host"] and "pbs" in host.groups for host in draft.hosts)
 
 
 def storages(draft: Draft) -> None:
@@ -46,8 +48,17 @@ def storages(draft: Draft) -> None:
         lambda job: (None, f"{job['name']} is left out with its server") if job.get("storage") in external else None,
     )
     draft.edit("pve_backup_storages", lambda one: None if one["storage"] in external else _direct(draft, one))
+    draft.edit("pve_backup_storages", _own_key)
     for variable in filter(draft.get, ("pve_backup_jobs", "pve_backup_files")):
         draft.note(variable, "the jobs are configured, but not tested")
+
+
+def _own_key(storage: Item) -> tuple[Item, str] | None:
+    """The same for both versions of an inventory, of which only one may have the real file."""
+    if not (path := storage.get("encryption_key_file")) or not os.path.isabs(os.path.expanduser(path)):
+        return None
+    item = storage | {"encryption_key_file": f"~/.rehearsal/{os.path.basename(path)}"}
+    return item, f"{storage['storage']} gets a new encryption key"
 
 
 def _direct(draft: Draft, storage: Item) -> tuple[Item, str]:

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from rehearsal.replacements.draft import Draft, Item, address, is_on, spelled, texts, without
+from rehearsal.replacements.draft import Draft, Item, address, is_on, spelled, without
 
 # The stand-in stores these without contacting anything
 _SIMULATED = {
@@ -36,7 +36,6 @@ def replace(draft: Draft) -> None:
     for variable, option in (("pve_datacenter_options", "http_proxy"), ("pve_datacenter_node_dns", "servers")):
         if spelled(draft.get(variable, {})).get(option):
             draft.set(variable, without(draft.get(variable), option), f"{option} is left out")
-    _pings(draft)
     _firewall(draft)
 
 
@@ -54,16 +53,6 @@ def _metric_server(server: Item) -> tuple[Item | None, str] | None:
     if is_on(server.get("disable")) or (datagrams and address(server.get("server"))):
         return None
     return server | {"disable": True}, f"{server.get('id')} is disabled"
-
-
-def _pings(draft: Draft) -> None:
-    variables = ("pve_network_interfaces", "pve_cluster_links", "pve_networks")
-    described = texts([host.values.get(variable) for host in draft.hosts for variable in variables])
-    answering = set(map(address, (*described, *draft.setting.addresses.values()))) - {None}
-    draft.edit(
-        "pve_network_confirm_pings",
-        lambda one: None if address(one["address"]) in answering else (None, f"{one['address']} is not pinged"),
-    )
 
 
 def _firewall(draft: Draft) -> None:

@@ -12,8 +12,9 @@ import sys
 
 import pytest
 from rack.errors import RackError
-from rehearsal import cli, overlay, summary
-from rehearsal.model import Host, Note, Replaced
+from rehearsal import cli, controller, overlay, summary
+from rehearsal.model import Host, Note, Replaced, Setting
+from rehearsal.replacements import replace
 
 INVENTORY = """
 pve:
@@ -105,3 +106,45 @@ def test_wrong_options(tmp_path, monkeypatch, given, message):
         (tmp_path / name).touch()
     with pytest.raises(RackError, match=message):
         cli.options(given)
+
+
+def test_a_linked_inventory_keeps_its_place(tmp_path):
+    (tmp_path / "common.yml").touch()
+    (tmp_path / "hosts.yml").symlink_to("common.yml")
+    assert cli.options({"inventory": str(tmp_path / "hosts.yml")}).inventory == tmp_path / "hosts.yml"
+
+
+def test_which_configuration_is_used(tmp_path, monkeypatch):
+    for name in ("home", "here", "project"):
+        (tmp_path / name).mkdir()
+    monkeypatch.chdir(tmp_path / "here")
+    monkeypatch.setenv("HOME", str(tmp_path / "home"))
+    monkeypatch.setenv("ANSIBLE_CONFIG", "")
+    for name, directory in (
+        ("home/.ansible.cfg", "here"),
+        ("here/ansible.cfg", "here"),
+        ("project/ansible.cfg", "project"),
+    ):
+        (tmp_path / name).touch()
+        assert controller.project_of(tmp_path / "project/inventory") == (tmp_path / directory, tmp_path / name)
+    monkeypatch.setenv("ANSIBLE_CONFIG", "other.cfg")
+    assert controller.project_of(tmp_path / "project/inventory")[1] == tmp_path / "here/other.cfg"
+
+
+def test_an_extra_variable_that_has_to_be_replaced_is_refused(tmp_path):
+    host = Host("pve1", "pve", others={"ansible_host": "192.0.2.1"}, extra=["ansible_user", "pve_host_repository_url"])
+    with pytest.raises(RackError, match="pve1: pve_host_repository_url: the twin has to replace it"):
+        overlay.write(tmp_path, [host], Replaced({"pve1": {"pve_host_repository_url": "x"}}, []), tmp_path)
+
+
+def test_notes_show_no_secret():
+    hosts = [Host("a", "pve", secrets=["canary-text"])]
+    assert summary.differences([Note("a", "x", "canary-text is left out")], hosts) == ["x: *** is left out"]
+
+
+def test_a_node_can_be_a_backup_server(tmp_path):
+    (tmp_path / "hosts").write_text("[pve]\npve1 ansible_host=192.0.2.1\n[pbs]\npve1\n")
+    setting = Setting("container", False, "trixie", "http://proxy", "0" * 64, "key", {"pve1": "192.0.2.1"})
+    variables = replace(read(tmp_path / "hosts"), setting).variables["pve1"]
+    assert variables["pbs_server_repository_url"] == "http://proxy/proxmox/debian/pbs"
+    assert variables["pve_host_repository_url"] == "http://proxy/proxmox/debian/pve"

@@ -10,7 +10,7 @@ import pytest
 from rack.errors import RackError
 from rack.metal import udev
 from rack.model import Spec
-from rehearsal import twin
+from rehearsal import machine, twin
 from rehearsal.model import Host
 
 GIB = 1 << 30
@@ -154,7 +154,7 @@ def test_a_gateway_outside_of_the_network_and_guests_behind_the_node():
 
 def test_dhcp_and_match_are_replaced_and_listed():
     one = host(1, {"name": "lan0", "match": {"pci": "01:00.0"}, "pin": True, "method": "dhcp"}, pve_networks=LAN)
-    assert twin.listed(one) == [at("lan0", "192.0.2.1/24", gateway="192.0.2.254")]
+    assert machine.listed(one) == [at("lan0", "192.0.2.1/24", gateway="192.0.2.254")]
     assert [note.text for note in derive([one]).notes] == [
         "lan0 has this name from the start, without `match`",
         "lan0 does not use DHCP",
@@ -225,3 +225,57 @@ def test_disks_of_both_versions():
 def test_what_has_no_twin(one, message):
     with pytest.raises(RackError, match=message):
         derive([one])
+
+
+def test_a_new_link_in_another_network_gets_a_nic():
+    made = derive([host(1)], [host(1, pve_cluster_links=[{"number": 1, "address": "10.2.0.1"}])])
+    assert "nic1 inet static address 10.2.0.1/24" in words(made.spec.nodes[0])
+
+
+def test_what_a_change_takes_for_granted_is_listed():
+    old, new = (
+        [host(1, at("vmbr0", "192.0.2.1/24", bridge_ports=[nic], gateway=gateway))]
+        for nic, gateway in (("eno1", "192.0.2.254"), ("eno11", "192.0.2.77"))
+    )
+    assert [note.text for note in derive(old, new).notes] == [
+        "eno11 is new, and taken to exist and to be plugged in",
+        "the new gateway 192.0.2.77 is taken to answer",
+    ]
+
+
+def test_a_renamed_host_is_the_same_machine():
+    renamed = Host("pve1.example.org", "pve", others={"ansible_host": "192.0.2.1"})
+    assert [node.name for node in derive([host(1)], [renamed, host(2)]).spec.nodes] == ["pve1", "pve2"]
+
+
+def test_a_bridge_that_only_guests_name_exists():
+    guests = [
+        {"name": "a", "bridge": "vmbr1", "address": "10.1.0.5/24", "gateway": "10.1.0.1"},
+        {"name": "b", "bridge": "net1"},
+    ]
+    spec = derive([host(1, pve_guests=guests, pve_sdn_vnets=[{"vnet": "net1"}])]).spec
+    assert "iface vmbr1 inet manual bridge-ports nic1" in words(spec.nodes[0])
+    assert "net1" not in words(spec.nodes[0])
+    assert spec.network(spec.nodes[0].nics[1].network).own == ["10.1.0.1/24"]
+
+
+def test_next_hops_and_pinged_addresses_answer():
+    second = at("eno2", "10.2.0.5/24", routes=[{"to": "10.9.0.0/24", "via": "10.2.0.1"}])
+    spec = derive([host(1, second, pve_network_confirm_pings=[{"address": "10.2.0.200"}])]).spec
+    assert spec.networks[1].own == ["10.2.0.1/24", "10.2.0.200/24"]
+
+
+@pytest.mark.parametrize("name", ["192.0.2.9", "vote.example.org"])
+def test_a_qdevice_has_the_address_that_the_nodes_use(name):
+    voter = host(9, group="debian", others={"ansible_host": name, "pve_cluster_qdevice_address": "10.1.0.9"})
+    assert "address 10.1.0.9/24" in words(derive([host(1), voter]).spec.nodes[1])
+
+
+def test_an_address_of_nat_is_not_on_the_machine():
+    one = host(1, at("eno1", "10.1.0.1/24"), pve_host_address="10.1.0.1")
+    assert [(nic.name, nic.address) for nic in derive([one]).spec.nodes[0].nics] == [("eno1", "10.1.0.1")]
+
+
+def test_a_routed_bridge_may_have_the_address_of_the_nic():
+    made = derive([host(1, at("vmbr0", "192.0.2.1/32"), at("eno1", "192.0.2.1/32", gateway="192.0.2.254"))])
+    assert (cables(made), made.routes) == (["pve1/eno1"], [])
