@@ -72,7 +72,7 @@ def _mount_points() -> list[Path]:
     for line in Path("/proc/self/mountinfo").read_text().splitlines():
         path = re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), line.split()[4])
         found[Path(path)] = line.partition(" - ")[2].split()[0]
-    hidden = (*_KERNEL, state.racks_dir())
+    hidden = (*_KERNEL, str(state.racks_dir()))
     return sorted(
         path for path, kind in found.items() if kind != "autofs" and not any(map(path.is_relative_to, hidden))
     )

@@ -16,7 +16,10 @@ Change = tuple[Item | None, str] | None
 
 
 def replace(draft: Draft) -> None:
-    machines = {address(draft.setting.addresses.get(one.name)) for one in draft.hosts if one.group != "pve"} - {None}
+    machines: set[object] = {
+        address(draft.setting.addresses.get(one.name)) for one in draft.hosts if one.group != "pve"
+    }
+    machines.discard(None)
     edit(draft, lambda guest: _machine(guest, machines))
     listed = list(entries.every(draft))
     edit(draft, lambda guest: _without_origin(guest, listed))
@@ -32,8 +35,12 @@ def replace(draft: Draft) -> None:
 
 def edit(draft: Draft, change: Callable[[Guest], Change]) -> None:
     """Draft.edit for the guests of all lists."""
+
+    def of_list(variable: str) -> None:
+        draft.edit(variable, lambda item: change(entries.read(draft, variable, item)))
+
     for variable in entries.LISTS:
-        draft.edit(variable, lambda item, variable=variable: change(entries.read(draft, variable, item)))
+        of_list(variable)
 
 
 def _machine(guest: Guest, machines: set[object]) -> Change:

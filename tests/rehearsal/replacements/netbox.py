@@ -18,7 +18,7 @@ def replace(draft: Draft) -> None:
         return
     draft.set("pve_guest_netbox", None, "never contacted")
     written = texts([[host.given, host.others] for host in draft.hosts])
-    taken = set(map(address, (*written, *draft.setting.addresses.values())))
+    taken: set[object] = set(map(address, (*written, *draft.setting.addresses.values())))
     waiting = [one for one in entries.every(draft) if one.short and one.values.get("address") == "netbox"]
     chosen = {}
     for guest in sorted(waiting, key=lambda one: one.name):
