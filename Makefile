@@ -108,7 +108,7 @@ demo-down: setup ## take the demo down
 rehearse: setup ## your inventory on a virtual twin of its machines: INVENTORY=path [FROM=older one], see docs/rehearsal.md
 	@cd "$$CALLER_DIRECTORY"
 	export HOME=$$CALLER_HOME ANSIBLE_CONFIG=$$CALLER_CONFIG ANSIBLE_COLLECTIONS_PATH=$$CALLER_COLLECTIONS
-	exec "$(CURDIR)/tools/rehearse" $${KEEP:+--keep} --release="$${RELEASE-}" --backend="$${BACKEND-}" \
+	exec "$(CURDIR)/tools/rehearse" $(if $(filter 1 yes true,$(KEEP)),--keep) --release="$${RELEASE-}" --backend="$${BACKEND-}" \
 	  --inventory="$${INVENTORY-}" --from="$${FROM-}" --playbook="$${PLAYBOOK-}" --tests="$${TESTS-}" --vars="$${VARS-}" \
 	  --output="$${OUTPUT-}"
 

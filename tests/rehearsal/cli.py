@@ -73,11 +73,9 @@ def options(given: dict[str, str | None]) -> Options:
 
 
 def _all(rehearsal: Rehearsal, keep: bool) -> None:
-    unused = {"older": not rehearsal.options.older, "tests": not rehearsal.options.tests}
     try:
         for name in STAGES:
-            if not unused.get(name):
-                rehearsal.stage(name)
+            rehearsal.stage(name)
     except RackError:
         if name not in ("create", "report"):
             # Of what has been built. The first failure is the one to tell.

@@ -67,11 +67,12 @@ class Sandbox:
 
 
 def _mount_points() -> list[Path]:
-    """Parents first. Automounts that are not mounted would be triggered."""
+    """Below the root, parents first. Automounts that are not mounted would be triggered."""
     found = {}
     for line in Path("/proc/self/mountinfo").read_text().splitlines():
         path = re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), line.split()[4])
         found[Path(path)] = line.partition(" - ")[2].split()[0]
+    found.pop(Path("/"), None)
     hidden = (*_KERNEL, str(state.racks_dir()))
     return sorted(
         path for path, kind in found.items() if kind != "autofs" and not any(map(path.is_relative_to, hidden))
@@ -95,7 +96,7 @@ def _overlay(source: Path, target: Path, layers: Path) -> None:
 
 def _files(sandbox: Sandbox, root: Path) -> None:
     _overlay(Path("/"), root, sandbox.directory / "layers")
-    for source in _mount_points()[1:]:
+    for source in _mount_points():
         target = root / source.relative_to("/")
         # What cannot be covered stays out of sight
         with contextlib.suppress(OSError):

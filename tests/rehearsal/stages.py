@@ -87,6 +87,8 @@ class Rehearsal:
 
     def stage(self, name: str) -> dict[str, int]:
         """Runs one, and adds its result to the summary. Returns the number of changes by host."""
+        if not {"older": self.options.older, "tests": self.options.tests}.get(name, True):
+            return {}
         began, result = time.monotonic(), "interrupted"
         say(name)
         try:
@@ -160,7 +162,7 @@ class Rehearsal:
         )
 
     def _older(self) -> dict[str, int]:
-        return self._play(PLAYBOOKS / "site.yml", self.options.older) if self.options.older else {}
+        return self._play(PLAYBOOKS / "site.yml", self.options.older)
 
     def _plan(self) -> None:
         try:
@@ -180,7 +182,7 @@ class Rehearsal:
 
     def _tests(self) -> None:
         pytest = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "--force-ansible"]
-        if self.options.tests and self.run([*pytest, str(self.options.tests)], self.output / LOG):
+        if self.run([*pytest, str(self.options.tests)], self.output / LOG):
             raise RackError(f"the tests in {self.options.tests} have failed")
 
     def _report(self) -> None:
