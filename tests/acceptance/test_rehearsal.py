@@ -25,14 +25,14 @@ from site_under_test import ROOT, SPEC
 
 EXAMPLES = sorted(path.parent.name for path in ROOT.glob("inventories/*/hosts.yml"))
 PASSED = ["create", "plan", "site", "again", "verify", "report"]
-CHANGED = """
+INTERFACES = """
 pve_network_interfaces:
   - {name: eno1, type: eth}
   - {name: vmbr0, bridge_ports: [eno1], addresses: ["{{ ansible_host }}/24"], gateway: 192.0.2.1}
-  - {name: eno2, addresses: %s}
-  - {name: eno3, addresses: %s}
+  - {name: %s, type: eth}
+  - {name: vmbr1, bridge_ports: [%s]}
+  - {name: %s, addresses: ["{{ cluster_address }}/24"]}
 """
-CLUSTER, STORAGE = """["{{ cluster_address }}/24"]""", """["{{ storage_address }}/24"], mtu: 9000"""
 
 
 def files(directory):
@@ -71,18 +71,18 @@ def test_an_example_passes_unchanged(tmp_path, name):
 
 
 def test_a_change_that_cuts_corosync_fails(tmp_path):
-    """The addresses of corosync and of the storage network change places, but the cables do not."""
-    for name, addresses in (("old", (CLUSTER, STORAGE)), ("new", (STORAGE, CLUSTER))):
+    """Its address moves to the NIC whose cable leads to the guests' switch."""
+    for name, nics in (("old", ("eno3", "eno3", "eno2")), ("new", ("eno2", "eno2", "eno3"))):
         shutil.copytree(ROOT / "inventories/three_node", tmp_path / name)
         with (tmp_path / name / "group_vars/pve.yml").open("a") as file:
-            file.write(CHANGED % addresses)
+            file.write(INTERFACES % nics)
     done = rehearse(tmp_path, "INVENTORY=new", "FROM=old")
     assert done.returncode != 0
     assert results(tmp_path / "results") == {
         **dict.fromkeys(("create", "older", "plan", "report"), "passed"),
         "site": "FAILED: site.yml has failed",
     }
-    assert "corosync" in done.stdout.partition("rehearsal: site")[2].partition("rehearsal: report")[0]
+    assert re.search(r"rolled back: .*(198\.51\.100\.12|corosync)", done.stdout)
 
 
 def in_namespace(pid, work):
@@ -193,6 +193,6 @@ def test_the_molecule_scenario(tmp_path):
     subprocess.run(["molecule", "test"], cwd=project, env=environment, check=True)
     stages = ["create", "older", "plan", "site", "verify", "tests", "report"]
     assert results(project / "rehearsal") == dict.fromkeys(stages, "passed")
-    assert "2 passed" in (project / "rehearsal/rehearsal.log").read_text()
+    assert "6 passed" in (project / "rehearsal/rehearsal.log").read_text()
     hosts = {line["host"] for line in json.loads((project / "rehearsal/plan.json").read_text())}
     assert {"pve2.example.org", "pve3.example.org"} <= hosts

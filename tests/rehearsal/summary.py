@@ -18,7 +18,9 @@ from rehearsal.model import Host, Note
 
 def machines(spec: Spec) -> str:
     kind = "QEMU machines" if spec.backend == "metal" else "containers"
-    return f"The machines ({len(spec.nodes)}) are {kind} with Debian {spec.release}."
+    return (
+        f"The machines ({len(spec.nodes)}) are {kind} with Debian {spec.release}{' and Proxmox VE' * spec.installed}."
+    )
 
 
 def differences(notes: list[Note], hosts: list[Host]) -> list[str]:

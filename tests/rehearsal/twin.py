@@ -117,5 +117,9 @@ def derive(name: str, inventories: list[list[Host]], release: str, backend: str 
     notes += [
         Note(one.name, "", "has no machine") for one in inventories[-1] if not one.group and one.name != "localhost"
     ]
-    spec = Spec(name, release, networks, nodes, backend, zfs=zfs)
+    # The installation takes most of the time in QEMU. All machines have one image, and a node cannot be renamed.
+    named = (
+        host.group == "pve" and host.values.get("pve_host_name") == names[key] for key, (host, *_) in versions.items()
+    )
+    spec = Spec(name, release, networks, nodes, backend, installed=backend == "metal" and all(named), zfs=zfs)
     return Twin(spec, list(_routes(spec, cabling, machines, _controller(used[-1]))), notes)

@@ -54,13 +54,13 @@ def preflight(draft: Draft) -> None:
 
 
 def kernel(draft: Draft) -> None:
+    if draft.get("pve_ha_guests") or draft.get("pve_ha_placement") or draft.get("pve_ha_state") == "overridden":
+        draft.set("pve_ha_watchdog_check", False, "off, because the stand-in's HA uses no watchdog")
     if draft.container:
         # node_settings knows containers
         for name in ("cmdline", "modules", "module_options", "sysctl", "swappiness", "swap", "zfs_arc_max", "watchdog"):
             if f"pve_host_{name}" in draft.host.given:
                 draft.note(f"pve_host_{name}", "has no effect on the kernel, which containers share with their host")
-        if draft.get("pve_ha_guests") or draft.get("pve_ha_placement") or draft.get("pve_ha_state") == "overridden":
-            draft.set("pve_ha_watchdog_check", False, "containers have no watchdog")
         return
     for variable in ("pve_host_watchdog", "pve_ha_watchdog"):
         if draft.get(variable):

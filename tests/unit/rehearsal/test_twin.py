@@ -279,3 +279,11 @@ def test_an_address_of_nat_is_not_on_the_machine():
 def test_a_routed_bridge_may_have_the_address_of_the_nic():
     made = derive([host(1, at("vmbr0", "192.0.2.1/32"), at("eno1", "192.0.2.1/32", gateway="192.0.2.254"))])
     assert (cables(made), made.routes) == (["pve1/eno1"], [])
+
+
+def test_nodes_in_qemu_are_installed_if_their_names_can_stay():
+    node = host(1, pve_host_name="pve1")
+    assert derive([node], backend="metal").spec.installed
+    assert not derive([node]).spec.installed
+    assert not derive([node, host(2, pve_host_name="other")], backend="metal").spec.installed
+    assert not derive([node, host(2, group="pbs")], backend="metal").spec.installed
