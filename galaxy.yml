@@ -24,6 +24,7 @@ build_ignore:
   - '*.tar.gz'
   - '*_cache'
   - Makefile
+  - changelogs/.plugin-cache.yaml
   - context
   - examples
   - execution-environment.yml

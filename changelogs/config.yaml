@@ -23,3 +23,4 @@ sections:
 title: baremetal.proxmox
 trivial_section_name: trivial
 use_fqcn: true
+vcs: auto

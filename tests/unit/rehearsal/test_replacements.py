@@ -255,3 +255,8 @@ def test_lockout_guard_needs_the_controllers_address():
     given = {"pve_firewall_options": {"enable": True}}
     assert changed(**given)["pve_firewall_allow_lockout"] is True
     assert "pve_firewall_allow_lockout" not in changed(others={"rehearsal_controller_address": "192.0.2.5"}, **given)
+
+
+def test_no_watchdog_is_checked_on_either_backend():
+    for backend in ("container", "metal"):
+        assert changed(backend, pve_guests=[WEB], pve_ha_guests=[{"sid": "ct:100"}])["pve_ha_watchdog_check"] is False
