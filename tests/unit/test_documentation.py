@@ -98,9 +98,9 @@ def _spec(options: dict[str, Any]) -> dict[str, Any]:
 
 def _target(words: list[str]) -> Iterator[str]:
     makefile = (ROOT / "Makefile").read_text()
-    for word in words:
+    for word in words[2:] if words[0] == "-C" else words:
         variable = word.partition("=")[0] if "=" in word else ""
-        if not re.search(rf"\$\({variable}\)" if variable else rf"(?m)^{word}:", makefile):
+        if not re.search(rf"\$\({variable}\)|\$\$\{{{variable}-" if variable else rf"(?m)^{word}:", makefile):
             yield f"no {word}"
 
 
@@ -118,6 +118,7 @@ def test_a_command(command: str) -> None:
         ("ansible-playbook -i rack playbooks/plan.yml -e pve_plan_flie=plan.json", "no variable pve_plan_flie"),
         ('ansible pve1 -m baremetal.proxmox.node_remove -a \'{"nam": "pve3"}\'', "nam. Supported parameters include"),
         ("make dmeo", "no dmeo"),
+        ("make -C CLONE rehearse INVENTORI=mine", "no INVENTORI=mine"),
         ("make demo NODE_COUNT=4", "no NODE_COUNT=4"),
     ],
 )
