@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import http.client
 import ssl
+import time
 from collections.abc import Mapping
 from typing import Any, ClassVar
 from urllib.parse import quote, urlencode
@@ -22,6 +23,8 @@ from .session import HttpSession, Identity, PveshReader
 
 _LOGIN = ("POST", "/access/ticket")
 _FORM = {"Content-Type": "application/x-www-form-urlencoded"}
+# The server closes a silent connection after 5 seconds, and a busy node can take longer for a ticket
+_SILENT_SECONDS = 2.0
 
 
 class DirectReader:
@@ -61,7 +64,11 @@ class DirectReader:
             raise ConnectionLost(method, path, "timed out") from error
         if connection is None:
             return self.fallback.send(method, path, params, timeout)
+        began = time.monotonic()
         headers = self._identity.headers(method) if self._identity else {}
+        if time.monotonic() - began > _SILENT_SECONDS:
+            self.close()
+            return self.send(method, path, params, timeout)
         address, form = "/api2/json" + quote(path, safe="/%@!:,="), urlencode(params, doseq=True)
         try:
             connection.sock.settimeout(timeout)

@@ -5,6 +5,7 @@
 """Reading without the HTTP library, over real HTTPS."""
 
 import sys
+import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.direct import DirectReader
@@ -107,3 +108,12 @@ def test_writes_require_the_library(serve, no_library):
     with pytest.raises(errors.NotInstalled):
         reader().send("DELETE", "/storage/a", {}, 5)
     assert server.requests == []
+
+
+def test_a_slow_ticket_gets_a_new_connection(serve, no_library, monkeypatch):
+    server, reader = serve(answer(200, {"data": 1}))
+    one, clock, late = reader(), time.monotonic, []
+    monkeypatch.setattr(time, "monotonic", lambda: clock() + sum(late))
+    DirectReader.identities[server.port] = Ticket(lambda: late.append(12) or ("slow", "csrf"))
+    assert one.send("GET", "/version", {}, 5) == 1
+    assert (server.connections, len(server.requests), late) == (2, 1, [12])
