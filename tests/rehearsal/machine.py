@@ -129,7 +129,7 @@ class Machine:
             )
         return names
 
-    def node(self, name: str, cabling: Cabling) -> Node:
+    def node(self, name: str, cabling: Cabling, *, metal: bool) -> Node:
         host, names = self.host.name, self.nics()
         lags = {nic: bond for one in reversed(self.all) for nic, bond in one.lags().items()}
         nics = [
@@ -145,12 +145,14 @@ class Machine:
         nics[0] = replace(nics[0], address=str(login_address(self.host)))
         needed = [str(self.first.holder(one(self.host))) for one in (login_address, main_address)]
         switch = any(item["type"].startswith("OVS") for one in self.all for item in one.items.values())
+        # QEMU's image has these packages, but disables their services
+        services = {"corosync": metal and self.host.group == "pve", "openvswitch-switch": switch}
         return Node(
             name,
             nics,
             disks.disks(self.versions),
             memory=2 << 30,
-            services=["openvswitch-switch"] if switch else [],
+            services=[service for service, needed in services.items() if needed],
             group=str(self.host.group),
             network_file=self.first.file([*needed, *self.first.with_gateway(), *sorted(self.first.granted)], names),
         )

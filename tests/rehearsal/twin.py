@@ -110,7 +110,7 @@ def derive(name: str, inventories: list[list[Host]], release: str, backend: str 
         for text in (one["address"] for one in host.values.get("pve_network_confirm_pings", ())):
             subnets.answer(((address := parsed(text)) and subnets.find(address)) or first, text)
     names = _node_names(list(machines))
-    nodes = [machine.node(names[host], cabling) for host, machine in machines.items()]
+    nodes = [machine.node(names[host], cabling, metal=backend == "metal") for host, machine in machines.items()]
     networks = cabling.networks(first, [(host, nic) for host, one in machines.items() for nic in one.nics()])
     zfs = backend == "metal" and any(map(disks.has_zfs, everyone))
     notes = [note for machine in machines.values() for note in machine.notes()]

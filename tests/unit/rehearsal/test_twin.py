@@ -116,7 +116,7 @@ def test_open_vswitch():
             )
         ]
     ).spec
-    assert (spec.management.vlan, spec.nodes[0].services) == (7, ["openvswitch-switch"])
+    assert (spec.management.vlan, spec.nodes[0].services) == (7, ["corosync", "openvswitch-switch"])
     assert [nic.lag for nic in spec.nodes[0].nics] == ["bond0", "bond0"]
 
 
