@@ -58,17 +58,14 @@ class DirectReader:
         self._session.close()
 
     def send(self, method: str, path: str, params: Mapping[str, Any], timeout: float) -> Any:
-        try:
-            connection = self._connect(timeout) if method == "GET" or (method, path) == _LOGIN else None
-        except TimeoutError as error:
-            raise ConnectionLost(method, path, "timed out") from error
-        if connection is None:
-            return self.fallback.send(method, path, params, timeout)
+        connection = self._connection_for(method, path, timeout)
         began = time.monotonic()
-        headers = self._identity.headers(method) if self._identity else {}
+        headers = self._identity.headers(method) if connection and self._identity else {}
         if time.monotonic() - began > _SILENT_SECONDS:
             self.close()
-            return self.send(method, path, params, timeout)
+            connection = self._connection_for(method, path, timeout)
+        if connection is None:
+            return self.fallback.send(method, path, params, timeout)
         address, form = "/api2/json" + quote(path, safe="/%@!:,="), urlencode(params, doseq=True)
         try:
             connection.sock.settimeout(timeout)
@@ -85,6 +82,12 @@ class DirectReader:
             self.close()
             raise self._session.refusal(method, path, response.status, response.reason, content)
         return self._session.data(method, path, response.status, content)
+
+    def _connection_for(self, method: str, path: str, timeout: float) -> http.client.HTTPSConnection | None:
+        try:
+            return self._connect(timeout) if method == "GET" or (method, path) == _LOGIN else None
+        except TimeoutError as error:
+            raise ConnectionLost(method, path, "timed out") from error
 
     def _connect(self, timeout: float) -> http.client.HTTPSConnection | None:
         """None unless the server presents the certificate that is on disk."""

@@ -422,3 +422,12 @@ def test_pvesh_fails(monkeypatch: Any) -> None:
     fake_run(monkeypatch, returncode=255, stderr="ipcc_send_rec[1] failed: Connection refused\n")
     with pytest.raises(ApiError, match="ipcc_send_rec"):
         api_session.PveshReader().send("GET", "/storage", {}, 5)
+
+
+def test_a_connection_that_ends_during_a_slow_ticket_is_replaced(serve, session):
+    server = serve(answer(200, {"data": 1}), answer(200, {"data": 2}))
+    one = session(server, Ticket(lambda: (server.connections and server.hang_up()) or (TICKET, CSRF)))
+    assert one.send("GET", "/version", {}, 5) == 1
+    one.renew()
+    assert one.send("POST", "/storage", {}, 5) == 2
+    assert (server.connections, len(server.requests)) == (2, 2)

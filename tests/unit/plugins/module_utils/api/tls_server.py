@@ -55,6 +55,7 @@ class Server:
                 return
             with contextlib.suppress(OSError), self._context.wrap_socket(plain, server_side=True) as connection:
                 self.connections += 1
+                self._connection = connection
                 self._talk(connection)
 
     def _talk(self, connection: ssl.SSLSocket) -> None:
@@ -73,6 +74,10 @@ class Server:
             connection.sendall(reply)
             if b"Connection: close" in reply:
                 return
+
+    def hang_up(self) -> None:
+        """As pveproxy does with a connection that stays silent."""
+        self._connection.shutdown(socket.SHUT_RDWR)
 
     def close(self) -> None:
         self._socket.close()
