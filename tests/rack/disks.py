@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from rack import contents
+from rack import contents, units
 from rack.spec import Node
 
 NAMES = "rack-disks.service"
@@ -45,13 +45,7 @@ def name_service(node: Node) -> str:
 
 def name(root: Path, node: Node) -> None:
     """Have the machine below `root` name its disks when it boots."""
-    units = root / "etc/systemd/system"
-    wants = units / "sysinit.target.wants"
-    wants.mkdir(exist_ok=True)
-    (units / NAMES).write_text(name_service(node))
-    link = wants / NAMES
-    if not link.is_symlink():
-        link.symlink_to(f"/etc/systemd/system/{NAMES}")
+    units.run_at_boot(root, NAMES, name_service(node))
 
 
 def backing(node_dir: Path, index: int) -> Path:

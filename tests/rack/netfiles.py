@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from rack import units
+
 NAME = "rack-network-files.service"
 UNIT = """[Unit]
 Description=Writable files of the network
@@ -24,8 +26,4 @@ ExecStart=mount -o remount,rw /sys/devices/virtual/net
 
 
 def allow(root: Path) -> None:
-    """For the next boot of the machine below `root`."""
-    (root / "etc/systemd/system" / NAME).write_text(UNIT)
-    link = root / "etc/systemd/system/sysinit.target.wants" / NAME
-    if not link.is_symlink():
-        link.symlink_to(f"/etc/systemd/system/{NAME}")
+    units.run_at_boot(root, NAME, UNIT)
