@@ -165,6 +165,8 @@ class Machine:
         if self.invented:
             networks = ", ".join(str(self.subnets.of(ipaddress.ip_interface(one)).net) for one in self.invented)
             yield f"has no interface in {networks}, so the machine starts with one"
+        if main_address(self.host) in self.invented and "vmbr0" in self.first.listed:
+            yield "vmbr0 lacks the node's address: a real node that has it there, as after Proxmox's installer, would be cut off"
         yield from (f"has no bridge {name}, so the machine starts with one" for name in self.bridges)
         for item in self.versions[-1].values.get(VARIABLE, ()):
             if item.get("match"):

@@ -52,6 +52,19 @@ def test_without_interfaces_a_node_is_as_the_installer_leaves_it():
     assert [one.own for one in made.spec.networks] == [["192.0.2.254/24"]]
 
 
+@pytest.mark.parametrize(
+    ("interfaces", "warned"),
+    [
+        ([{"name": "vmbr0", "bridge_ports": ["eno1"]}], True),
+        ([{"name": "vmbr1", "bridge_ports": ["eno2"]}], False),
+        ([{"name": "vmbr0", "bridge_ports": ["eno2"]}, at("eno1", "192.0.2.1/24")], False),
+    ],
+)
+def test_warns_if_vmbr0_may_lose_the_address_of_the_node(interfaces, warned):
+    notes = derive([host(1, *interfaces)]).notes
+    assert any("would be cut off" in note.text for note in notes) == warned
+
+
 def test_the_rack_takes_no_address_that_the_inventory_has():
     guests = [{"name": "web", "address": "192.0.2.253/24"}]
     assert derive([host(1, pve_guests=guests), host(254)]).spec.management.gateway == "192.0.2.252"
