@@ -23,8 +23,9 @@ OF_NODES = {"cluster", "migration", "storage", "ceph_public", "ceph_cluster"}
 
 
 def parsed(text: object) -> Address | None:
+    """Without its prefix. None for a name, or for a word such as dhcp."""
     try:
-        return ipaddress.ip_interface(str(text)).ip
+        return ipaddress.ip_interface(str(text).strip()).ip
     except ValueError:
         return None
 

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import os
 
-from rehearsal.replacements.draft import Draft, Item, address, is_on, spelled, without
+from rehearsal.addresses import parsed
+from rehearsal.replacements.draft import Draft, Item, is_on, spelled, without
 
 _UNCONTACTED = ("pbs_server_remotes", "pbs_server_s3_endpoints")
 
@@ -64,7 +65,7 @@ def _own_key(storage: Item) -> tuple[Item, str] | None:
 def _direct(draft: Draft, storage: Item) -> tuple[Item, str]:
     """The twin has no DNS, no port forwarding and no certificate from a CA."""
     item, own = dict(storage), draft.setting.addresses[storage["host"]]
-    if item.get("server") and address(item["server"]) != address(own):
+    if item.get("server") and parsed(item["server"]) != parsed(own):
         item["server"] = own
     if int(item.get("port") or 8007) != 8007:
         del item["port"]

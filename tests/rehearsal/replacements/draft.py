@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import ipaddress
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -103,11 +102,3 @@ def texts(value: Any) -> Iterator[str]:
     elif isinstance(value, (Mapping, list, tuple)):
         for one in value.values() if isinstance(value, Mapping) else value:
             yield from texts(one)
-
-
-def address(value: Any) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
-    """Without its prefix. None for a name, or for a word such as dhcp."""
-    try:
-        return ipaddress.ip_address(str(value).strip().partition("/")[0])
-    except ValueError:
-        return None

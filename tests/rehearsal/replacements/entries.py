@@ -10,7 +10,8 @@ import ipaddress
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from rehearsal.replacements.draft import Draft, Item, address, as_list, texts
+from rehearsal.addresses import parsed
+from rehearsal.replacements.draft import Draft, Item, as_list, texts
 
 # The lists in the format of the modules, and the kind of their guests
 LISTS = {"pve_guests": None, "pve_guest_containers": "container", "pve_guest_vms": "vm"}
@@ -46,7 +47,7 @@ class Guest:
         if self.values.get("vmid") is not None:
             return int(self.values["vmid"])
         # vlan_octet is the only rule
-        own, vlan = address(self.values.get("address")), self.values.get("vlan", self.network.get("vlan"))
+        own, vlan = parsed(self.values.get("address")), self.values.get("vlan", self.network.get("vlan"))
         return int(vlan) * 1000 + int(own) % 256 if own and vlan else None
 
 
@@ -82,7 +83,7 @@ def _network(draft: Draft, values: Item) -> Item:
     known: dict[str, Item] = {name: one for name, one in draft.get("pve_networks", {}).items() if one.get("cidr")}
     if values.get("network"):
         return known.get(values["network"], {})
-    own = address(values.get("address"))
+    own = parsed(values.get("address"))
     found = [one for one in known.values() if own and own in ipaddress.ip_network(one["cidr"], strict=False)]
     found += [one for one in known.values() if "vlan" in values and one.get("vlan") == values["vlan"]]
     return found[0] if found else {}

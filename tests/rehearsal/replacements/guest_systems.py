@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import re
 
+from rehearsal.addresses import parsed
 from rehearsal.replacements import entries, guests
-from rehearsal.replacements.draft import Draft, Item, address, as_list
+from rehearsal.replacements.draft import Draft, Item, as_list
 from rehearsal.replacements.entries import Guest
 
 _OTHER_SYSTEMS = re.compile(r"ubuntu|alpine|fedora|centos|rocky|alma|arch|suse|gentoo|devuan|openeuler|nixos|\.tar$")
@@ -32,7 +33,7 @@ def replace(draft: Draft) -> None:
 def _obstacle(draft: Draft, guest: Guest, listed: list[Guest]) -> str:
     if guest.kind == "vm" or not draft.container:
         return "it is only configuration"
-    if not (address(guest.values.get("address")) or address(guest.values.get("address6"))):
+    if not (parsed(guest.values.get("address")) or parsed(guest.values.get("address6"))):
         return "it has no fixed address"
     if any(vnet.get("vnet") == guest.values.get("bridge") for vnet in draft.items("pve_sdn_vnets")):
         return "its VNet is not routed"

@@ -8,17 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from rehearsal.addresses import parsed
 from rehearsal.replacements import entries
-from rehearsal.replacements.draft import Draft, Item, address, without
+from rehearsal.replacements.draft import Draft, Item, without
 from rehearsal.replacements.entries import Guest
 
 Change = tuple[Item | None, str] | None
 
 
 def replace(draft: Draft) -> None:
-    machines: set[object] = {
-        address(draft.setting.addresses.get(one.name)) for one in draft.hosts if one.group != "pve"
-    }
+    machines: set[object] = {parsed(draft.setting.addresses.get(one.name)) for one in draft.hosts if one.group != "pve"}
     machines.discard(None)
     edit(draft, lambda guest: _machine(guest, machines))
     listed = list(entries.every(draft))
@@ -46,7 +45,7 @@ def edit(draft: Draft, change: Callable[[Guest], Change]) -> None:
 def _machine(guest: Guest, machines: set[object]) -> Change:
     tables = (guest.item.get(option) for option in ("networks", "ipconfig"))
     slots = [one for table in tables if isinstance(table, dict) for one in table.values() if isinstance(one, dict)]
-    if machines.isdisjoint(map(address, (guest.values.get("address"), *(one.get("ip") for one in slots)))):
+    if machines.isdisjoint(map(parsed, (guest.values.get("address"), *(one.get("ip") for one in slots)))):
         return None
     return None, f"{guest.name} is a machine of the twin, not a guest"
 

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import re
 
-from rehearsal.replacements.draft import Draft, address
+from rehearsal.addresses import parsed
+from rehearsal.replacements.draft import Draft
 
 _HARDWARE_CHECKS = (
     *("cpu_virtualization", "kvm_usable", "cpu_threads", "iommu", "memory", "memory_ecc", "boot_disk"),
@@ -85,5 +86,5 @@ def cluster(draft: Draft) -> None:
     if draft.get("pve_cluster_join", "ticket") != "ticket":
         draft.set("pve_cluster_join", "ticket", "ticket, because root has neither your password nor your keys")
     voter = draft.setting.addresses.get(draft.get("pve_cluster_qdevice"))
-    if voter and address(draft.get("pve_cluster_qdevice_address")) is None:
+    if voter and parsed(draft.get("pve_cluster_qdevice_address")) is None:
         draft.set("pve_cluster_qdevice_address", voter, "the address of its host, because there is no DNS")

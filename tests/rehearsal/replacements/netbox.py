@@ -9,8 +9,9 @@ from __future__ import annotations
 import hashlib
 import ipaddress
 
+from rehearsal.addresses import parsed
 from rehearsal.replacements import entries
-from rehearsal.replacements.draft import Draft, Item, address, texts, without
+from rehearsal.replacements.draft import Draft, Item, texts, without
 
 
 def replace(draft: Draft) -> None:
@@ -18,12 +19,12 @@ def replace(draft: Draft) -> None:
         return
     draft.set("pve_guest_netbox", None, "never contacted")
     written = texts([[host.given, host.others] for host in draft.hosts])
-    taken: set[object] = set(map(address, (*written, *draft.setting.addresses.values())))
+    taken: set[object] = set(map(parsed, (*written, *draft.setting.addresses.values())))
     waiting = [one for one in entries.every(draft) if one.short and one.values.get("address") == "netbox"]
     chosen = {}
     for guest in sorted(waiting, key=lambda one: one.name):
         chosen[guest.name] = _free(guest, taken)
-        taken.add(address(chosen[guest.name]))
+        taken.add(parsed(chosen[guest.name]))
 
     def addressed(item: Item) -> tuple[Item, str] | None:
         found = chosen.get(str(item["name"]))

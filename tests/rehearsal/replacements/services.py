@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from rehearsal.replacements.draft import Draft, Item, address, is_on, spelled, without
+from rehearsal.addresses import parsed
+from rehearsal.replacements.draft import Draft, Item, is_on, spelled, without
 
 # The stand-in stores these without contacting anything
 _SIMULATED = {
@@ -50,7 +51,7 @@ def _metric_server(server: Item) -> tuple[Item | None, str] | None:
     if server.get("type") == "opentelemetry":
         return None, f"{server.get('id')} (opentelemetry) is left out"
     datagrams = (server.get("proto") or server.get("influxdbproto") or "udp") == "udp"
-    if is_on(server.get("disable")) or (datagrams and address(server.get("server"))):
+    if is_on(server.get("disable")) or (datagrams and parsed(server.get("server"))):
         return None
     return server | {"disable": True}, f"{server.get('id')} is disabled"
 
