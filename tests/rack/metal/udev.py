@@ -21,9 +21,11 @@ def files(spec: Spec, node: Node) -> dict[str, str]:
         if nic.name
     }
     rules = [
-        f'ENV{{DEVTYPE}}=="disk", ENV{{ID_SERIAL_SHORT}}=="{disks.serial_of(node, index)}", '
-        f'SYMLINK+="{disk.link.removeprefix("/dev/")}"\n'
+        f'ENV{{DEVTYPE}}=="{kind}", ENV{{ID_SERIAL_SHORT}}=="{disks.serial_of(node, index)}", '
+        f'SYMLINK+="{disk.link.removeprefix("/dev/")}{suffix}"\n'
         for index, disk in enumerate(node.disks)
         if disk.link
+        # ZFS waits for the names of the partitions that it creates
+        for kind, suffix in (("disk", ""), ("partition", "-part%n"))
     ]
     return found | ({"etc/udev/rules.d/70-rack-disks.rules": "".join(rules)} if rules else {})

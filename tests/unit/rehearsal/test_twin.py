@@ -221,6 +221,7 @@ def test_disks_of_both_versions():
     assert [(disk.link, disk.size // GIB) for disk in spec.nodes[0].disks] == [(first, 10), (second, 10), (fast, 70)]
     rules = udev.files(spec, spec.nodes[0])["etc/udev/rules.d/70-rack-disks.rules"]
     assert '"pve1-disk2", SYMLINK+="disk/by-id/nvme-B"' in rules
+    assert '"partition", ENV{ID_SERIAL_SHORT}=="pve1-disk2", SYMLINK+="disk/by-id/nvme-B-part%n"' in rules
 
 
 @pytest.mark.parametrize(
