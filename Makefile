@@ -342,7 +342,7 @@ test-ansible-scenario:
 # ---- the rest
 
 .PHONY: acceptance
-acceptance: metal ## the long tests: kills, cuts, wrong clusters, growth (an hour)
+acceptance: metal ## the long tests: kills, cuts, wrong clusters, growth, rehearsals (hours)
 	@python3 -m pytest -v tests/acceptance
 
 .PHONY: bench
