@@ -22,6 +22,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SPEC = ROOT / "tests/rack/specs/three.yml"
 RECAP = re.compile(r"^(\S+)\s+: ok=(\d+)\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 TASK = re.compile(r"^TASK \[(.*?)\]", re.MULTILINE)
+FAILURE = re.compile(r"^(?:fatal|failed): \[([^\] ]+)[^\]]*\].*? => (?=\{)", re.MULTILINE)
 # what a running cluster writes by itself, or makes anew for each cluster
 VOLATILE = re.compile(
     r"/\.(version|clusterlog|rrd|members|debug|vmlist)$|/(lrm_status|manager_status|crm_commands)$|/priv/lock/"
@@ -67,6 +68,15 @@ print(json.dumps(found))
 
 
 @dataclass(frozen=True)
+class Failure:
+    """A task that failed on a host. `role` is empty for a task of a playbook."""
+
+    host: str
+    role: str
+    result: dict[str, Any]
+
+
+@dataclass(frozen=True)
 class Run:
     """One run of a playbook: exit code, output, and the recap as {host: {ok, changed, unreachable, failed}}."""
 
@@ -81,6 +91,23 @@ class Run:
     @property
     def changed(self) -> dict[str, int]:
         return {host: counts["changed"] for host, counts in self.recap.items()}
+
+    @property
+    def failures(self) -> list[Failure]:
+        """In their order, rescued ones too."""
+        found = []
+        for match in FAILURE.finditer(self.output):
+            task = ["", *TASK.findall(self.output, 0, match.start())][-1]
+            role = task.rpartition(" : ")[0].removeprefix("baremetal.proxmox.")
+            found.append(Failure(match[1], role, json.JSONDecoder().raw_decode(self.output, match.end())[0]))
+        return found
+
+    def assert_refused(self, *about: str) -> None:
+        """A task has failed without a crash, and names these things: a variable, a disk, a guest, the ID of a check."""
+        assert self.code != 0, self.output
+        assert "Traceback" not in self.output, self.output
+        results = [json.dumps(failure.result, ensure_ascii=False) for failure in self.failures]
+        assert any(all(name in result for name in about) for result in results), self.output
 
 
 class Site:
@@ -98,6 +125,7 @@ class Site:
             "RACK_NAME": self.rack.name,
             "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_STDOUT_CALLBACK": self.callback,
+            "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
         }
         return subprocess.Popen(
             ["ansible-playbook", "-i", "inventories/rack", f"playbooks/{playbook}", *self.skip, *arguments],
