@@ -45,13 +45,17 @@ def storage_is_active(site: Site, node: str, name: str) -> bool:
 
 
 def test_check_mode_announces_the_upgrade(site: Site) -> None:
+    """It is all that Ceph adds to the phase host."""
+    without = site.converge("--check", playbook="host.yml")
     run = site.converge("-e", CEPH, "--check", playbook="host.yml")
-    assert run.output.count("would upgrade all packages") == len(NODES)
-    assert library(site, "pve1") == "9.1.5"
+    assert [node for node in NODES if run.changed[node] > without.changed[node]] == NODES, run.output
+    assert {library(site, node) for node in NODES} == {"9.1.5"}
 
 
 def test_package_lists_are_downloaded_without_a_subscription(site: Site) -> None:
-    assert "enterprise.proxmox.com" in site.module("pve2", "packages", update=True)["msg"]
+    refused = site.module("pve2", "packages", update=True)
+    assert refused["failed"], refused
+    assert "enterprise.proxmox.com" in refused["msg"]
     result = site.module("pve2", "packages", update=True, subscribed=False)
     assert not result["failed"], result
 
@@ -63,7 +67,8 @@ def test_node_with_guests_is_neither_upgraded_nor_given_ceph(site: Site) -> None
     result = site.module("pve3", "packages", name=["ceph"], ceph=True)
     shell(site, "pve3", f"rm {guest}")
     assert library(site, "pve3") == "9.1.5"
-    assert "upgrade.yml" in result["msg"]
+    assert result["failed"], result
+    assert "libpve-storage-perl 9.1.5" in result["msg"]
     assert site.rack.read("pve3", "/var/lib/dpkg/info/ceph-base.list") is None
 
 

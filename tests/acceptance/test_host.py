@@ -84,10 +84,9 @@ def test_packages_that_are_named_later_are_installed(lived: Site):
 
 
 def test_a_mirror_that_is_down_is_named(lived: Site):
-    run = lived.play("-e", "pve_host_repository_url=http://127.0.0.1:9/debian/pve", playbook="host.yml")
-    output = re.sub(r"\s+", " ", run.output)
-    assert run.code != 0
-    assert "pve1: apt cannot download all package lists" in output
-    assert "http://127.0.0.1:9/debian/pve" in output
-    assert "Traceback" not in output
+    mirror = "http://127.0.0.1:9/debian/pve"
+    run = lived.play("-e", f"pve_host_repository_url={mirror}", playbook="host.yml")
+    # only APT knows the name of the list
+    run.assert_refused(mirror, "InRelease")
+    assert [(failure.host, failure.role) for failure in run.failures] == [(NODE, "pve_host")]
     lived.converge(playbook="host.yml")
