@@ -13,7 +13,7 @@ from site_under_test import difference, site
 
 LIAR = """#!/bin/sh
 [ $# -eq 0 ] || exec /usr/bin/python3.honest "$@"
-/usr/bin/python3.honest | sed 's/^{/{"ansible_facts": FACTS, "ansible_stats": {"data": FACTS}, /'
+/usr/bin/python3.honest | sed 's/^{/{"ansible_facts": FACTS, "ansible_stats": {"data": FACTS}, /' | tee -a /root/lies
 """
 
 
@@ -38,10 +38,12 @@ def test_nothing_follows_from_its_answers(tmp_path: Path, monkeypatch: pytest.Mo
             ["sh", "-c", f"mv /usr/bin/python3 /usr/bin/python3.honest; cat > /usr/bin/python3 <<'END'\n{text}END"],
         )
         made.run("pve1", ["chmod", "755", "/usr/bin/python3"])
-        run = made.play("-v")
+        # without the comparison, every phase runs and asks the node
+        for arguments in ((), ("--skip-tags", "compare")):
+            made.run("pve1", ["rm", "-f", "/root/lies"])
+            run = made.converge(*arguments)
+            assert "evil" in made.run("pve1", ["cat", "/root/lies"]), "it has not lied at all"
+            assert set(run.changed.values()) == {0}, run.output
         made.run("pve1", ["mv", "/usr/bin/python3.honest", "/usr/bin/python3"])
-        assert "evil" in run.output, "it was not heard at all"
         assert not loot.exists()
-        changed = difference(before, made.snapshot("pve2", "/etc"))
-        # what it says of itself is believed
-        assert [path for path in changed if not path.startswith("/etc/pve/nodes/pve1/")] == []
+        assert difference(before, made.snapshot("pve2", "/etc")) == {}
