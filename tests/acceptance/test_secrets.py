@@ -44,6 +44,7 @@ OTHERWISE = {
     "storage_ceph_conf": "test_modules_of_a_node",
     "file_backup": "test_modules_of_a_node, and tests/acceptance/test_file_backups.py",
     "guest_snippet": "test_modules_of_a_node",
+    "pbs_recovery": "test_modules_of_a_node",
     "planned_changes": "test_modules_of_a_node",
     "resources": "test_modules_of_a_node, and every run of site.yml",
     "container": "tests/conformance/test_secrets.py",
@@ -172,6 +173,32 @@ def test_every_module_with_secrets_has_its_place_here() -> None:
     assert {call.module for call in CALLS} == VARIABLES.keys() | OTHERWISE.keys()
 
 
+def test_a_join(tmp_path: Path) -> None:
+    """Root's password, the ticket that takes its place, and corosync's key. First: one rack at a time."""
+    with site("secrets-join", nodes=2) as fresh:
+        password = (fresh.rack.directory / "password").read_text().strip()
+        (tmp_path / "vault.json").write_text(json.dumps({"pve_cluster_root_password": password}))
+        arguments = ["-i", "inventories/rack", "-e", f"@{tmp_path / 'vault.json'}"]
+        environment = {"RACK_NAME": fresh.rack.name}
+        outputs = []
+        for words in (["host.yml"], ["cluster.yml", "-e", "pve_cluster_join=password"]):
+            run = exposure.run(
+                tmp_path,
+                [f"playbooks/{words[0]}", *words[1:], *arguments],
+                cwd=ROOT,
+                keep=["vault.json"],
+                environment=environment,
+                timeout=1200,
+            )
+            assert run.code == 0, run.output
+            outputs.append(run.output + json.dumps(run.results))
+        encoded = fresh.run("pve1", ["base64", "-w0", "/etc/corosync/authkey"])
+        secrets = [password, encoded, base64.b64decode(encoded)[:16].hex()]
+        assert [one for one in secrets if any(one in output for output in outputs)] == []
+        left = [path for path in tmp_path.rglob("*") if path.is_file() and path.name != "vault.json"]
+        assert [path for path in left if any(one.encode() in path.read_bytes() for one in secrets)] == []
+
+
 def test_check_mode_on_bare_machines(made: Secrets) -> None:
     run = made.run_ansible("playbooks/site.yml", "--check")
     assert run.code == 0, run.output
@@ -246,29 +273,3 @@ def test_files_of_both_machines(made: Secrets) -> None:
         assert [name for name in names if not name.startswith(KEEP_OF_PMXCFS)] == []
         # not in vain
         assert any(path.startswith("/etc/p") for path in found), node
-
-
-def test_a_join(tmp_path: Path) -> None:
-    """Root's password, the ticket that takes its place, and corosync's key."""
-    with site("secrets-join", nodes=2) as fresh:
-        password = (fresh.rack.directory / "password").read_text().strip()
-        (tmp_path / "vault.json").write_text(json.dumps({"pve_cluster_root_password": password}))
-        arguments = ["-i", "inventories/rack", "-e", f"@{tmp_path / 'vault.json'}"]
-        environment = {"RACK_NAME": fresh.rack.name}
-        outputs = []
-        for words in (["host.yml"], ["cluster.yml", "-e", "pve_cluster_join=password"]):
-            run = exposure.run(
-                tmp_path,
-                [f"playbooks/{words[0]}", *words[1:], *arguments],
-                cwd=ROOT,
-                keep=["vault.json"],
-                environment=environment,
-                timeout=1200,
-            )
-            assert run.code == 0, run.output
-            outputs.append(run.output + json.dumps(run.results))
-        encoded = fresh.run("pve1", ["base64", "-w0", "/etc/corosync/authkey"])
-        secrets = [password, encoded, base64.b64decode(encoded)[:16].hex()]
-        assert [one for one in secrets if any(one in output for output in outputs)] == []
-        left = [path for path in tmp_path.rglob("*") if path.is_file() and path.name != "vault.json"]
-        assert [path for path in left if any(one.encode() in path.read_bytes() for one in secrets)] == []
