@@ -13,21 +13,23 @@ from rack import processes
 from rack.rack import Rack
 from rack.spec import load_spec
 from site_under_test import ROOT, Site, kill
+from watching import assert_unchanged, returned, until_task
 
 NODES = ("pve1", "pve2", "pve3")
 RECORD = "/etc/pve/priv/baremetal-proxmox-shutdown.json"
 HOLD = "/etc/systemd/system/pve-guests.service.d/baremetal-proxmox-shutdown.conf"
 CONTAINER = 120
+BOOTING = "Wait for the nodes to answer"
 
 
 @pytest.fixture(scope="module")
 def site():
     with contextlib.ExitStack() as stack:
         if name := os.environ.get("POWER_RACK"):
-            made = Site(Rack.find(name), callback="baremetal.proxmox.phases")
+            made = Site(Rack.find(name))
         else:
             rack = stack.enter_context(Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "power-test")))
-            made = Site(rack, callback="baremetal.proxmox.phases")
+            made = Site(rack)
             made.converge()
         for vmid, onboot in ((901, "1"), (902, "0")):
             if vmid not in guests(made):
@@ -97,11 +99,10 @@ def test_stop_and_start_through_bmcs(site, tmp_path):
         variables = {"pve_power_bmc": {"address": bmc.address, "serial": "{{ inventory_hostname }}", **login}}
         (tmp_path / "bmc.json").write_text(json.dumps(variables | {"pve_power_others": ["pbs1"]}))
         given = ["-e", f"@{tmp_path}/bmc.json"]
-        print(site.converge(*given, *confirmed, playbook="shutdown.yml").output)
+        site.converge(*given, *confirmed, playbook="shutdown.yml")
         assert on(site) == []
-        assert not any(site.converge(*given, *confirmed, playbook="shutdown.yml").changed.values())
+        assert_unchanged(site.converge(*given, *confirmed, playbook="shutdown.yml"))
         started = site.converge(*given, playbook="startup.yml")
-    print(started.output)
     assert redfish.PASSWORD not in started.output
     assert on(site) == site.nodes
     assert state(site) == before
@@ -112,16 +113,19 @@ def test_stop_and_start_through_bmcs(site, tmp_path):
 
 def test_refusals_and_check_mode_change_nothing(site):
     before = state(site)
-    for arguments, message in (
-        ([], "pve_power_confirm: required"),
-        (["-e", "pve_power_confirm=other"], "expected the name of the cluster"),
-        ([*confirmation(site), "--limit", "pve1,pve2"], "--limit leaves out pve3"),
+    for arguments, names in (
+        ([], ["pve_power_confirm"]),
+        (["-e", "pve_power_confirm=mistyped"], ["pve_power_confirm", "mistyped"]),
+        ([*confirmation(site), "--limit", "pve1,pve2"], ["--limit", "pve3"]),
     ):
         run = site.play(*arguments, playbook="shutdown.yml")
-        assert run.code and message in run.output, run.output
-    shown = site.converge("--check", playbook="shutdown.yml").output
-    assert "shut down guest 902" in shown and "turn off pve3" in shown, shown
-    assert not any(site.converge(playbook="startup.yml").changed.values())
+        run.assert_refused(*names)
+        assert_unchanged(run)
+    changes = returned(site.converge("--check", "-v", playbook="shutdown.yml"), "changes")
+    predicted = {(one["action"], one.get("item") or one["vmid"]) for one in changes}
+    assert {("shut down", 902), ("turn off", "pve3")} <= predicted
+    assert on(site) == site.nodes
+    assert_unchanged(site.converge(playbook="startup.yml"))
     assert state(site) == before
 
 
@@ -134,11 +138,13 @@ def test_killed_shutdown_is_finished_and_started_by_buttons(site):
     process.communicate()
     for playbook in ("site.yml", "verify.yml"):
         run = site.play(playbook=playbook)
-        assert run.code and "Run startup.yml" in run.output, run.output
+        run.assert_refused("startup.yml")
+        assert_unchanged(run)
     site.converge(*confirmed, playbook="shutdown.yml")
     processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the nodes are off")
     process = site.start(playbook="startup.yml")
-    assert any("Press its power button" in line for line in process.stdout)
+    until_task(process, BOOTING)
+    assert on(site) == ["pbs1"]
     with ThreadPoolExecutor() as pool:
         list(pool.map(site.rack.start, NODES))
     output = process.communicate(timeout=900)[0]
@@ -162,7 +168,8 @@ def test_last_node_goes_off_without_quorum_and_a_bmc_fails(site, tmp_path):
         login = {"username": redfish.USER, "password": password, "ca_path": str(bmc.certificate)}
         given = {"pve_power_bmc": {"address": bmc.address, "serial": "{{ inventory_hostname }}", **login}}
         process = site.start("-e", json.dumps(given), playbook="startup.yml")
-        assert any("has not turned pve2 on" in line for line in process.stdout)
+        assert [one.host for one in until_task(process, BOOTING).failures] == ["pve2"]
+        assert "pve2" not in on(site)
         site.rack.start("pve2")
         output = process.communicate(timeout=900)[0]
     assert process.returncode == 0, output

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
+import html
 import json
 import os
 import random
@@ -22,7 +23,8 @@ import selfsigned
 from rack import processes
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import ROOT, Site, kill
+from site_under_test import ROOT, Run, Site, kill
+from watching import assert_unchanged, returned
 
 sys.path.append(str(ROOT / "tests/unit"))
 import documentation
@@ -31,6 +33,7 @@ NODES = ("pve1", "pve2", "pve3")
 CONTAINERS = {vmid: f"10.99.0.{vmid}" for vmid in range(120, 126)}
 DISK = "/srv/guests/images/130/vm-130-disk-0.raw"
 JOURNAL = "/etc/pve/priv/baremetal-proxmox-restores.json"
+REPORT = ROOT / "report.html"
 PAGE = list(documentation.commands(ROOT / "docs/backup.md", "ansible", "ansible-playbook"))
 # The module and Proxmox's task, as a crash ends them
 KILL_ON_NODE = """
@@ -88,11 +91,18 @@ class Demo(Site):
         assert not result["failed"], result
 
     def documented(self, *words, without=()):
-        """Runs the one command of the page with these words."""
+        """Runs the one command of the page with these words. Its output has the results of the tasks."""
         (line,) = {
             one for one in PAGE if all(word in one for word in words) and not any(word in one for word in without)
         }
-        environment = {**os.environ, "RACK_NAME": self.rack.name, "ANSIBLE_NOCOLOR": "1"}
+        environment = {
+            **os.environ,
+            "RACK_NAME": self.rack.name,
+            "ANSIBLE_NOCOLOR": "1",
+            "ANSIBLE_VERBOSITY": "1",
+            "ANSIBLE_STDOUT_CALLBACK": "default",
+            "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
+        }
         done = subprocess.run(
             shlex.split(line),
             cwd=ROOT,
@@ -103,25 +113,32 @@ class Demo(Site):
             check=False,
         )
         assert done.returncode == 0, done.stdout + done.stderr
-        print(f"$ {line}\n{done.stdout}{done.stderr}")
-        return done.stdout
+        return Run(done.returncode, done.stdout)
 
-    def refused(self, variables, playbook="restore.yml"):
+    def refused(self, variables, *names, playbook="restore.yml"):
         run = self.play("-e", json.dumps(variables), playbook=playbook)
-        assert run.code != 0, run.output
-        return " ".join(run.output.split())
+        run.assert_refused(*names)
+        return run
+
+
+def drills(run):
+    return {one["vmid"]: one for one in returned(run, "drills")}
+
+
+def points_to_restore(run, guest):
+    return re.search(rf'{guest} [^"]*playbooks/restore\.yml', " ".join(run.output.split()))
 
 
 @pytest.fixture(scope="module", name="site")
 def fixture_site():
     with contextlib.ExitStack() as stack:
         if name := os.environ.get("RESTORE_RACK"):
-            site = Demo(Rack.find(name), callback="baremetal.proxmox.phases")
+            site = Demo(Rack.find(name))
         else:
             rack = stack.enter_context(Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "restore-test")))
-            site = Demo(rack, callback="baremetal.proxmox.phases")
+            site = Demo(rack)
             site.converge()
-        stack.callback((ROOT / "report.html").unlink, missing_ok=True)
+        stack.callback(REPORT.unlink, missing_ok=True)
         for vmid in CONTAINERS:
             site.inside(vmid, "head -c 3M /dev/urandom > /srv/data; sync")
         data = "(head -c 510 /dev/urandom; printf '\\125\\252'; head -c 5M /dev/urandom)"
@@ -133,16 +150,19 @@ def fixture_site():
 
 
 def test_back_up_now(site):
-    assert "changed: false" in site.documented("guest_backup")
+    before = site.get("/nodes/pve1/storage/pbs/content")
+    assert json.loads(site.documented("guest_backup").output.partition(" => ")[2])["changed"] is False
+    assert len(site.get("/nodes/pve1/storage/pbs/content")) == len(before)
 
 
 def test_removed_guest(site):
     site.destroy(123)
-    shown = site.documented("pve_restore_guests=git", "--check")
-    assert "restore guest 123 git on " in shown and " old, " in shown and 123 not in site.guests()
+    changes = returned(site.documented("pve_restore_guests=git", "--check"), "changes")
+    assert [(one["action"], one["vmid"]) for one in changes if "backup" in one] == [("restore", 123)]
+    assert 123 not in site.guests()
     site.documented("pve_restore_guests=git", without=("--check", "replace"))
     assert site.checksums() == site.sums
-    assert "Nothing was changed" in site.documented("pve_restore_guests=git", without=("--check", "replace"))
+    assert_unchanged(site.documented("pve_restore_guests=git", without=("--check", "replace")))
 
 
 def test_beside_its_original(site):
@@ -159,9 +179,8 @@ def test_replacement(site):
 
 def test_site_protects_the_backups_of_a_guest_that_it_creates(site):
     site.destroy(122)
-    for run in (site.converge(playbook="plan.yml"), site.converge()):
-        text = " ".join(run.output.split())
-        assert "container 122 proxy is created empty" in text and "playbooks/restore.yml" in text
+    for run in (site.converge(playbook="plan.yml"), site.converge("-v")):
+        assert points_to_restore(run, "122 proxy"), run.output
     assert [row.get("protected") for row in site.get("/nodes/pve1/storage/pbs/content", "--vmid", "122")][-1]
     site.converge("-e", '{"pve_restore_guests": [122], "pve_restore_replace": ["122 proxy"]}', playbook="restore.yml")
     assert site.checksums() == site.sums
@@ -169,10 +188,14 @@ def test_site_protects_the_backups_of_a_guest_that_it_creates(site):
 
 def test_drills(site):
     before = site.everything()
-    assert "guest 120 dns1: backup of" in site.documented("drill.yml", without=("pve_drill_guests",))
-    assert "booted" in site.documented("pve_drill_checks")
-    assert "restored in" in (ROOT / "report.html").read_text()
-    assert "no successful drill within 1d of 121 dns2" in site.refused({"pve_verify_drill_max_age": "1d"}, "verify.yml")
+    done = drills(site.documented("drill.yml", without=("pve_drill_guests",)))
+    assert len(done) == 3 and done[120]["booted"] and not any(one["error"] for one in done.values()), done
+    REPORT.unlink()
+    assert drills(site.documented("pve_drill_checks"))[123]["booted"]
+    assert REPORT.exists()
+    guests = site.module("pve1", "usage_info")["guests"]
+    assert {one["vmid"] for one in guests if one["drill"] and one["drill"]["passed"]} == {*done, 123}
+    site.refused({"pve_verify_drill_max_age": "1d"}, "pve_verify_drill_max_age", "121 dns2", playbook="verify.yml")
     site.converge("-e", "pve_verify_backup_max_age=1d", playbook="verify.yml")
     assert site.everything() == before
 
@@ -182,11 +205,14 @@ def test_backup_that_does_not_boot(site):
     site.back_up(125)
     site.inside(125, "mv /sbin/init.away /sbin/init")
     before = site.everything()
-    output = site.refused({"pve_drill_guests": "metrics, build", "pve_drill_timeout": 20}, "drill.yml")
-    assert (
-        "The drill of guest 125 metrics failed: it does not boot" in output and "guest 130 build: backup of" in output
-    )
-    assert "The last drill of 125 metrics failed" in (ROOT / "report.html").read_text()
+    variables = {"pve_drill_guests": "metrics, build", "pve_drill_timeout": 20}
+    run = site.play("-v", "-e", json.dumps(variables), playbook="drill.yml")
+    run.assert_refused("125 metrics")
+    done = drills(run)
+    # it was restored, so only its boot has failed
+    assert done[125]["error"] and done[125]["seconds"] is not None and not done[125]["booted"], done
+    assert not done[130]["error"], done
+    assert done[125]["error"][:60] in html.unescape(REPORT.read_text())
     assert site.everything() == before
     site.back_up(125)
 
@@ -197,15 +223,16 @@ def test_failures_lose_nothing(site):
     damage = ["env", "PYTHONPATH=/usr/share/pbs-standin", "python3", "-m", "pbsstandin.damage"]
     site.run("pbs1", [*damage, f"store1:{site.rack.name}", "ct/123"])
     before, replace = site.everything(), {"pve_restore_guests": ["git"], "pve_restore_replace": ["123 git"]}
-    assert "failed, and the guest is unchanged" in site.refused(replace)
-    assert "no storage has a backup of the VMID 777" in site.refused({"pve_restore_guests": [777]})
-    assert "is taken by the container dns1" in site.refused({"pve_restore_guests": [{"vmid": 123, "new_vmid": 120}]})
-    assert "names no guest" in site.refused({"pve_restore_guests": []})
+    # only the restore itself has items: the checks before it have passed
+    assert [str(one.result.get("item")) for one in site.refused(replace, "123 git").failures] == ["123"]
+    site.refused({"pve_restore_guests": [777]}, "777")
+    site.refused({"pve_restore_guests": [{"vmid": 123, "new_vmid": 120}]}, "120", "dns1")
+    site.refused({"pve_restore_guests": []}, "pve_restore_guests")
     site.run("pve1", ["sh", "-c", "echo '{\"guests\": 0}' > /etc/pve/standin-space.json"])
-    assert "on the storage guests of" in site.refused(replace)
+    site.refused(replace, "storage guests", "0 B")
     site.run("pve1", ["rm", "/etc/pve/standin-space.json"])
     site.run("pbs1", ["systemctl", "stop", "proxmox-backup-proxy", "proxmox-backup"])
-    assert "the backups on pbs cannot be listed" in site.refused(replace)
+    site.refused(replace, "backup_storage", "pbs")
     site.run("pbs1", ["systemctl", "start", "proxmox-backup", "proxmox-backup-proxy"])
     assert (site.everything(), site.checksums()) == (before, site.sums)
     site.inside(123, "rm /srv/unique")
@@ -241,7 +268,7 @@ def test_ten_kills(site):
         process.communicate()
         if crash:
             site.run(node, ["python3", "-c", KILL_ON_NODE])
-        print(number, site.converge("-e", variables, playbook=playbook).output)
+        site.converge("-e", variables, playbook=playbook)
         assert re.sub(r"disk-\d", "disk", repr(site.everything())) == before, number
         assert json.loads(site.run(node, ["cat", JOURNAL]))["restores"] == {}
     assert site.checksums() == site.sums
@@ -256,12 +283,15 @@ def test_whole_site_on_new_machines(site):
 
     right = key.read_text()
     key.unlink()
-    assert "does not exist, and a new key could read no backup" in site.refused({})
+    assert [one.role for one in site.refused({}, "encryption_key_file", str(key)).failures] == ["pve_restore"]
+    assert not key.exists()
     key.write_text(json.dumps({**json.loads(right), "fingerprint": ":".join(["00"] * 32)}))
-    assert "cannot be read: it is encrypted with the key" in site.refused({})
+    site.refused({}, "encryption_key_file", "00:00:00:00")
     key.write_text(right)
-    assert "container 120 dns1 is created empty" in " ".join(site.play(playbook="plan.yml").output.split())
-    assert "restore container 120 dns1: backup of" in site.documented("restore.yml", "--check", without=(" -e",))
+    plan = site.play(playbook="plan.yml")
+    assert points_to_restore(plan, "120 dns1"), plan.output
+    notes = returned(site.documented("restore.yml", "--check", without=(" -e",)), "notes")
+    assert any(re.search(r"120 dns1.* \d{4}-\d\d-\d\d", one) for one in notes), notes
     site.run("pve1", ["test", "!", "-e", "/etc/pve"])
 
     site.documented("restore.yml", without=(" -e", "--check"))
@@ -269,7 +299,7 @@ def test_whole_site_on_new_machines(site):
         vmid: row["name"] for vmid, row in guests.items()
     }
     assert site.checksums() == site.sums
-    assert "Nothing was changed" in site.converge().output
+    assert_unchanged(site.converge())
 
 
 def test_datastore_on_our_gateway(site, tmp_path):
@@ -300,6 +330,7 @@ def test_datastore_on_our_gateway(site, tmp_path):
         ],
     }
     file.write_text(json.dumps(variables))
-    assert "create pbs_datastore objects" in site.converge("-e", f"@{file}", playbook="backup_server.yml").output
+    assert site.converge("-e", f"@{file}", playbook="backup_server.yml").changed["pbs1"]
+    assert "datastore: objects" in site.run("pbs1", ["cat", "/etc/proxmox-backup/datastore.cfg"])
     assert "objects/.in-use" in site.run("pve1", ["rados", "-p", "default.rgw.buckets.data", "ls"])
-    assert "Nothing was changed" in site.converge("-e", f"@{file}", playbook="backup_server.yml").output
+    assert_unchanged(site.converge("-e", f"@{file}", playbook="backup_server.yml"))
