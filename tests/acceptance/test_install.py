@@ -6,8 +6,11 @@ A script in the place of ssh answers for the installed systems.
 from __future__ import annotations
 
 import contextlib
+import json
 import os
+import re
 import signal
+import socket
 import subprocess
 import threading
 import time
@@ -22,8 +25,8 @@ import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.bmc import Bmc
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import server as install_server
 from fileserver import FileServer
+from site_under_test import ROOT, Run
 
-ROOT = Path(__file__).parents[2]
 ROOT_PASSWORD = "correct-horse-battery"
 SSH = """#!/bin/sh
 for word; do case $word in 192.0.2.*) host=$word;; esac; done
@@ -104,22 +107,49 @@ class Site:
         ssh.write_text(SSH.format(directory=self.directory))
         ssh.chmod(0o755)
         inventory.write_text(yaml.safe_dump({"pve": {"hosts": self.hosts, "vars": self.variables}}))
-        environment = {"ANSIBLE_SSH_EXECUTABLE": str(ssh), "ANSIBLE_NOCOLOR": "1", "ANSIBLE_SSH_ARGS": ""}
+        environment = {
+            "ANSIBLE_SSH_EXECUTABLE": str(ssh),
+            "ANSIBLE_SSH_ARGS": "",
+            "ANSIBLE_NOCOLOR": "1",
+            "ANSIBLE_STDOUT_CALLBACK": "default",
+            "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
+        }
         return subprocess.Popen(
             ["ansible-playbook", "-i", str(inventory), "playbooks/install.yml", *arguments],
             cwd=ROOT,
             env={**os.environ, **environment},
+            stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
         )
 
-    def run(self, *arguments: str) -> tuple[int, str]:
+    def run(self, *arguments: str) -> Run:
         self.bmc.writes.clear()
         with self.start(*arguments) as process:
             output, _nothing = process.communicate(timeout=600)
         wait_until(lambda: not self.state.exists() or not install_server.running(self.state))
-        return process.returncode, output
+        return Run(process.returncode, output)
+
+    def converge(self, *arguments: str) -> Run:
+        run = self.run(*arguments)
+        assert run.code == 0, run.output
+        return run
+
+    def idle(self, *arguments: str) -> Run:
+        """A run that succeeds, and leaves all machines alone."""
+        run = self.converge(*arguments)
+        assert (self.bmc.writes, set(run.changed.values())) == ([], {0}), run.output
+        return run
+
+
+def notes(run: Run) -> dict[str, str]:
+    """What the run says about each host."""
+    found = {}
+    for match in re.finditer(r"^ok: \[(\w+)\] => (?=\{)", run.output, re.MULTILINE):
+        if said := json.JSONDecoder().raw_decode(run.output, match.end())[0].get("notes"):
+            found[match[1]] = " ".join(said)
+    return found
 
 
 def wait_until(condition: Callable[[], bool]) -> None:
@@ -138,12 +168,11 @@ def site(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Site]:
 
 @pytest.mark.parametrize("site", [2], indirect=True)
 def test_bare_machines(site: Site) -> None:
-    code, output = site.run("--check")
-    assert (code, site.bmc.writes) == (0, []), output
-    assert "Would install pve1 on /dev/disk/by-id/ata-DISK_A and /dev/disk/by-id/ata-DISK_B" in output
+    planned = notes(site.idle("--check"))
+    assert planned.keys() == site.hosts.keys()
+    assert all(disk in note for note in planned.values() for disk in site.variables["pve_install_disks"])
 
-    code, output = site.run("-vvvv")
-    assert code == 0, output
+    output = site.converge("-vvvv").output
     for number, machine in enumerate(site.machines, 1):
         assert machine.installed
         assert machine.installed["network"]["cidr"] == f"192.0.2.{10 + number}/24"
@@ -156,37 +185,37 @@ def test_bare_machines(site: Site) -> None:
     assert [one for one in (*secrets, redfish.PASSWORD, ROOT_PASSWORD) if one in output] == []
     assert not [file for file in site.state.iterdir() if file.name.startswith("pve")]
 
-    code, output = site.run()
-    assert (code, site.bmc.writes) == (0, []), output
-    assert "Nothing was changed" in output
+    assert notes(site.idle()) == {}
 
 
 @pytest.mark.parametrize("site", [6], indirect=True)
-def test_each_failure_says_what_to_do_and_the_next_run_goes_on(site: Site) -> None:
+def test_each_failure_stops_its_machine_and_the_next_run_goes_on(site: Site) -> None:
     good = {name: dict(variables) for name, variables in site.hosts.items()}
     site.hosts["pve2"]["pve_install_serial"] = "X2"
     site.hosts["pve3"]["pve_install_bmc_password"] = "wrong-password"
-    site.hosts["pve4"]["pve_install_bmc_address"] = "127.0.0.1:1"
     site.machines[4].stops = "boot"
+    site.hosts["pve5"]["pve_install_boot_timeout"] = 2
     site.machines[5].stops = "installation"
-    code, output = site.run()
-    assert code != 0
-    for message in (
-        "belongs to another machine: expected serial number X2, found S1, S2, S3, S4, S5, S6. Correct the serial number",
-        "refuses the login or the operation (401). Check user name and password",
-        "BMC 127.0.0.1:1 does not answer. Check its address",
-        "pve5: the installer has not asked for its answer file within 60 s. The console shows whether",
-        "pve6: the installation has not ended within 60 s. The console shows where it stopped. Run the playbook again",
-        "Not installed: pve2, pve3, pve4, pve5, pve6. Correct the errors above and run the playbook again.",
-    ):
-        assert message in output
+    site.hosts["pve6"]["pve_install_timeout"] = 2
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        address = site.hosts["pve4"]["pve_install_bmc_address"] = f"127.0.0.1:{deaf.getsockname()[1]}"
+        run = site.run()
+    run.assert_refused("pve2", "pve3", "pve4", "pve5", "pve6")
+    failed = {one.host: one.result for one in run.failures if one.role == "pve_install"}
+    assert sorted(failed) == ["pve2", "pve3", "pve4", "pve5", "pve6"], run.output
+    assert "X2" in failed["pve2"]["msg"]
+    assert "401" in failed["pve3"]["msg"]
+    assert address in failed["pve4"]["msg"]
+    assert [failed[host]["elapsed"] >= 2 for host in ("pve5", "pve6")] == [True, True]
+    assert [file.name for file in site.state.glob("pve*")] == ["pve6.asked"]
+    assert {path.partition("/")[0] for _method, path, _content in site.bmc.writes}.isdisjoint({"S2", "S3", "S4"})
     assert [bool(machine.installed) for machine in site.machines] == [True, *[False] * 5]
 
     site.hosts = good
     for machine in site.machines:
         machine.stops = ""
-    code, output = site.run()
-    assert code == 0, output
+    site.converge()
     assert all(machine.up.exists() for machine in site.machines)
     assert not [path for _method, path, _content in site.bmc.writes if path.startswith("S1")]
 
@@ -195,9 +224,10 @@ def test_each_failure_says_what_to_do_and_the_next_run_goes_on(site: Site) -> No
 def test_a_node_that_is_off_is_known_to_its_cluster(site: Site) -> None:
     site.machines[0].up.touch()
     (site.directory / "members").write_text("pve1\npve2\n")
-    code, output = site.run()
-    assert (code, site.bmc.writes) == (0, []), output
-    assert "pve2 is left alone, because it may have an operating system: its cluster knows it." in output
+    assert list(notes(site.idle())) == ["pve2"]
+    (site.directory / "members").write_text("pve1\n")
+    site.converge()
+    assert [bool(machine.installed) for machine in site.machines] == [False, True]
 
 
 def test_a_killed_run(site: Site) -> None:
@@ -209,8 +239,7 @@ def test_a_killed_run(site: Site) -> None:
     wait_until(lambda: not install_server.running(site.state))
     machine.go.set()
 
-    code, output = site.run()
-    assert code == 0, output
+    site.converge()
     assert machine.up.exists()
 
 
@@ -219,31 +248,24 @@ def test_a_machine_with_a_system_is_not_erased(site: Site) -> None:
     machine.running = True
     machine.up.touch()
     site.hosts["pve1"]["pve_install_reinstall"] = True
-    code, output = site.run()
-    assert (code, site.bmc.writes) == (0, []), output
-    assert "pve_install_reinstall: ignored without -e pve_allow_reinstall=true" in " ".join(output.split())
+    assert "pve_allow_reinstall" in site.idle().output
 
     # off, but known
     machine.up.unlink()
     (site.directory / "known_hosts").write_text("192.0.2.11 ssh-ed25519 AAAAOLD\n")
-    code, output = site.run()
-    assert (code, site.bmc.writes) == (0, []), output
-    assert "pve1 is left alone, because it may have an operating system: " in output
+    assert site.variables["pve_install_known_hosts"] in notes(site.idle())["pve1"]
 
     # on, but cut off from the controller, which does not know it
     (site.directory / "known_hosts").unlink()
-    code, output = site.run()
-    assert (code != 0, site.bmc.writes) == (True, []), output
-    assert "pve1 is on, but does not answer on SSH, so it may have an operating system" in " ".join(output.split())
+    site.run().assert_refused("pve1", "SSH")
+    assert site.bmc.writes == []
 
     machine.up.touch()
     del site.hosts["pve1"]["pve_install_reinstall"]
-    code, output = site.run("-e", "pve_allow_reinstall=true")
-    assert (code, site.bmc.writes) == (0, []), output
+    site.idle("-e", "pve_allow_reinstall=true")
 
     site.hosts["pve1"]["pve_install_reinstall"] = True
-    code, output = site.run("-e", "pve_allow_reinstall=true")
-    assert code == 0, output
+    site.converge("-e", "pve_allow_reinstall=true")
     assert machine.installed
     assert (site.directory / "known_hosts").read_text() == "192.0.2.11 ssh-ed25519 AAAAC3N\n"
 
@@ -260,22 +282,23 @@ def test_running_machines_survive_foreign_images_and_switches_as_text(site: Site
     for machine in site.machines:
         machine.running = True
     site.hosts["pve3"]["pve_install_reinstall"] = True
-    code, output = site.run("-e", "pve_allow_reinstall=false")
-    assert (code != 0, site.bmc.writes) == (True, []), output
+    run = site.run("-e", "pve_allow_reinstall=false")
+    assert site.bmc.writes == [], run.output
     for host in site.hosts:
-        assert f"{host} is on, but does not answer on SSH" in " ".join(output.split())
+        run.assert_refused(host, "SSH")
+
+    # only the power stood in the way
+    for machine in site.machines:
+        machine.running = False
+    assert notes(site.idle("--check")).keys() == site.hosts.keys()
 
 
 def test_awx_needs_consent_for_a_machine_that_is_off(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", str(site.directory))
     monkeypatch.setenv("ANSIBLE_HOST_KEY_CHECKING", "False")
-    code, output = site.run()
-    assert (code, site.bmc.writes) == (0, []), output
-    assert "does not remember which machines were installed" in " ".join(output.split())
-    assert "This job does not check SSH host keys" in output
+    run = site.idle()
+    assert "pve_install_reinstall" in notes(run)["pve1"]
+    assert "ansible_host_key_checking" in run.output
 
-    code, output = site.run(
-        "-e", "pve_install_reinstall=yes pve_allow_reinstall=y pve_install_disks=/dev/disk/by-id/ata-A"
-    )
-    assert code == 0, output
+    site.converge("-e", "pve_install_reinstall=yes pve_allow_reinstall=y pve_install_disks=/dev/disk/by-id/ata-A")
     assert site.machines[0].installed["disk-setup"]["filter"] == {"ID_SERIAL": "A"}

@@ -104,7 +104,7 @@ def test_it_waits_for_the_end_of_an_installation(run: Run, bmc: redfish.Bmc, mac
 
 def test_the_bmc_of_another_machine_is_left_alone(run: Run, bmc: redfish.Bmc) -> None:
     result = run(serial="X8", power="on")
-    assert "belongs to another machine: expected serial number X8, found X7" in result["msg"]
+    assert "belongs to another machine: expected serial number X8, found X7. Correct the serial number" in result["msg"]
     assert bmc.writes == []
 
 
@@ -119,8 +119,7 @@ def test_one_bmc_for_several_machines(tmp_path: Path, monkeypatch: pytest.Monkey
 
 def test_a_wrong_password(run: Run, bmc: redfish.Bmc) -> None:
     result = run(password="wrong-password", power="on")
-    assert "refuses the login" in result["msg"]
-    assert "Check user name and password" in result["msg"]
+    assert "refuses the login or the operation (401). Check user name and password" in result["msg"]
     assert "wrong-password" not in str(result)
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The roles pve_install and pve_gather get typed values."""
+"""The roles pve_install and pve_gather get typed values, and say why they stop."""
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
@@ -31,6 +31,42 @@ def test_the_name_in_known_hosts(port, name):
 def test_an_empty_path_is_refused(name, tmp_path):
     with pytest.raises(InputError, match=f"pve1: {name}: expected a path"):
         task(run(**{"pve_install_directory": str(tmp_path), name: ""}), "install.survey")
+
+
+@pytest.mark.parametrize(
+    ("found", "reason"),
+    [({"system": "its key is known"}, "its key is known"), ({"members": ["pve1"]}, "its cluster knows it")],
+)
+def test_why_a_machine_is_left_alone(found, reason):
+    given = run(__pve_install_found=found, ansible_play_hosts_all=["pve1"], pve_host_name="pve1")
+    (note,) = task(given, "install.spared").notes
+    assert note.startswith(f"pve1 is left alone, because it may have an operating system: {reason}.")
+
+
+def test_a_machine_that_is_on_is_refused():
+    given = run(__pve_result={"machine": {"power": "on"}, "already_inserted": False})
+    (problem,) = task(given, "install.check").problems
+    assert problem.startswith("pve1 is on, but does not answer on SSH, so it may have an operating system.")
+
+
+def test_check_mode_names_the_disks():
+    disks = ["/dev/disk/by-id/ata-A", "/dev/disk/by-id/ata-B"]
+    given = run(__pve_result={"machine": {"power": "off"}}, pve_install_iso="pve.iso", pve_install_disks=disks)
+    given.check_mode = True
+    assert task(given, "install.check").notes == [f"Would install pve1 on {disks[0]} and {disks[1]}"]
+
+
+@pytest.mark.parametrize(
+    ("step", "text"),
+    [
+        ("asked", "pve1: the installer has not asked for its answer file within 1200 s. The console shows whether"),
+        ("ended", "pve1: the installation has not ended within 3600 s. The console shows where it stopped."),
+    ],
+)
+def test_a_wait_in_vain_says_what_to_do(step, text):
+    (call,) = task(run(__pve_result={"url": "https://controller.example:8443"}), f"install.{step}").calls
+    assert call.arguments["msg"].startswith(text)
+    assert call.arguments["msg"].endswith("Run the playbook again to start over.")
 
 
 def test_gather_reads_texts():

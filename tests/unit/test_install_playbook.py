@@ -1,0 +1,55 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What playbooks/install.yml says about machines that it does not install."""
+
+import socket
+
+import yaml
+from site_playbook import runner
+
+VARIABLES = {
+    "pve_cluster_name": "prod",
+    "pve_networks": {"management": {"cidr": "192.0.2.0/24", "gateway": "192.0.2.1"}},
+    "pve_network_interfaces": [{"name": "vmbr0", "bridge_ports": ["eno1"], "addresses": ["{{ ansible_host }}/24"]}],
+    "pve_install_bmc_username": "admin",
+    "pve_install_bmc_password": "secret-of-the-bmc",
+    "pve_install_disks": ["/dev/disk/by-id/ata-A"],
+    "pve_install_root_password": "correct-horse-battery",
+    "pve_install_ssh_keys": ["ssh-ed25519 AAAA admin"],
+}
+
+
+def test_a_job_of_awx_spares_one_machine_and_names_the_one_that_failed(tmp_path_factory, tmp_path):
+    ssh, inventory, image = tmp_path / "ssh", tmp_path / "hosts.yml", tmp_path / "pve.iso"
+    ssh.write_text("#!/bin/sh\necho 'ssh: Connection timed out' >&2\nexit 255\n")
+    ssh.chmod(0o755)
+    image.touch()
+    hosts = {
+        "pve1": {"ansible_host": "192.0.2.11", "pve_install_serial": "S1"},
+        "pve2": {"ansible_host": "192.0.2.12", "pve_install_serial": "S2", "pve_install_reinstall": True},
+    }
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        variables = {
+            **VARIABLES,
+            "pve_install_bmc_address": f"127.0.0.1:{deaf.getsockname()[1]}",
+            "pve_install_iso": str(image),
+            "pve_install_directory": str(tmp_path / "state"),
+            "pve_install_known_hosts": str(tmp_path / "known_hosts"),
+        }
+        inventory.write_text(yaml.safe_dump({"pve": {"hosts": hosts, "vars": variables}}))
+        run = runner(tmp_path_factory)(
+            inventory,
+            "--extra-vars=pve_allow_reinstall=true",
+            playbook="install.yml",
+            ANSIBLE_SSH_EXECUTABLE=str(ssh),
+            ANSIBLE_HOST_KEY_CHECKING="False",
+            ANSIBLE_CALLBACK_RESULT_FORMAT="json",
+            AWX_PRIVATE_DATA_DIR=str(tmp_path),
+        )
+    assert run.code == 2, run.output
+    assert run.warned("This job does not check SSH host keys")
+    assert "a job in an execution environment does not remember which machines were installed" in run.output
+    assert "Not installed: pve2. Correct the errors above and run the playbook again." in run.output
