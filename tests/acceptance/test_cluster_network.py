@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
-from cluster_under_test import cluster, extra, quorum_log
+from cluster_under_test import cluster, extra, quorum_log, rollback
 from rack import processes
 from site_under_test import Site, kill
 
@@ -49,8 +51,8 @@ def test_cutting_the_only_link_rolls_back(site: Site, limit):
     before = read(site, "/etc/network/interfaces")
     with quorum_log(site) as log:
         run = site.play(*extra(variables), *limit, playbook="network.yml")
-    assert run.code != 0
-    assert "rolled back: corosync link 0 to pve2 is down" in run.output, run.output
+    reason = rollback(run, "pve1")
+    assert "corosync" in reason and "pve2" in reason, reason
     assert read(site, "/etc/network/interfaces") == before
     log.assert_quorate("pve2", "pve3", members=2)
     assert not all(one.quorate for one in log.samples["pve1"])
@@ -65,8 +67,9 @@ def test_member_without_quorum_is_only_changed_on_request(site: Site):
     site.run("pve1", ["ip", "address", "flush", "dev", device])
     processes.wait_until(alone, 60, "pve1 has lost quorum", "see pvecm status")
     repair = (*extra({**nic(CLUSTER, mtu=1500), "pve_ceph_health_timeout": 5}), "--limit", "pve1")
-    run = site.play(*repair, playbook="network.yml")
-    assert "pve1 has no quorum" in run.output and "pve_network_wait_for_cluster: false" in run.output, run.output
+    before = read(site, "/etc/network/interfaces")
+    site.play(*repair, playbook="network.yml").assert_refused("pve1", "pve_network_wait_for_cluster")
+    assert alone() and read(site, "/etc/network/interfaces") == before
     site.converge(*repair, "-e", "pve_network_wait_for_cluster=false", playbook="network.yml")
     processes.wait_until(lambda: not alone(), 60, "pve1 has quorum", "see pvecm status")
 
@@ -79,15 +82,20 @@ def test_cutting_the_connection_to_a_monitor_port_rolls_back(site: Site):
         "pve_network_interfaces": [{"name": "{{ rack_interfaces.storage }}"}],
         "pve_network_confirm_timeout": 20,
     }
+    before = read(site, "/etc/network/interfaces")
     run = site.play(*extra(variables), "--limit", "pve1", playbook="network.yml")
     site.run("pve2", ["systemctl", "stop", "monitor"])
-    assert "rolled back: Ceph at 10.97.0.12 is unreachable" in run.output, run.output
+    reason = rollback(run, "pve1")
+    assert "Ceph" in reason and "10.97.0.12" in reason, reason
+    assert read(site, "/etc/network/interfaces") == before
 
 
 def test_removing_the_address_of_a_link_is_refused(site: Site):
     run = site.play(*extra(nic(RENUMBERED)), playbook="network.yml")
-    assert "cannot remove 10.98.0.11, which corosync link 0 uses" in run.output, run.output
+    run.assert_refused("10.98.0.11", "pve_cluster_links")
+    assert {one.role for one in run.failures} == {"pve_network"}
     assert set(run.changed.values()) == {0}
+    assert_links(site, "10.98")
 
 
 @pytest.mark.parametrize("mtu", [9000, 1500])
@@ -106,10 +114,12 @@ def test_mtu_changes(site: Site, mtu):
     log.assert_quorate(*site.nodes, members=3)
 
 
-def test_link_change_is_planned_and_refused_with_limit(site: Site):
-    before = read(site, "/etc/corosync/corosync.conf")
-    assert "create cluster_links link 1" in site.play(playbook="plan.yml").output
-    assert "run without --limit" in site.play("--limit", "pve2", playbook="cluster.yml").output
+def test_link_change_is_planned_and_refused_with_limit(site: Site, tmp_path: Path):
+    before, file = read(site, "/etc/corosync/corosync.conf"), tmp_path / "plan.json"
+    site.converge("-e", f"pve_plan_file={file}", playbook="plan.yml")
+    planned = [one for one in json.loads(file.read_text()) if one["id"] == "cluster.links"]
+    assert [(one["action"], one["subject"]) for one in planned] == [("create", "cluster_links link 1")]
+    site.play("--limit", "pve2", playbook="cluster.yml").assert_refused("pve_cluster_links", "--limit")
     assert read(site, "/etc/corosync/corosync.conf") == before
 
 
@@ -119,7 +129,8 @@ def test_link_that_does_not_connect_all_nodes_is_removed_again(site: Site):
     with quorum_log(site) as log:
         result = site.module("pve1", "cluster_links", nodes=nodes, timeout=10)
     site.run("pve2", ["ip", "route", "del", "blackhole", "10.97.0.13"])
-    assert "was removed. Down: link 1 from pve2 to pve3, pve3 to pve2" in result["msg"]
+    assert (result["failed"], result["changed"]) == (True, True), result
+    assert [node for node in site.nodes if node in result["msg"]] == ["pve2", "pve3"], result
     log.assert_quorate(*site.nodes, members=3)
     assert_links(site, "10.98")
 
@@ -147,10 +158,11 @@ def test_link_is_removed_and_a_killed_change_of_the_only_one_is_completed(site: 
     with quorum_log(site) as log:
         site.converge(*extra(links(RENUMBERED)), playbook="cluster.yml")
         assert_links(site, "10.96")
-        process = site.start(*extra(links(MANAGEMENT)), playbook="cluster.yml")
-        processes.wait_until(half_done, 120, "link 0 is removed", "see /etc/pve/corosync.conf")
-        kill(process.pid)
-        process.communicate()
+        with site.start(*extra(links(MANAGEMENT)), playbook="cluster.yml") as process:
+            try:
+                processes.wait_until(half_done, 120, "link 0 is removed", "see /etc/pve/corosync.conf")
+            finally:
+                kill(process.pid)
         site.converge(*extra(links(MANAGEMENT)), playbook="cluster.yml")
     log.assert_quorate(*site.nodes, members=3)
     assert_links(site, "10.99")

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 import pytest
-from cluster_under_test import cluster, extra, quorum_log
-from site_under_test import kill
+from cluster_under_test import cluster, extra, kill_in, quorum_log
 from test_upgrade import OUTDATE, guests
 
 RECORD = "/etc/pve/priv/baremetal-proxmox.json"
@@ -57,10 +58,9 @@ def test_two_upgrades_in_the_same_second(site, attempt):
     home, before = guests(site), boots(site)
     with quorum_log(site) as log, ThreadPoolExecutor() as pool:
         runs = pool.map(lambda _number: site.play(*PLAIN, playbook="upgrade.yml"), range(2))
-        winner, loser = sorted(runs, key=lambda run: "is held by" in run.output)
+        winner, loser = sorted(runs, key=lambda run: run.code)
     assert winner.code == 0, winner.output
-    assert loser.code != 0
-    assert "The cluster is held by root@" in loser.output
+    loser.assert_refused(f"root@{socket.gethostname()}", "upgrade")
     assert set(loser.changed.values()) == {0}
     assert len(boots(site) - before) == len(outdated)
     # with two nodes down, none has quorum; a sampler skips a second now and then
@@ -71,12 +71,8 @@ def test_two_upgrades_in_the_same_second(site, attempt):
 
 def kill_at(site, task, condition, *arguments, playbook):
     """As soon as the task has begun, and the record meets the condition."""
-    with site.start(*arguments, playbook=playbook) as process:
-        try:
-            assert any(task in line for line in process.stdout), f"the run did not get to {task}"
-            until(lambda: (found := record(site)) and condition(found))
-        finally:
-            kill(process.pid)
+    wait = partial(until, lambda: (found := record(site)) and condition(found))
+    kill_in(site, task, wait, *arguments, playbook=playbook)
     assert record(site)["holder"]
 
 
@@ -122,9 +118,9 @@ def test_killed_network_change_is_completed(site, task, condition):
     kill_at(site, task, condition, *change, playbook="network.yml")
     if task == "Apply the network change":
         assert not armed(site)
-        failed = site.play(*PLAIN, playbook="verify.yml")
-        assert failed.code != 0
-        assert "HA is disarmed" in failed.output or "pve-ha-lrm is not running" in failed.output
+        # before Proxmox VE 9.2, HA is disarmed by stopping its services
+        remedy = "pve-ha-lrm" if record(site)["ha"]["services"] else "arm-ha"
+        site.play(*PLAIN, playbook="verify.yml").assert_refused(remedy)
     site.converge(*change, playbook="network.yml")
     assert all(comment in site.run(node, ["cat", "/etc/network/interfaces"]) for node in site.nodes)
     assert (record(site), armed(site)) == ({}, True)
@@ -134,7 +130,9 @@ def test_deliberate_drain_outlasts_an_upgrade(site):
     home = guests(site)
     assert site.module("pve1", "node_maintenance", reason="new fans")["changed"]
     drained = guests(site)
-    assert "new fans" in site.module("pve2", "node_maintenance", state="present")["msg"]
+    second = site.module("pve2", "node_maintenance", state="present")
+    assert second["failed"] and "new fans" in second["msg"], second
+    assert list(record(site)["nodes"]) == ["pve1"]
     site.run("pve1", ["python3", "-c", OUTDATE])
     site.converge(*PLAIN, playbook="upgrade.yml")
     assert guests(site) == drained != home

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import json
 import os
+import time
 from collections.abc import Iterator
+from functools import partial
 from typing import Any
 
 import pytest
+from cluster_under_test import kill_in
 from site_under_test import Site, site
 
 KILLS = 10
@@ -117,14 +120,12 @@ def test_imported_disks_have_the_same_content(made: Site):
 
 def test_ten_runs_that_were_killed(made: Site):
     wanted: list[dict[str, Any]] = []
-    killed = []
+    later = []
     for number in range(KILLS):
         wanted += guests(number)
-        moment = 3 + 0.4 * number
-        task = made.kill_after(moment, "-e", _variables(wanted), playbook="guest.yml")
-        print(f"killed after {moment:.1f} s at: {task}")
-        killed.append(task)
-    assert any(task and "Configure" in task for task in killed)
+        wait = partial(time.sleep, 0.8 + 0.4 * number)
+        later.append(kill_in(made, "Configure guests", wait, "-e", _variables(wanted), playbook="guest.yml"))
+    assert [] in later, f"each run had finished its guests: {later}"
 
     made.converge("-e", _variables(wanted), playbook="guest.yml")
     assert set(made.converge("-e", _variables(wanted), playbook="guest.yml").changed.values()) == {0}
@@ -150,12 +151,14 @@ def test_template_waits_for_its_packages(made: Site):
         return converted, "951.conf" in made.run("pve1", ["ls", "/etc/pve/lxc/"])
 
     wanted = _variables([{**golden, "packages": ["tree"]}, clone])
-    assert "not converted" in made.converge("-e", wanted, "--limit", "pve1", playbook="guest.yml").output
+    assert "pve_guests[base]" in made.converge("-e", wanted, "--limit", "pve1", playbook="guest.yml").output
     assert state() == (False, False)
     # a guest that succeeds keeps the run going
     other = {**golden, "name": "other", "vmid": 952, "address": "10.99.0.152", "template": False, "packages": ["tree"]}
     failed = made.play("-e", _variables([{**golden, "packages": ["no-such"]}, clone, other]), playbook="guest.yml")
-    assert (failed.code, "not converted" in failed.output, state()) == (2, True, (False, False)), failed.output
+    assert (failed.code, {one.host for one in failed.failures}) == (2, {"base-950"}), failed.output
+    assert "pve_guests[base]" in failed.output
+    assert state() == (False, False)
     made.converge("-e", wanted, playbook="guest.yml")
     assert state() == (True, True)
     assert set(made.converge("-e", wanted, playbook="guest.yml").changed.values()) == {0}

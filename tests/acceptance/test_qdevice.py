@@ -9,6 +9,7 @@ from pathlib import Path
 
 import plan_lines
 import pytest
+from rack import processes
 from site_under_test import ROOT, Rack, Site, load_spec
 
 QDEVICE = ("-e", "pve_cluster_qdevice=pbs1")
@@ -34,6 +35,10 @@ def votes(made: Site, node: str = "pve1") -> tuple[int, int, str]:
     return int(found["Expected votes"]), int(found["Total votes"]), found["Quorate"]
 
 
+def await_votes(made: Site, present: int) -> None:
+    processes.wait_until(lambda: votes(made) == (3, present, "Yes"), 90, f"{present} of 3 votes", interval=1)
+
+
 def test_the_second_run_changes_nothing(made: Site):
     assert votes(made) == (3, 3, "Yes")
     assert set(made.converge(*QDEVICE).changed.values()) == {0}
@@ -57,13 +62,10 @@ def test_the_plan_for_a_removed_qdevice_is_what_the_run_does(made: Site, tmp_pat
 
 def test_one_node_goes_on_without_the_other(made: Site):
     made.rack.cut("pve2")
-    made.run(
-        "pve1",
-        ["sh", "-ec", "for i in $(seq 60); do corosync-quorumtool -s | grep -q 'votes:.* 2$' && break; sleep 1; done"],
-    )
-    assert votes(made) == (3, 2, "Yes")
+    await_votes(made, 2)
     made.run("pve1", ["pvesh", "set", "/cluster/options", "--description", "written by one node"])
     made.rack.start("pve2")
+    await_votes(made, 3)
 
 
 def test_three_nodes_need_no_qdevice(made: Site):
@@ -77,9 +79,10 @@ def test_three_nodes_need_no_qdevice(made: Site):
 
 def test_a_new_machine_takes_the_place_of_a_dead_one(made: Site):
     made.rack.cut("pve3")
+    await_votes(made, 2)
     larger = Site(made.rack, skip="ceph,guest")
     removed = larger.module("pve1", "node_remove", name="pve3")
-    assert removed["changes"] == [{"action": "remove", "item": "node pve3"}]
+    assert removed.get("changes") == [{"action": "remove", "item": "node pve3"}], removed
     left = larger.run("pve1", ["sh", "-c", "grep -rlw pve3 /etc/pve || true"]).split()
     # a log, and what the HA manager has seen last
     assert set(left) <= {"/etc/pve/.clusterlog", "/etc/pve/ha/manager_status"}

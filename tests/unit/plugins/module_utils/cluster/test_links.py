@@ -234,7 +234,8 @@ def test_missed_reload_is_repeated(cluster):
 
 def test_some_nodes_can_confirm_links_but_not_change_them(cluster):
     assert not converge(nodes({0: 1})[:1])["changed"]
-    assert "set the links of pve2, pve3 too" in refusal(cluster, nodes({0: 2})[:1] + nodes({})[1:2])
+    message = refusal(cluster, nodes({0: 2})[:1] + nodes({})[1:2])
+    assert "set the links of pve2, pve3 too, and run without --limit" in message
 
 
 @pytest.mark.parametrize(
