@@ -1,0 +1,88 @@
+"""The runner of `make acceptance`, on a repository of its own."""
+
+import subprocess
+
+import pytest
+from acceptance import suite
+
+COUNTED = "def test_it():\n    open(__file__ + '.runs', 'a').write('x')\n    assert {}\n"
+
+
+class Checkout:
+    def __init__(self, directory, capsys):
+        self.directory, self.capsys = directory, capsys
+        self.git("init", "-q")
+
+    def git(self, *words):
+        command = ["git", "-c", "user.name=a", "-c", "user.email=a@example.test", *words]
+        return subprocess.run(command, cwd=self.directory, capture_output=True, text=True, check=True).stdout.strip()
+
+    def commit(self, **files):
+        for name, text in files.items():
+            (self.directory / f"test_{name}.py").write_text(text)
+            self.git("add", f"test_{name}.py")
+        self.git("commit", "-qm", "change")
+        return self.git("rev-parse", "HEAD")[:8]
+
+    def run(self, *words):
+        code = suite.main(["--state", str(self.directory / "state"), *words], self.directory)
+        return code, {line.split()[0]: line.split()[1:] for line in self.capsys.readouterr().out.splitlines()[1:-1]}
+
+    def runs(self, name):
+        return len((self.directory / f"test_{name}.py.runs").read_text())
+
+
+@pytest.fixture
+def checkout(tmp_path, capsys, monkeypatch):
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    return Checkout(tmp_path, capsys)
+
+
+def test_it_goes_on_after_a_failure_and_resumes(checkout):
+    first = checkout.commit(bad=COUNTED.format(False), good=COUNTED.format(True))
+    code, rows = checkout.run()
+    assert code == 1
+    assert [(row[0], *row[2:]) for row in rows.values()] == [
+        ("FAILED", "never", "1", "failed"),
+        ("passed", first, "1", "passed"),
+    ]
+    checkout.run()
+    assert (checkout.runs("bad"), checkout.runs("good")) == (2, 1)
+
+    second = checkout.commit(bad=COUNTED.format(1))
+    code, rows = checkout.run("--since", first)
+    assert (code, rows["bad"][2], rows["good"][2], checkout.runs("good")) == (0, second, first, 1)
+    checkout.run()
+    assert (checkout.runs("bad"), checkout.runs("good")) == (3, 2)
+
+
+def test_changes_that_are_not_committed_are_other_code(checkout):
+    commit = checkout.commit(one=COUNTED.format(True))
+    checkout.run()
+    (checkout.directory / "test_one.py").write_text(COUNTED.format(1))
+    assert checkout.run()[1]["one"][2] == f"{commit}+"
+
+
+def test_a_failure_keeps_the_commit_of_the_last_pass(checkout):
+    first = checkout.commit(one=COUNTED.format(True))
+    checkout.run()
+    checkout.commit(one=COUNTED.format(False))
+    checkout.run()
+    code, rows = checkout.run("--list")
+    assert (code, rows["one"][0], rows["one"][2], checkout.runs("one")) == (0, "FAILED", first, 2)
+    assert checkout.run("--since", first)[0] == 1
+
+
+def test_a_file_that_only_skips_has_not_passed(checkout):
+    checkout.commit(one="import pytest\ndef test_it():\n    pytest.skip()\n")
+    code, rows = checkout.run()
+    assert (code, rows["one"][0]) == (1, "FAILED")
+
+
+@pytest.mark.parametrize("words", [["none"], ["--since", "nowhere"]])
+def test_a_mistyped_name_runs_nothing(checkout, words):
+    checkout.commit(one=COUNTED.format(True))
+    with pytest.raises(SystemExit):
+        checkout.run(*words)
+    assert words[-1] in checkout.capsys.readouterr().err
+    assert not (checkout.directory / "state").exists()
