@@ -32,7 +32,7 @@ BROWSER_PACKAGES := chromium
 
 .PHONY: help
 help: ## this list
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 17
 
 # ---- what everything needs
 
@@ -66,8 +66,11 @@ $(VENV)/tests: $(VENV)/bin/ansible-playbook tests/requirements.txt tests/require
 .PHONY: venv
 venv: $(VENV)/bin/ansible-playbook ## a virtualenv for real machines: Ansible, its libraries, this collection
 
+.PHONY: tools
+tools: $(VENV)/tests ## the same with the test tools
+
 .PHONY: setup
-setup: $(STATE)/packages ## everything for the rack and the tests
+setup: $(STATE)/packages ## the same with Debian's packages for the rack, as root
 	@$(MAKE) --no-print-directory --silent $(VENV)/tests
 
 .PHONY: metal
@@ -108,7 +111,7 @@ demo-down: setup ## take the demo down
 rehearse: setup ## your inventory on a virtual twin of its machines: INVENTORY=path [FROM=older one], see docs/rehearsal.md
 	@cd "$$CALLER_DIRECTORY"
 	export HOME=$$CALLER_HOME ANSIBLE_CONFIG=$$CALLER_CONFIG ANSIBLE_COLLECTIONS_PATH=$$CALLER_COLLECTIONS
-	exec "$(CURDIR)/tools/rehearse" $(if $(filter 1 yes true,$(KEEP)),--keep) --release="$${RELEASE-}" --backend="$${BACKEND-}" \
+	exec "$(CURDIR)/tools/rehearse" $(call flag,$(KEEP),--keep) --release="$${RELEASE-}" --backend="$${BACKEND-}" \
 	  --inventory="$${INVENTORY-}" --from="$${FROM-}" --playbook="$${PLAYBOOK-}" --tests="$${TESTS-}" --vars="$${VARS-}" \
 	  --output="$${OUTPUT-}"
 
@@ -116,7 +119,7 @@ rehearse: setup ## your inventory on a virtual twin of its machines: INVENTORY=p
 
 SITE := $(STATE)/site
 .PHONY: docs
-docs: setup ## the documentation as a website that works offline: .rack/site/html/index.html
+docs: tools ## the documentation as a website that works offline: .rack/site/html/index.html
 	@mkdir -p -m 755 $(SITE)/source/reference
 	ln -sfn $(addprefix $(CURDIR)/,CONTRIBUTING.md README.md docs roles tests tools/site/index.md) $(SITE)/source
 	rm -rf $(SITE)/source/inventories && mkdir $(SITE)/source/inventories
@@ -142,32 +145,36 @@ docs-serve: docs ## the same at http://localhost:8000, or PORT=8080
 
 # ---- the tests
 
-SINCE ?= HEAD
+# No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time.
+# Without SSL_CERT_FILE, OpenSSL would read all public authorities for every connection.
+PYTEST := RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null python3 -m pytest -q --dist loadfile --no-loadscope-reorder
+QUICK_TESTS := $(wildcard tests/conformance tests/contracts tests/unit)
+# $(call flag,VALUE,OPTION)
+flag = $(if $(filter 1 yes true,$(1)),$(2))
+
 .PHONY: check
-check: setup $(STATE)/browser-packages ## lint and the unit tests of what has changed since the last commit (or in it), or SINCE=main
-	@changed=$$(git diff --name-only --diff-filter=d $(SINCE); git ls-files --others --exclude-standard)
+check: tools ## lint and the tests that depend on what has changed since the last commit (or in it): [SINCE=main] [ALL=1]
+	@changed=$$(git diff --name-only --no-renames $(or $(SINCE),HEAD); git ls-files --others --exclude-standard)
 	[ -n "$$changed" ] ||
-	  changed=$$(git show --pretty= --name-only --diff-filter=d $$(git log -1 --no-merges --format=%h))
+	  changed=$$(git show --pretty= --name-only --no-renames $$(git log -1 --no-merges --format=%h))
 	ruff check .
 	ruff format --check .
-	yaml=$$(grep -E '^(inventories|molecule|playbooks|roles)/.*\.yml$$' <<< "$$changed" || true)
+	yaml=$$(for file in $$changed; do [[ $$file =~ ^(inventories|molecule|playbooks|roles)/.*\.yml$$ && -e $$file ]] || continue; echo $$file; done)
 	[ -z "$$yaml" ] || ansible-lint --offline --profile production $$yaml
-	tests=$$(python3 tests/affected.py $$changed)
-	[ -z "$$tests" ] || python3 -m pytest -q -n 2 --dist loadfile $$tests
+	tests=$$(python3 tests/affected.py $(call flag,$(ALL),--all) $$changed)
+	# 5: all of them are part of make test-long
+	[ -z "$$tests" ] || $(PYTEST) -n 2 -m 'not system' $$tests || [ $$? = 5 ]
 	echo "Changed files: $$(wc -w <<< "$$changed"). Checked in $$SECONDS s."
 
 SCENARIOS := $(notdir $(patsubst %/,%,$(dir $(wildcard molecule/*/molecule.yml))))
-PARTS := molecule-default unit sanity lint docs build
-LONG_PARTS := $(filter-out $(PARTS),$(SCENARIOS:%=molecule-%))
+PARTS := unit lint
+LONG_PARTS := metal-image unit-system sanity docs build $(SCENARIOS:%=molecule-%)
 JOBS ?= 3
 UNIT_WORKERS ?= 2
-check $(PARTS) $(LONG_PARTS): export PYTHONPATH := $(PYTHONPATH):$(CURDIR)/tests/startup
 
 # $(call parts,NAMES)
 define parts
-export RACK_PAYLOADS=$(STATE)/payloads
-rm -rf $(STATE)/times $$RACK_PAYLOADS
-mkdir $$RACK_PAYLOADS
+rm -f $(STATE)/times
 code=0
 $(MAKE) --no-print-directory --keep-going --jobs=$(JOBS) --output-sync=recurse WANTED='$(1)' $(LANES) || code=$$?
 printf '\n%s\n' "$(words $(1)) parts in $$((SECONDS / 60)) min:"
@@ -184,13 +191,12 @@ export GIVE_WAY = nice -n 5
 endif
 
 .PHONY: test
-test: $(if $(BOTH),metal)
-test: setup $(STATE)/browser-packages ## lint, types, unit tests, sanity, documentation, build, the Molecule scenario default
-	@$(call parts,$(if $(BOTH),metal-image) $(PARTS) $(if $(BOTH),$(LONG_PARTS)))
+test: $(if $(BOTH),metal $(STATE)/browser-packages,tools) ## lint, types and unit tests: needs only Python
+	@$(call parts,$(if $(BOTH),$(LONG_PARTS)) $(PARTS))
 
 .PHONY: test-long
-test-long: metal ## the Molecule scenarios eight (Proxmox VE 8.4 and upgrades) and metal (QEMU), one rack at a time
-	@$(if $(BOTH),true,$(call parts,metal-image $(LONG_PARTS)))
+test-long: metal $(STATE)/browser-packages ## as root: the Molecule scenarios, tests with a browser, sanity, documentation, build
+	@$(if $(BOTH),true,$(call parts,$(LONG_PARTS)))
 
 # Three lanes run side by side, each one part at a time
 LANES := lane-racks lane-unit lane-rest
@@ -209,7 +215,7 @@ $(LANES):
 metal-image: metal
 	@python3 -m rack image tests/rack/specs/metal.yml
 
-TIMED := $(addprefix timed-,metal-image $(PARTS) $(LONG_PARTS))
+TIMED := $(addprefix timed-,$(PARTS) $(LONG_PARTS))
 .PHONY: $(TIMED)
 $(TIMED): timed-%:
 	@code=0 result=passed
@@ -219,11 +225,11 @@ $(TIMED): timed-%:
 	exit $$code
 
 .PHONY: generate
-generate: setup ## write what comes from the resource definitions: modules, role options, docs/variables.md
+generate: tools ## write what comes from the resource definitions: modules, role options, docs/variables.md
 	@python3 tools/generate.py
 
 .PHONY: lint
-lint: setup
+lint: tools
 	@python3 tools/generate.py --check
 	ruff check .
 	ruff format --check .
@@ -237,21 +243,22 @@ lint: setup
 
 # All sources but those in tools/untyped.txt, which is closed
 .PHONY: types
-types: setup
+types: tools
 	@files=$$(git ls-files -co --exclude-standard 'plugins/*.py' 'tools/*.py' | grep -vxFf tools/untyped.txt)
 	mypy --cache-dir $(STATE)/mypy $$files
-	MYPYPATH=tests mypy --cache-dir $(STATE)/mypy-rehearsal --package rehearsal
+	MYPYPATH=tests mypy --cache-dir $(STATE)/mypy-rehearsal --package rehearsal --module affected --module acceptance.suite
 
-# No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time.
-# Without SSL_CERT_FILE, OpenSSL would read all public authorities for every connection.
 .PHONY: unit
-unit: setup $(STATE)/browser-packages
-	@RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null python3 -m pytest -q -n $(UNIT_WORKERS) --dist loadfile \
-	  --no-loadscope-reorder --durations=40 tests/conformance tests/unit
+unit: tools
+	@$(PYTEST) -n $(UNIT_WORKERS) --durations=40 -m 'not system' $(QUICK_TESTS)
+
+.PHONY: unit-system
+unit-system: metal $(STATE)/browser-packages
+	@$(PYTEST) -n 0 -m system $(QUICK_TESTS)
 
 SANITY := $(STATE)/sanity/ansible_collections/baremetal/proxmox
 .PHONY: sanity
-sanity: setup
+sanity: tools
 	@rm -rf $(SANITY) && mkdir -p $(SANITY)
 	# what users get; tests/ is ruff's
 	{ git ls-files -co --exclude-standard -z ':!tests'; git ls-files -co --exclude-standard -z tests/sanity; } |
@@ -264,7 +271,7 @@ sanity: setup
 	ansible-test sanity --color no --python $$(python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])')
 
 .PHONY: build
-build: setup
+build: tools
 	@rm -rf $(STATE)/build
 	ansible-galaxy collection build --output-path $(STATE)/build
 	# What Ansible Galaxy checks when it gets the collection. ansible-lint is a part of it, and of lint.
@@ -308,7 +315,7 @@ test-ansible: $(OTHER_PARTS) ## the tests for secrets and lying nodes and the sc
 test-ansible-venv: $(OTHER)/ready
 
 $(OTHER_PARTS): export PATH := $(OTHER)/venv/bin:$(PATH)
-$(OTHER_PARTS): export PYTHONPATH := $(CURDIR)/tests:$(OTHER)/collections:$(CURDIR)/tests/startup
+$(OTHER_PARTS): export PYTHONPATH := $(CURDIR)/tests:$(OTHER)/collections
 $(OTHER_PARTS): export PYTHONPYCACHEPREFIX := $(OTHER)/pycache
 $(OTHER_PARTS): export ANSIBLE_COLLECTIONS_PATH := $(OTHER)/collections
 $(OTHER_PARTS): $(OTHER)/ready
@@ -334,16 +341,19 @@ test-ansible-secrets:
 	$(call without_deprecations,python3 -m pytest -q $(OTHER_TESTS))
 
 test-ansible-scenario:
-	@export ANSIBLE_CALLBACK_RESULT_FORMAT=yaml RACK_PAYLOADS=$(OTHER)/payloads
-	rm -rf $$RACK_PAYLOADS
-	mkdir $$RACK_PAYLOADS
+	@export ANSIBLE_CALLBACK_RESULT_FORMAT=yaml
 	$(call without_deprecations,molecule test -s default)
 
 # ---- the rest
 
+ACCEPTANCE := python3 tests/acceptance/suite.py --state $(STATE)/acceptance
 .PHONY: acceptance
-acceptance: metal ## the long tests: kills, cuts, wrong clusters, growth, rehearsals (hours)
-	@python3 -m pytest -v tests/acceptance
+acceptance: metal ## the long tests that have not passed on this code yet (hours): [FILES='backup site'] [SINCE=commit] [AGAIN=1]
+	@$(ACCEPTANCE) --since='$(SINCE)' $(call flag,$(AGAIN),--again) $(FILES)
+
+.PHONY: acceptance-list
+acceptance-list: ## their last results
+	@$(ACCEPTANCE) --list $(FILES)
 
 .PHONY: bench
 bench: setup ## how long things take, on one rack

@@ -113,9 +113,7 @@ def run(
     timeout: float = 600,
 ) -> Run:
     """ansible-playbook -vvvv --diff, and nothing of it may show a secret. C(keep): files of the directory that hold them."""
-    # Python loads only one file of this name
-    hook = (Path(__file__).parent / "startup/sitecustomize.py").read_text() + _HOOK
-    for name, text in (("callback/dump.py", _CALLBACK), ("hook/sitecustomize.py", hook)):
+    for name, text in (("callback/dump.py", _CALLBACK), ("hook/sitecustomize.py", _HOOK)):
         (directory / name).parent.mkdir(exist_ok=True)
         (directory / name).write_text(text)
     for name in ("dump", "started", "log"):

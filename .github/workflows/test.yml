@@ -35,10 +35,10 @@ jobs:
         - /dev:/dev
         - /lib/modules:/lib/modules:ro
     steps:
-      - name: Install git and make
+      - name: Install git, make and Python
         run: |
           apt-get update -q
-          apt-get install -yq --no-install-recommends ca-certificates git kmod make procps
+          apt-get install -yq --no-install-recommends ca-certificates git kmod make procps python3-venv
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:

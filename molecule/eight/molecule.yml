@@ -25,7 +25,6 @@ provisioner:
       group_vars: ../../inventories/rack/group_vars
   playbooks:
     create: ../shared/create.yml
-    prepare: ../shared/prepare.yml
     converge: ../shared/converge.yml
     verify: ../shared/verify.yml
     destroy: ../shared/destroy.yml
@@ -34,4 +33,4 @@ verifier:
 prerun: false
 scenario:
   # a test of verify.yml runs the playbook again
-  test_sequence: [destroy, create, prepare, converge, verify, destroy]
+  test_sequence: [destroy, create, converge, verify, destroy]

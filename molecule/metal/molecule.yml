@@ -25,7 +25,6 @@ provisioner:
       group_vars: inventory/group_vars
   playbooks:
     create: ../shared/create.yml
-    prepare: ../shared/prepare.yml
     converge: converge.yml
     verify: verify.yml
     destroy: ../shared/destroy.yml
@@ -33,4 +32,4 @@ verifier:
   name: ansible
 prerun: false
 scenario:
-  test_sequence: [destroy, create, prepare, converge, idempotence, verify, destroy]
+  test_sequence: [destroy, create, converge, idempotence, verify, destroy]

@@ -77,7 +77,7 @@ class Rig:
             "PVE_STANDIN_LISTEN": self.nodes[node],
             "PVE_STANDIN_UNAUTHORIZED_DELAY": "0",
             "PATH": f"{self.root(node) / 'bin'}{os.pathsep}{os.environ['PATH']}",
-            "PYTHONPATH": f"{STANDIN}{os.pathsep}{STANDIN.parent / 'startup'}",
+            "PYTHONPATH": str(STANDIN),
             "LC_ALL": "C.UTF-8",
         }
 

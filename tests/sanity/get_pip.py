@@ -7,7 +7,7 @@ import sysconfig
 from pathlib import Path
 
 ensurepip.bootstrap()
-# ansible-test drops our PYTHONPATH, and with it tests/startup. Without this, pylint spends a quarter of its time on garbage.
+# Without this, pylint spends a quarter of its time on garbage.
 Path(sysconfig.get_path("purelib"), "startup.pth").write_text(
     "import atexit, gc; gc.set_threshold(50_000, 20, 100); atexit.register(gc.freeze)\n", encoding="ascii"
 )

@@ -185,6 +185,7 @@ def test_a_partition_table_has_both_its_copies(tmp_path):
 @pytest.mark.parametrize(
     ("content", "found"), [("ext4", "ext4"), ("lvm", "LVM2_member"), ("ceph", "ceph_bluestore"), ("gpt", "gpt")]
 )
+@pytest.mark.system
 def test_contents_are_recognised(content, found, tmp_path):
     blkid = shutil.which("blkid", path="/usr/sbin:/sbin:/usr/bin:/bin")
     if not blkid or not shutil.which("mke2fs", path="/usr/sbin:/sbin"):
@@ -202,6 +203,7 @@ def test_grubs_first_sectors_know_where_its_core_is():
     assert struct.unpack_from("<QHH", core, 500) == (35, 2, 0x820) and len(core) == 1300
 
 
+@pytest.mark.system
 def test_files_reach_the_disk_with_their_modes(tmp_path):
     if not all(shutil.which(tool, path="/usr/sbin:/sbin") for tool in ("mke2fs", "debugfs", "e2fsck")):
         pytest.skip("this host has no e2fsprogs")

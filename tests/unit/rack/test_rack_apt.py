@@ -66,6 +66,7 @@ def test_messages_of_a_method():
     assert (status, headers["FailReason"], headers["URI"]) == (400, "HttpError404", "http://x")
 
 
+@pytest.mark.system
 @has_apt
 def test_a_real_method_fetches_and_reports(tmp_path):
     (tmp_path / "source").write_text("content")
@@ -200,6 +201,7 @@ def make_deb(directory: Path, name: str) -> Path:
     return deb
 
 
+@pytest.mark.system
 @has_gpg
 def test_the_repository_is_signed_and_complete(tmp_path, monkeypatch):
     monkeypatch.setenv("RACK_STATE", str(tmp_path / "state"))
@@ -232,6 +234,7 @@ def test_the_repository_is_signed_and_complete(tmp_path, monkeypatch):
         assert (suite / "no-subscription/binary-amd64/Packages").read_bytes() == b""
 
 
+@pytest.mark.system
 @has_gpg
 def test_signing_leaves_no_agent(tmp_path, monkeypatch):
     monkeypatch.setenv("RACK_STATE", str(tmp_path / "state"))
@@ -251,6 +254,7 @@ def test_signing_leaves_no_agent(tmp_path, monkeypatch):
     assert homes and not any(home.encode() in running for home in homes)
 
 
+@pytest.mark.system
 @has_gpg
 def test_a_broken_package_is_named(tmp_path):
     (tmp_path / "bad.deb").write_text("no package")

@@ -214,6 +214,7 @@ def test_a_command_is_wanted(capsys):
     assert "no running network" in error or "no command given" in error
 
 
+@pytest.mark.system
 def test_down_removes_the_immutable_disk_of_a_template():
     rack = make_rack("lab")
     disk = rack.directory / "base-900-disk-0.raw"

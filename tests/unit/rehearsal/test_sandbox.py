@@ -15,7 +15,7 @@ import pytest
 from rack.rack import Rack
 from rehearsal.sandbox import Sandbox
 
-pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="namespaces need root")
+pytestmark = [pytest.mark.system, pytest.mark.skipif(os.geteuid() != 0, reason="namespaces need root")]
 CONNECT = "import socket, sys; sys.exit(socket.socket({}).connect_ex({!r}) != 0)"
 
 

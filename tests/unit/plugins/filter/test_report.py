@@ -138,6 +138,7 @@ def test_names_are_text() -> None:
 
 
 @pytest.mark.parametrize("width", [360, 1280])
+@pytest.mark.system
 def test_in_a_browser(width: int, tmp_path: Path) -> None:
     nodes, hardware, usage = rack(
         guest(100, name="a-guest-with-a-name-of-sixty-three-letters-which-is-the-most-that"), down="pve3"
@@ -147,6 +148,7 @@ def test_in_a_browser(width: int, tmp_path: Path) -> None:
     assert (found["overflow"], found["requests"], found["cards"]) == (0, 0, 3)
 
 
+@pytest.mark.system
 def test_the_rack_stays_on_the_first_screen_with_500_guests(tmp_path: Path) -> None:
     vmids = range(1000, 1500)
     guests = [guest(vmid, scheduled=False) for vmid in vmids]

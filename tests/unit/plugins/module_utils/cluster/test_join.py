@@ -646,6 +646,7 @@ def test_prediction_writes_nothing_and_calls_nothing(
 # Locks
 
 
+@pytest.mark.system
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file away")
 def test_a_lock_that_another_user_holds_does_not_stop_it(world: World) -> None:
     """Anybody may create files in /run/lock and hold them; a pvecm of root has its own."""

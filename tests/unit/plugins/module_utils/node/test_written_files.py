@@ -59,6 +59,7 @@ WRITERS = {
 
 
 @pytest.mark.parametrize("write", WRITERS.values(), ids=WRITERS.keys())
+@pytest.mark.system
 def test_no_space_left(write: Any, full: Machine) -> None:
     module = Module()
     errors.run(module, lambda _module: write(full))
