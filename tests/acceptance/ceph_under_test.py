@@ -21,6 +21,7 @@ NETWORK = "10.98.0.0/24"
 DISKS = ("/dev/sdb", "/dev/sdc")
 SPARE = "/dev/sdd"
 OBJECTS = range(8)
+CLUSTER_ONLY = ("--tags", "network,host,cluster")
 # Calls of the API in one process on a node: [method, path, params] a line in, [status, body] a line out.
 CALLER = r"""
 import json, ssl, sys, urllib.error, urllib.parse, urllib.request
@@ -227,7 +228,7 @@ def machines(name: str, release: str = "trixie") -> Iterator[Ceph]:
 def cluster(name: str, release: str = "trixie") -> Iterator[Ceph]:
     """Machines with a cluster made by site.yml, and no Ceph."""
     with machines(name, release) as fresh:
-        fresh.site.converge("--skip-tags", "ceph")
+        fresh.site.converge(*CLUSTER_ONLY)
         yield fresh
 
 

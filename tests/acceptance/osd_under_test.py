@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from ceph_under_test import NETWORK, Ceph
+from ceph_under_test import CLUSTER_ONLY, NETWORK, Ceph
 from rack import disks as names
 from rack.rack import Rack
 from rack.spec import load_spec
@@ -26,7 +26,7 @@ def node(name: str, release: str = "trixie") -> Iterator[Ceph]:
     """A monitor, a manager, no OSD; pools put their copies on OSDs, not hosts."""
     with Rack.running(load_spec(SPEC, name, release)) as rack:
         ceph = Ceph(Site(rack, skip="ceph"))
-        ceph.site.converge()
+        ceph.site.converge(*CLUSTER_ONLY)
         ceph.run(NODE, "pveceph install --repository no-subscription --version squid", stdin="y\n")
         ceph.run(NODE, f"pveceph init --network {NETWORK}")
         ceph.run(NODE, "pveceph mon create")
@@ -43,10 +43,10 @@ def entries(ceph: Ceph, indices: Sequence[int]) -> list[dict[str, Any]]:
     return [{"device": device(ceph, index)} for index in indices]
 
 
-def start(ceph: Ceph, *flags: str, **options: Any) -> subprocess.Popen[str]:
+def start(ceph: Ceph, **options: Any) -> subprocess.Popen[str]:
     arguments = json.dumps(options)
     return subprocess.Popen(
-        ["ansible", "-i", "inventories/rack", NODE, "-o", "-m", "baremetal.proxmox.ceph_osd", "-a", arguments, *flags],
+        ["ansible", "-i", "inventories/rack", NODE, "-m", "baremetal.proxmox.ceph_osd", "-a", arguments],
         cwd=ROOT,
         stdin=subprocess.DEVNULL,
         env={**os.environ, "RACK_NAME": ceph.site.rack.name, "ANSIBLE_NOCOLOR": "1"},
@@ -57,16 +57,15 @@ def start(ceph: Ceph, *flags: str, **options: Any) -> subprocess.Popen[str]:
     )
 
 
-def call(ceph: Ceph, *flags: str, **options: Any) -> dict[str, Any]:
-    output, _none = start(ceph, *flags, **options).communicate(timeout=1200)
-    head, arrow, body = output.partition(" => ")
-    assert arrow, output
-    return {**json.loads(body), "failed": head.endswith(("FAILED!", "UNREACHABLE!"))}
+def call(ceph: Ceph, **options: Any) -> dict[str, Any]:
+    result = ceph.site.module(NODE, "ceph_osd", **options)
+    assert not result.get("unreachable"), result
+    return result
 
 
-def made(ceph: Ceph, *flags: str, **options: Any) -> dict[str, Any]:
+def made(ceph: Ceph, **options: Any) -> dict[str, Any]:
     """A call that must succeed."""
-    result = call(ceph, *flags, **options)
+    result = call(ceph, **options)
     assert not result["failed"], result
     return result
 

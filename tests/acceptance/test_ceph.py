@@ -18,6 +18,7 @@ import pytest
 from ceph_under_test import Ceph, disks_of, machines, osds, unchanged, wait_for, whole, wishes, write_objects
 from rack import contents
 from site_under_test import Run, difference
+from watching import returned
 
 RELEASE = os.environ.get("RACK_RELEASE", "trixie")
 WATCHED = ("/etc", "/usr/bin", "/var/lib/dpkg", "/var/lib/ceph")
@@ -81,15 +82,16 @@ def test_drift_is_shown_and_repaired(made: Ceph):
     made.run("pve1", f"ceph osd pool set {pool} size 2")
     made.run("pve1", f"ceph osd {'unset' if wanted else 'set'} {flag}")
     made.run("pve1", f"ceph config rm {config['who']} {config['name']}")
-    run = again(made, "--check", "--diff")
-    for word in (pool, flag, config["name"]):
-        assert re.search(
-            rf"^[-+].*{re.escape(word)}|{re.escape(word)}.*\n(?:.*\n){{0,30}}[-+] ", run.output, re.MULTILINE
-        )
-    assert sum(run.changed.values()) == 3, run.output
+    run = again(made, "--check", "--diff", "-v")
+    diffs = re.sub(r"^(?:ok|changed|skipping): .*\n", "", run.output, flags=re.MULTILINE)
+    drifted = (config["name"], pool, flag)
+    for word in map(re.escape, drifted):
+        assert re.search(rf"^[-+].*{word}|{word}.*\n(?:.*\n){{0,30}}[-+] ", diffs, re.MULTILINE), run.output
+    predicted = returned(run, "done")
+    assert [[word in line for line in predicted].count(True) for word in drifted] == [1, 1, 1], predicted
+    assert len(predicted) == len(drifted), predicted
     assert made.json("osd", "pool", "get", pool, "size")["size"] == 2, "check mode has changed it"
-    run = again(made)
-    assert sum(run.changed.values()) == 3, run.output
+    assert returned(again(made, "-v"), "done") == predicted
     assert made.json("osd", "pool", "get", pool, "size")["size"] == 3
     assert made.run("pve1", f"ceph config get {config['who']} {config['name']}").strip() == value
     assert (flag in made.json("osd", "dump")["flags"].split(",")) is wanted
@@ -149,6 +151,8 @@ USES = {
     "LVM": f"base64 -d | dd of={SPARE} conv=notrunc status=none",
     "OSD": f"dd if=DATA of={SPARE} bs=1M count=16 status=none",
 }
+# what the refusal names
+FOUND = {"ext4": "ext4", "mounted": "/mnt/spare", "LVM": "LVM", "OSD": "osd."}
 
 
 # what may be wiped with consent is in test_a_disk_is_wiped_with_consent
@@ -166,18 +170,12 @@ def test_a_used_disk_is_refused(made: Ceph, tmp_path: Path, use: str, wipe: bool
     disks = [*mine, {"device": spare, **({"wipe": True} if wipe else {})}]
     try:
         run = made.site.play(*consent, *at_node(made, node, disks, tmp_path), playbook="ceph.yml")
-        assert run.code != 0, run.output
-        refused(run, node, spare, use)
+        run.assert_refused(spare, FOUND[use])
+        assert [one.host for one in run.failures] == [node]
         assert made.run(node, HASH) == before
         assert [row["uuid"] for row in osds(made)] == known
     finally:
         made.run(node, f"umount /mnt/spare 2>/dev/null; wipefs -qaf {SPARE}; blkdiscard -f {SPARE}")
-
-
-def refused(run: Run, node: str, device: str, found: str) -> None:
-    said = re.sub(r"\s+", " ", run.output)
-    assert "Traceback" not in said
-    assert re.search(rf"{node}.{{0,200}}{re.escape(device)}.{{0,400}}{found}", said, re.IGNORECASE), run.output
 
 
 def test_a_disk_is_wiped_with_consent(made: Ceph, tmp_path: Path):
@@ -188,8 +186,7 @@ def test_a_disk_is_wiped_with_consent(made: Ceph, tmp_path: Path):
     before = made.run(node, HASH)
     for arguments, wipe in (([], True), (["-e", "ceph_allow_wipe=true"], False)):
         disks = at_node(made, node, [*mine, {"device": spare, "wipe": wipe}], tmp_path)
-        run = made.site.play(*arguments, *disks, playbook="ceph.yml")
-        assert run.code != 0, run.output
+        made.site.play(*arguments, *disks, playbook="ceph.yml").assert_refused(spare, "allow_wipe")
         assert made.run(node, HASH) == before
     disks = at_node(made, node, [*mine, {"device": spare, "wipe": True}], tmp_path)
     again(made, "-e", "ceph_allow_wipe=true", *disks)

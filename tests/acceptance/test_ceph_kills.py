@@ -2,14 +2,29 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import random
-import time
+import subprocess
 
 import pytest
 from ceph_under_test import DISKS, Ceph, cluster, unchanged, wait_for, whole, wishes, write_objects
+from site_under_test import kill
+from watching import until_task
 
-KILLS = 10
+POOLS = "Configure CRUSH rules, pools, file systems and OSD flags"
+# A task, and the most seconds from its start to the kill. The tenth run is killed when it has made a pool.
+KILLS = (
+    ("Install Ceph", 15),
+    ("Initialize Ceph", 2),
+    ("Create monitors one at a time", 5),
+    ("Create monitors one at a time", 10),
+    ("Create managers", 3),
+    ("Create OSDs", 5),
+    ("Create OSDs", 10),
+    ("Create metadata servers", 2),
+    (POOLS, 1),
+)
 STOP = """
 umount -q /mnt/pve/* || true
 for unit in $(systemctl list-units --plain --no-legend --all 'ceph-*@*' | cut -d' ' -f1); do
@@ -48,26 +63,27 @@ def converged(fresh: Ceph) -> None:
     unchanged(fresh, "site.yml")
 
 
-def test_ten_runs_that_were_killed(fresh: Ceph):
-    """One machine after another would take hours: the same machines are killed ten times on their way.
+def interrupt(process: subprocess.Popen[str]) -> None:
+    assert process.poll() is None, process.communicate()[0]
+    kill(process.pid)
+    process.communicate()
 
-    Half of what a run takes to see that all is to be done, to two and a half times that, however slow the machine is.
-    """
-    begin = time.monotonic()
-    fresh.site.converge("--check", playbook="ceph.yml")
-    look = time.monotonic() - begin
-    killed: list[str] = []
-    check = ""
-    while len(killed) < KILLS or not check:
-        moment = round(look * random.uniform(0.5, 2.5), 1)
-        task = fresh.site.kill_after(moment, playbook="ceph.yml")
-        print(f"killed after {moment} s at: {task}" if task else f"done before {moment} s, and undone")
-        if task:
-            killed.append(task)
-            check = check or (write_objects(fresh) if has_pool(fresh) else "")
-        else:
-            undo(fresh)
-            check = ""
+
+def test_ten_runs_that_were_killed(fresh: Ceph):
+    """One machine after another would take hours: the same machines are killed ten times on their way."""
+    for task, seconds in KILLS:
+        process = fresh.site.start(playbook="ceph.yml")
+        until_task(process, task)
+        moment = round(random.uniform(0, seconds), 1)
+        print(f"killed {moment} s after the start of: {task}")
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(moment)
+        interrupt(process)
+    process = fresh.site.start(playbook="ceph.yml")
+    until_task(process, POOLS)
+    wait_for(lambda: process.poll() is not None or has_pool(fresh), "the first pool", 300)
+    interrupt(process)
+    check = write_objects(fresh)
     converged(fresh)
     fresh.run("pve1", check)
 
@@ -81,8 +97,9 @@ def has_pool(fresh: Ceph) -> bool:
 def test_a_node_that_was_cut_while_its_osds_were_made(fresh: Ceph):
     undo(fresh)
     process = fresh.site.start(playbook="ceph.yml")
+    until_task(process, "Create OSDs")
     begun = ["sh", "-c", 'test -n "$(ls -A /var/lib/ceph/osd 2>/dev/null)"']
-    wait_for(lambda: fresh.site.rack.exec("pve2", begun).returncode == 0, "the first OSD on pve2", 900)
+    wait_for(lambda: fresh.site.rack.exec("pve2", begun).returncode == 0, "the first OSD on pve2", 180)
     fresh.site.rack.cut("pve2")
     output, _none = process.communicate(timeout=1200)
     assert process.returncode != 0, output

@@ -48,8 +48,8 @@ def creations(ceph: Ceph) -> int:
 
 def test_used_disks_are_refused(ceph: Ceph):
     before = {index: ends(ceph, index) for index in USED}
-    for flags in (["--check"], []):
-        result = call(ceph, *flags, config=entries(ceph, [0, *USED]))
+    for check in (True, False):
+        result = call(ceph, check=check, config=entries(ceph, [0, *USED]))
         assert result["failed"]
         assert len(result["problems"]) == len(USED)
         for index, word in USED.items():
@@ -63,15 +63,16 @@ def test_an_osd_of_an_unknown_cluster_is_never_wiped(ceph: Ceph):
     config = [{"device": device(ceph, 15), "wipe": True}]
     result = call(ceph, config=config, allow_wipe=True)
     assert result["failed"]
-    assert "unknown cluster" in result["msg"]
+    assert [device(ceph, 15) in text for text in result["problems"]] == [True], result
+    assert rows(ceph) == {}
     assert ends(ceph, 15) == before
 
 
 def test_both_words_wipe(ceph: Ceph):
     config = [{"device": device(ceph, index), "wipe": True} for index in (13, 14)]
     before = ends(ceph, 13)
-    assert call(ceph, config=config)["failed"]
-    assert [one["action"] for one in made(ceph, "--check", config=config, allow_wipe=True)["changes"]] == [
+    assert ["allow_wipe" in text for text in call(ceph, config=config)["problems"]] == [True, True]
+    assert [one["action"] for one in made(ceph, check=True, config=config, allow_wipe=True)["changes"]] == [
         *("wipe", "wipe", "create", "create")
     ]
     assert ends(ceph, 13) == before
@@ -141,8 +142,7 @@ def test_a_dead_disk(ceph: Ceph):
 
 def test_one_is_emptied_and_goes(ceph: Ceph):
     """After the one before: four OSDs, three copies."""
-    if len(rows(ceph)) != 4:
-        pytest.skip("needs the OSDs of the test before")
+    assert len(rows(ceph)) == 4
     result = made(ceph, config=entries(ceph, [0]), state="absent", cleanup=True, drain_timeout=300)
     assert [one["action"] for one in result["changes"]] == ["destroy"]
     assert len(rows(ceph)) == 3
@@ -150,8 +150,8 @@ def test_one_is_emptied_and_goes(ceph: Ceph):
     ceph.settle()
     # three copies on three OSDs: no further one can go
     refused = call(ceph, config=entries(ceph, [1]), state="absent", drain_timeout=5)
-    assert "The OSDs would never become safe to destroy: the pool" in refused["msg"]
-    assert len(rows(ceph)) == 3
+    assert [text for text in refused["problems"] if "pool data" in text], refused
+    assert [(row["up"], row["in"]) for row in rows(ceph).values()] == [(1, 1)] * 3
     ceph.run(
         NODE, "ceph config set mon mon_allow_pool_delete true; ceph osd pool rm data data --yes-i-really-really-mean-it"
     )

@@ -37,6 +37,17 @@ def converge(running: Ceph, module: str, **arguments: Any) -> dict[str, Any]:
     return done
 
 
+def refused(running: Ceph, module: str, *names: str, **arguments: Any) -> None:
+    """The module fails and names these things. What it gathers stays the same."""
+    before = gathered(running, module)
+    result = call(running, module, **arguments)
+    assert result["failed"], result
+    assert all(name in result["msg"] for name in names), result
+    after = gathered(running, module)
+    # the autoscaler changes the number by itself
+    assert [{**one, "pg_num": None} for one in after] == [{**one, "pg_num": None} for one in before]
+
+
 def gathered(running: Ceph, module: str) -> list[dict[str, Any]]:
     return call(running, module, state="gathered")["gathered"]
 
@@ -50,9 +61,8 @@ def test_rules(running: Ceph):
     ]
     converge(running, "ceph_crush_rule", config=config)
     converge(running, "ceph_crush_rule", config=[{"name": "by_osd", "failure_domain": "host", "recreate": True}])
-    refused = call(running, "ceph_crush_rule", config=[{"name": "x", "type": "replicated", "device_class": "floppy"}])
-    assert refused["failed"]
-    assert "device class" in refused["msg"], refused["msg"]
+    config = [{"name": "x", "type": "replicated", "device_class": "floppy"}]
+    refused(running, "ceph_crush_rule", "floppy", config=config)
     converge(running, "ceph_crush_rule", config=[{"name": "coded"}, {"name": "by_osd"}], state="deleted")
 
 
@@ -87,14 +97,8 @@ def test_sizes_and_what_ceph_makes_of_them(running: Ceph):
     found = {pool["pool_name"]: pool for pool in running.json("osd", "dump")["pools"]}
     assert (found["vm"]["size"], found["vm"]["min_size"]) == (3, 1)
     converge(running, "ceph_pool", config=[{"name": "vm", "min_size": 2, "target_size": 0}])
-    refused = call(running, "ceph_pool", config=[{"name": "vm", "size": 1, "min_size": 1}])
-    assert refused["failed"]
-    assert "size" in refused["msg"], refused["msg"]
-    converge(running, "ceph_pool", config=[{"name": "vm", "size": 3, "min_size": 2, "target_size": "2G"}]) if (
-        call(running, "ceph_pool", check=True, config=[{"name": "vm", "size": 3, "min_size": 2, "target_size": "2G"}])[
-            "changed"
-        ]
-    ) else None
+    refused(running, "ceph_pool", "vm", "size", config=[{"name": "vm", "size": 1, "min_size": 1}])
+    converge(running, "ceph_pool", config=[{"name": "vm", "size": 3, "min_size": 2, "target_size": "2G"}])
 
 
 def test_settings(running: Ceph):
@@ -115,12 +119,13 @@ def test_settings(running: Ceph):
     drift = call(running, "ceph_config", check=True, config=config)
     assert [change["item"] for change in drift["changes"]] == ["osd osd_memory_target"]
     converge(running, "ceph_config", config=config)
-    unknown = call(running, "ceph_config", config=[{"who": "osd", "name": "osd_memory_targt", "value": 1}])
-    assert "Ceph has no such setting" in unknown["msg"]
-    elsewhere = call(running, "ceph_config", config=[{"who": "mon", "name": "mon_osd_nearfull_ratio", "value": 0.8}])
-    assert "Ceph only reads this setting from ceph.conf" in elsewhere["msg"]
-    little = call(running, "ceph_config", config=[{"who": "osd", "name": "osd_memory_target", "value": "1M"}])
-    assert "expected at least" in little["msg"]
+    for who, name, value, option in (
+        ("osd", "osd_memory_targt", 1, "name"),
+        ("mon", "mon_osd_nearfull_ratio", 0.8, "name"),
+        ("osd", "osd_memory_target", "1M", "value"),
+    ):
+        result = call(running, "ceph_config", config=[{"who": who, "name": name, "value": value}])
+        assert result["failed"] and f"config[{who} {name}].{option}" in result["msg"], result
     converge(running, "ceph_config", config=[config[2], config[4], config[5]], state="deleted")
 
 
@@ -139,8 +144,7 @@ def test_a_file_system(running: Ceph):
     converge(running, "ceph_fs", config=[{"name": "cephfs", "pg_num": 16, "data_pools": ["wide"]}])
     states = [mds["state"] for mds in running.json("fs", "dump")["filesystems"][0]["mdsmap"]["info"].values()]
     assert states == ["up:active"]
-    refused = call(running, "ceph_pool", config=[{"name": "wide"}], state="deleted", allow_remove=["wide"])
-    assert "part of CephFS cephfs" in refused["msg"]
+    refused(running, "ceph_pool", "wide", "cephfs", config=[{"name": "wide"}], state="deleted", allow_remove=["wide"])
 
 
 def test_what_was_gathered_is_what_is_there(running: Ceph):
@@ -183,11 +187,10 @@ def test_what_a_dead_node_left_is_completed(running: Ceph):
 
 def test_removal(running: Ceph):
     for state, config in (("deleted", [{"name": "vm"}]), ("overridden", [])):
-        refused = call(running, "ceph_pool", config=config, state=state)
-        assert "To remove it, set allow_remove: ['vm']" in refused["msg"]
+        refused(running, "ceph_pool", "allow_remove: ['vm']", config=config, state=state)
     running.run(running.nodes[0], "rbd create vm/vm-100-disk-0 --size 1M")
-    used = call(running, "ceph_pool", config=[{"name": "vm"}], state="deleted", allow_remove=["vm"])
-    assert "still in use by storage 'vm'" in used["msg"], used["msg"]
+    refused(running, "ceph_pool", "storage 'vm'", config=[{"name": "vm"}], state="deleted", allow_remove=["vm"])
+    assert running.run(running.nodes[0], "rbd ls vm").split() == ["vm-100-disk-0"]
     running.run(running.nodes[0], "rbd rm vm/vm-100-disk-0 --no-progress")
     names = ["vm", "ec", "auto", "lost-drop", "lost-drop-after"]
     arguments = {"config": [{"name": name} for name in names], "state": "deleted", "allow_remove": names}

@@ -14,7 +14,8 @@ from pathlib import Path
 import pytest
 import selfsigned
 from ceph_under_test import Ceph, wait_for
-from site_under_test import ROOT, Rack, Site, kill, load_spec
+from site_under_test import ROOT, Rack, Run, Site, kill, load_spec
+from watching import assert_unchanged, returned
 
 VARIABLES = {
     "pve_ceph_osds": [{"device": "{{ rack_disks[0] }}"}],
@@ -100,10 +101,8 @@ def log(made: Ceph) -> list[dict]:
     return [json.loads(line) for line in made.run("pve1", "cat /root/client.log").splitlines()]
 
 
-def refused(made: Ceph, reason: str, *arguments: str) -> None:
-    run = made.site.play(*arguments, playbook="ceph_upgrade.yml")
-    assert run.code != 0
-    assert reason in " ".join(run.output.split()), run.output
+def attempt(made: Ceph, *arguments: str) -> Run:
+    return made.site.play(*arguments, playbook="ceph_upgrade.yml")
 
 
 def kill_at(made: Ceph, kind: str) -> None:
@@ -120,11 +119,13 @@ def kill_at(made: Ceph, kind: str) -> None:
 
 
 def test_refusals_and_check_mode_leave_ceph_alone(made: Ceph):
-    refused(made, "cannot go from pacific to squid", *to("squid"))
-    refused(made, "outside --limit", *to("reef"), "--limit", "pve1")
-    refused(made, "expected reef in the repositories", *to("reef"))
-    run = made.site.converge(*to("reef"), "--check", "--diff", playbook="ceph_upgrade.yml")
-    assert re.findall(r"restart (\w+)\.", run.output) == [kind for kind in ORDER[:-1] for _node in made.nodes]
+    attempt(made, *to("squid")).assert_refused("pve_ceph_release", "pacific", "squid")
+    attempt(made, *to("reef"), "--limit", "pve1").assert_refused("--limit", "pve2", "pve3")
+    # the repositories do not have it yet
+    attempt(made, *to("reef")).assert_refused("reef", "pve_ceph_repository_url")
+    run = made.site.converge(*to("reef"), "--check", "--diff", "-v", playbook="ceph_upgrade.yml")
+    restarts = re.findall(r"restart (\w+)\.", " ".join(map(str, returned(run, "changes"))))
+    assert restarts == [kind for kind in ORDER[:-1] for _node in made.nodes]
     assert "noout" not in made.json("osd", "dump")["flags"]
     assert ["pacific" in text for text in made.json("versions")["overall"]] == [True]
 
@@ -163,11 +164,13 @@ def test_objects_written_meanwhile_are_read_back(made: Ceph):
 
 
 def test_a_second_run_changes_nothing_and_a_downgrade_is_refused(made: Ceph):
-    assert set(made.site.converge(*to("reef"), playbook="ceph_upgrade.yml").changed.values()) == {0}
-    refused(made, "cannot be downgraded", *to("quincy"))
+    assert_unchanged(made.site.converge(*to("reef"), playbook="ceph_upgrade.yml"))
+    run = attempt(made, *to("quincy"))
+    run.assert_refused("pve_ceph_release", "reef", "quincy")
+    assert_unchanged(run)
 
 
 def test_other_playbooks_keep_the_installed_release(made: Ceph):
     run = made.site.play(*to("squid"), playbook="ceph.yml")
-    assert "names squid, but reef is installed" in " ".join(run.output.split()), run.output
-    assert set(run.changed.values()) == {0}
+    run.assert_refused("pve_ceph_release", "squid", "reef")
+    assert_unchanged(run)

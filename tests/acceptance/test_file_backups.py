@@ -101,7 +101,7 @@ def test_reinstalled_server_takes_over_its_disk(site: Site, tmp_path: Path):
     files = ["sh", "-c", f"echo mark >> {STORE}/mark; find {STORE} -type f ! -name mark -exec sha256sum {{}} + | sort"]
     before, storages = site.run("pbs1", files), site.run("pve1", ["cat", "/etc/pve/storage.cfg"])
     reinstall(site.rack, "pbs1", tmp_path)
-    assert f"take over the datastore in {STORE} with its backups" in "\n".join(planned(site, tmp_path, *FILES))
+    assert [line for line in planned(site, tmp_path, *FILES) if STORE in line]
     site.run("pbs1", ["test", "!", "-e", STORE])
     site.converge(*FILES, "--tags", "backup_server,backup")
     assert (site.run("pbs1", files), site.run("pbs1", ["cat", f"{STORE}/mark"])) == (before, "mark\nmark\n")
@@ -135,5 +135,5 @@ def test_empty_datastore_is_not_created_for_a_job_that_removes_copies(site: Site
     hosts = {"pbs1": {"pbs_server_datastores": stores}, "pbs2": keeper}
     (tmp_path / "servers.json").write_text(json.dumps({"pbs": {"hosts": hosts}}))
     run = site.play("-i", str(tmp_path / "servers.json"), "--limit", "pbs1", playbook="backup_server.yml")
-    assert "the job would remove the backups on pbs2" in " ".join(run.output.split()), run.output
+    run.assert_refused("pbs_server_sync_jobs[copy].remove_vanished", "fresh", "pbs2")
     site.run("pbs1", ["test", "!", "-e", "/srv/fresh"])

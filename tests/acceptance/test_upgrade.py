@@ -13,13 +13,17 @@ import time
 from collections.abc import Iterator
 
 import pytest
+from rack import processes
 from rack.errors import RackError
 from site_under_test import ROOT, Rack, Site, load_spec
+from watching import assert_unchanged, until_task
 
 RULES = json.dumps({"pve_upgrade_guests": {"gpu": "keep", "build": "migrate", "*": "interrupt"}})
 MACHINES = (110, 130, 131, 132, 140)
 CONTAINERS = (120, 121, 122, 123, 124, 125)
 KILLS = 20
+# A run whose node has no power would wait for 10 or 15 minutes
+IMPATIENT = json.dumps({"pve_upgrade_patience": 180, "pve_upgrade_reboot_timeout": 180})
 # dns1 and dns2 share it
 SHARED = "10.99.0.110"
 # Old versions of a package, and of a kernel, whose upgrade requires a reboot
@@ -127,7 +131,7 @@ def finish(made: Site, home: dict[int, tuple[str, str, str]]) -> None:
     assert (flags, set(status["manager_status"]["node_status"].values())) == ({}, {"online"})
     for node in made.nodes:
         assert "1.0" not in made.run(node, ["dpkg-query", "-Wf", "${Version}\n", "pve-manager"]).split()
-    assert set(made.converge("-e", RULES, playbook="upgrade.yml").changed.values()) == {0}
+    assert_unchanged(made.converge("-e", RULES, playbook="upgrade.yml"))
 
 
 class Writer(threading.Thread):
@@ -194,24 +198,24 @@ def test_killed_runs_are_continued(made: Site, home: dict[int, tuple[str, str, s
     finish(made, home)
 
 
-# What stands against the upgrade of a node: how to bring it about, how to end it, and what the run says
+# What stands against the upgrade of a node: how to bring it about, how to end it, and what the run names
 MEMORY = (
     "vm=/nodes/$(hostname)/qemu/130; pvesh set $vm/config --memory {};"
     " pvesh create $vm/status/stop; pvesh create $vm/status/start"
 )
 GATES = {
-    "no memory": (MEMORY.format(4000000), MEMORY.format(1024), "GiB of memory for"),
-    "Ceph is degraded": ("systemctl stop ceph-osd.target", "systemctl start ceph-osd.target", "OSD_DOWN"),
+    "no memory": (MEMORY.format(4000000), MEMORY.format(1024), ["memory", "130"]),
+    "Ceph is degraded": ("systemctl stop ceph-osd.target", "systemctl start ceph-osd.target", ["OSD_DOWN"]),
     "a task is running": (
         "pvesh create /nodes/$(hostname)/qemu/130/snapshot --snapname before > /dev/null 2>&1 &"
         " timeout 20 sh -c 'until pkill -STOP -f [p]vestandin.worker; do sleep 0.01; done'",
         "pkill -CONT -f [p]vestandin.worker",
-        "last seen: qmsnapshot 130",
+        ["qmsnapshot 130"],
     ),
     "a repository is down": (
         "echo 'deb http://10.99.0.1:9/debian trixie main' > /etc/apt/sources.list.d/down.list",
         "rm /etc/apt/sources.list.d/down.list",
-        "apt cannot download all package lists",
+        ["10.99.0.1:9"],
     ),
 }
 
@@ -219,16 +223,15 @@ GATES = {
 @pytest.mark.parametrize("cause", GATES)
 def test_nothing_happens_before_all_gates_are_open(made: Site, home: dict[int, tuple[str, str, str]], cause: str):
     node = home[130][0]
-    begin, end, reason = GATES[cause]
+    begin, end, names = GATES[cause]
     outdate(made)
     made.run(node, ["sh", "-ec", begin])
     try:
         run = made.play("-e", RULES, "-e", "pve_upgrade_patience=10", "--limit", node, playbook="upgrade.yml")
     finally:
         made.run(node, ["sh", "-ec", end])
-    assert run.code != 0
-    assert reason in run.output, run.output
-    assert set(run.changed.values()) == {0}
+    run.assert_refused(*names)
+    assert_unchanged(run)
     assert guests(made) == home
 
 
@@ -236,15 +239,16 @@ def test_a_node_that_is_off_ends_the_run(made: Site, home: dict[int, tuple[str, 
     made.rack.cut("pve3")
     run = made.play("-e", RULES, playbook="upgrade.yml")
     revive(made, "pve3", home)
-    assert (run.code != 0, set(run.changed.values())) == (True, {0}), run.output
+    assert run.code != 0 and run.recap["pve3"]["unreachable"], run.output
+    assert_unchanged(run)
 
 
 def test_a_migration_is_refused(made: Site, home: dict[int, tuple[str, str, str]]):
     """The drain is undone."""
     made.rack.fault(home[130][0], "task-fail", "qmigrate", message="no such CPU")
     run = made.play("-e", RULES, "--limit", home[130][0], playbook="upgrade.yml")
-    assert run.code != 0
-    assert "no such CPU" in run.output, run.output
+    run.assert_refused("no such CPU")
+    processes.wait_until(lambda: guests(made) == home, 120, "all guests are where they belong")
 
 
 def revive(made: Site, node: str, home: dict[int, tuple[str, str, str]]) -> None:
@@ -266,11 +270,8 @@ def test_nodes_lose_their_power(made: Site, home: dict[int, tuple[str, str, str]
         ("pve2", "Bring the guests back"),
     ):
         outdate(made)
-        process = made.start("-e", RULES, playbook="upgrade.yml")
-        assert process.stdout
-        for line in process.stdout:
-            if task in line:
-                break
+        process = made.start("-e", RULES, "-e", IMPATIENT, playbook="upgrade.yml")
+        until_task(process, task)
         time.sleep(random.uniform(0, 5))
         made.rack.cut(node)
         process.communicate(timeout=900)
@@ -279,19 +280,24 @@ def test_nodes_lose_their_power(made: Site, home: dict[int, tuple[str, str, str]
     finish(made, home)
 
 
+def online(made: Site) -> list[str]:
+    rows = json.loads(made.run("pve1", ["pvesh", "get", "/cluster/status", "--output-format", "json"]))
+    return [row["name"] for row in rows if row["type"] == "node" and row.get("online")]
+
+
 def test_a_dead_node_with_ceph_is_replaced(made: Site, home: dict[int, tuple[str, str, str]]):
     """Its guests are recovered, and the new machine has its name."""
     osds = json.loads(made.run("pve1", ["ceph", "osd", "ls", "--format", "json"]))
     lost = [vmid for vmid, (node, _state, _tags) in guests(made).items() if node == "pve3"]
     made.rack.cut("pve3")
+    processes.wait_until(lambda: "pve3" not in online(made), 120, "pve3 is offline")
     refused = made.module("pve1", "node_remove", name="pve3")
-    assert refused["failed"]
-    print(refused["msg"])
+    assert refused["failed"] and "ceph" in refused["msg"].lower(), refused
+    assert json.loads(made.run("pve1", ["ceph", "osd", "ls", "--format", "json"])) == osds
     removed = made.module("pve1", "node_remove", name="pve3", ceph=True, recover=lost)
-    print(removed)
-    assert not removed["failed"]
+    assert removed["changed"] and not removed["failed"], removed
     made.rack.replace("pve3")
     made.converge()
     assert json.loads(made.run("pve3", ["ceph", "osd", "ls", "--format", "json"])) == osds
     assert guests(made).keys() == home.keys()
-    assert set(made.converge().changed.values()) == {0}
+    assert_unchanged(made.converge())

@@ -109,6 +109,7 @@ def test_empty_datastore_is_not_synced_over_its_copy(direction, found, removes, 
     results = {LAST: {"results": [{"item": key, "stdout": "x" if key[:4] in found else ""} for key in keys]}}
     problems = list(backup_server.vanishing(host("pbs1", None, results, **servers)))
     assert [one.split(": ")[:2] for one in problems] == [[owner, "pbs_server_sync_jobs[copy].remove_vanished"]] * stops
+    assert all("would be new and empty, and the job would remove the backups on" in one for one in problems)
 
 
 @pytest.fixture

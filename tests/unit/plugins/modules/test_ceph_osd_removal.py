@@ -130,6 +130,7 @@ def test_safety_that_cannot_be_reached_is_refused_before(world: OsdWorld) -> Non
         "the pool vm needs 3 buckets of type host with OSDs that are in, but only 2 are left without osd.0, osd.1"
         in result["msg"]
     )
+    assert result["problems"][0].startswith("The OSDs would never become safe to destroy: the pool")
     assert world.writes == []
     absent(world, A, B, force=[0, 1])
     assert sorted(world.osds) == [2, 3]
