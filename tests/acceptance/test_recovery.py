@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import json
-import re
 from pathlib import Path
 
 import pytest
@@ -12,12 +11,18 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from rack.rack import Rack
 from rack.spec import load_spec
 from site_under_test import ROOT, Site
+from watching import assert_unchanged
 
 KEY = {"kdf": None, "data": base64.b64encode(bytes(range(32))).decode(), "fingerprint": ":".join(["e5"] * 32)}
+INSTALLED = "/etc/pve/priv/storage/pbs.enc"
+DISK = Path("/srv/guests/images/200/vm-200-disk-0.raw")
+WRITE = f"mkdir -p {DISK.parent}; head -c 5M /dev/urandom > {DISK}; truncate -s 1G {DISK}"
+READ = f"head -c 8M {DISK} | sha256sum"
 VARIABLES = {
-    "pve_guests": [{"name": "erp", "kind": "vm", "vmid": 200, "storage": "guests"}],
+    "pve_guests": [
+        {"name": "erp", "kind": "vm", "vmid": 200, "storage": "guests", "memory": 256, "disk": "1G", "running": False}
+    ],
     "pve_access_pools": [{"poolid": "office", "vms": [200]}],
-    "pve_ha_guests": [{"sid": "vm:200"}],
     "pve_backup_jobs": [
         {"id": "erp", "storage": "pbs", "vmid": [200], "schedule": "sat"},
         {"id": "office", "storage": "pbs", "pool": "office", "schedule": "sun"},
@@ -25,23 +30,33 @@ VARIABLES = {
 }
 
 
-def test_the_cluster_gets_its_old_key_and_no_guests(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    ((tags, extra),) = re.findall(r"site\.yml --skip-tags (\S+) -e '(.+)'", (ROOT / "docs/backup.md").read_text())
+def test_the_cluster_gets_its_old_key_and_its_guest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", str(tmp_path))
     (tmp_path / "password").write_text("secret")
     arguments = ("-e", json.dumps(VARIABLES), f"--vault-password-file={tmp_path}/password")
     with Rack.running(load_spec(ROOT / "tests/rack/specs/backup.yml", "recovery-test", "trixie")) as rack:
-        made = Site(rack, skip=tags)
-        run = made.play(*arguments, "-e", extra)
-        assert "a new key could not be kept" in " ".join(run.output.split()), run.output[-5000:]
-        made.run("pve1", ["test", "!", "-e", "/etc/pve/priv/storage/pbs.enc"])
+        made, key_file = Site(rack), rack.directory / "backup.key"
 
-        (rack.directory / "backup.key").write_bytes(VaultLib().encrypt(json.dumps(KEY), VaultSecret(b"secret")))
-        run = made.converge(*arguments, "-e", extra, "-vvv", "--diff")
-        assert KEY["data"] not in run.output
-        assert json.loads(made.run("pve1", ["cat", "/etc/pve/priv/storage/pbs.enc"])) == KEY
-        assert made.run("pve1", ["ls", "/etc/pve/nodes/pve1/qemu-server"]) == ""
+        def installs_the_key(playbook: str) -> None:
+            run = made.converge(*arguments, "-vvv", "--diff", playbook=playbook)
+            assert KEY["data"] not in run.output
+            assert json.loads(made.run("pve1", ["cat", INSTALLED])) == KEY
 
-        plan = Site(rack).converge(*arguments, playbook="plan.yml").output
-        assert "erp" in plan
-        assert "encryption" not in plan
+        # a new key would be lost with the job
+        made.play(*arguments).assert_refused("encryption_key_file", str(key_file))
+        made.run("pve1", ["test", "!", "-e", INSTALLED])
+        assert not key_file.exists()
+
+        vault = VaultLib().encrypt(json.dumps(KEY), VaultSecret(b"secret"))
+        key_file.write_bytes(vault)
+        installs_the_key("site.yml")
+        made.run("pve1", ["sh", "-ec", WRITE])
+        checksum = made.run("pve1", ["sh", "-c", READ])
+        saved = made.module("pve1", "guest_backup", guests=[{"vmid": 200}], storage="pbs")
+        assert saved["changed"] and not saved["failed"], saved
+
+        rack.replace("pve1")
+        installs_the_key("restore.yml")
+        assert made.run("pve1", ["sh", "-c", READ]) == checksum
+        assert_unchanged(made.converge(*arguments))
+        assert key_file.read_bytes() == vault

@@ -285,14 +285,19 @@ def online(made: Site) -> list[str]:
     return [row["name"] for row in rows if row["type"] == "node" and row.get("online")]
 
 
+def osds_up(made: Site) -> int:
+    return json.loads(made.run("pve1", ["ceph", "osd", "stat", "--format", "json"]))["num_up_osds"]
+
+
 def test_a_dead_node_with_ceph_is_replaced(made: Site, home: dict[int, tuple[str, str, str]]):
     """Its guests are recovered, and the new machine has its name."""
     osds = json.loads(made.run("pve1", ["ceph", "osd", "ls", "--format", "json"]))
     lost = [vmid for vmid, (node, _state, _tags) in guests(made).items() if node == "pve3"]
     made.rack.cut("pve3")
     processes.wait_until(lambda: "pve3" not in online(made), 120, "pve3 is offline")
+    processes.wait_until(lambda: osds_up(made) == len(osds) - 2, 180, "Ceph has noticed that its OSDs are down")
     refused = made.module("pve1", "node_remove", name="pve3")
-    assert refused["failed"] and "ceph" in refused["msg"].lower(), refused
+    assert refused["failed"] and "osd." in refused["msg"], refused
     assert json.loads(made.run("pve1", ["ceph", "osd", "ls", "--format", "json"])) == osds
     removed = made.module("pve1", "node_remove", name="pve3", ceph=True, recover=lost)
     assert removed["changed"] and not removed["failed"], removed

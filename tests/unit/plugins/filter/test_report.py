@@ -90,6 +90,15 @@ def test_a_healthy_rack_needs_no_attention() -> None:
     ]
 
 
+def test_drills_are_shown() -> None:
+    now = int(time.time())
+    passed = {"time": now, "error": None, "passed": now, "seconds": 12.0, "booted": True}
+    failed = {**passed, "error": "it does not boot", "passed": None}
+    page = report(*rack(guest(100, drill=passed), guest(101, drill=failed)), format="html")
+    assert "restored in 12 s" in page
+    assert "The last drill of 101 guest101 failed: it does not boot" in page
+
+
 def test_what_will_become_a_problem() -> None:
     old = {"storage": "pbs", "time": int(time.time()) - 9 * 86400, "size": GIB, "verified": False}
     nodes, hardware, usage = rack(guest(100, scheduled=False, backup=None), guest(101, backup=old), guest(102))

@@ -232,7 +232,7 @@ def test_refusals_come_before_any_change(cluster, state, given, reason):
 
 def test_a_jump_of_three_releases_is_refused(cluster):
     cluster.daemons = {kind: dict.fromkeys(names, 16) for kind, names in cluster.daemons.items()}
-    with pytest.raises(ProxmoxError, match="Upgrade to reef first"):
+    with pytest.raises(ProxmoxError, match=r"cannot go from pacific to squid in one step\. Upgrade to reef first"):
         cluster.step("check")
 
 

@@ -90,6 +90,7 @@ def test_an_empty_successor_protects_the_backup(site):
     ]
     assert (result["changes"], result["restorable"]) == (predicted["changes"], predicted["restorable"])
     assert "playbooks/restore.yml" in result["warnings"][0]
+    assert "110 web is created empty, but has a " in result["warnings"][0]
     rows = site.call("GET", "/nodes/pve1/storage/backup/content")
     assert [one["volid"] for one in rows if one.get("protected")] == [volume]
     assert not site.module(VirtualMachine, **new)["changed"]

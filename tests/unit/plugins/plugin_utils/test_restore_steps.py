@@ -8,6 +8,7 @@ import json
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import survivors
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage.backups import Server, Storage
@@ -24,9 +25,9 @@ INVENTORY = {
 KEY = ":".join(["ab"] * 32)
 
 
-def step(name, **given):
+def step(name, *, check=False, **given):
     own = {"inventory_hostname": "pve1", "ansible_play_hosts": ["pve1"], READ: {"node": {"hostname": "pve1"}}}
-    return task(Run({**own, **INVENTORY, **given}, DataLoader()), name)
+    return task(Run({**own, **INVENTORY, **given}, DataLoader(), check_mode=check), name)
 
 
 def planned(**given):
@@ -87,6 +88,37 @@ def test_exception_in_the_whole_site():
 )
 def test_nothing_never_means_everything(given):
     assert step("restore.choice", **given).problems
+
+
+def test_empty_list_is_named():
+    assert "pve_restore_guests: names no guest" in step("restore.choice", pve_restore_guests=[]).problems[0]
+
+
+def test_chosen_backups_are_shown_with_their_age():
+    job = {"action": "restore", "vmid": 110, "source": 110, "name": "web", "node": "pve2", "time": 1, "size": 1}
+    (note,) = step("restore.page", __pve_restore_plan={"changes": [{**job, "backup": "pbs:x"}], "kept": []}).notes
+    assert note.startswith("restore guest 110 web on pve2: backup of 1970-01-01 00:00 UTC, ")
+    assert note.endswith(" days old, 1 B")
+
+
+def test_check_mode_shows_the_backups_of_a_lost_site(monkeypatch):
+    row = {"vmid": 120, "type": "lxc", "time": 1, "size": 1, "notes": "", "damaged": False, "fingerprint": None}
+    storage = Storage({"storage": "pbs", "datastore": "store1"}, Server("pbs1"), "rack@pbs")
+    found = Survivors(storage, {"backups": [{**row, "owner": storage.token}]})
+    monkeypatch.setattr(survivors, "answers", lambda _host: [found])
+    monkeypatch.setattr(survivors, "unconnected", lambda _host: [storage])
+    restored, lacking = step("restore.keys", check=True).notes
+    assert restored.startswith("restore container 120 dns: backup of 1970-01-01 00:00 UTC, ")
+    assert lacking == "No backup on these servers: 110 web"
+
+
+def test_results_of_drills_are_shown():
+    passed = {"vmid": 120, "name": "dns", "time": 1, "size": 1, "seconds": 4.5, "booted": True, "error": None}
+    failed = {**passed, "vmid": 110, "name": "web", "error": "it does not boot"}
+    done = {"__pve_drill_done": {"results": [{"drills": [passed, failed]}]}}
+    (note,) = step("drill.page", **done).notes
+    assert note.startswith("guest 120 dns: backup of ") and note.endswith("; restored in 4.5 s, booted")
+    assert step("drill.verdict", **done).problems == ["The drill of guest 110 web failed: it does not boot"]
 
 
 def usage(*drills):
