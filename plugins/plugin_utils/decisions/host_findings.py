@@ -30,6 +30,13 @@ def _address_finding(variable: str, address: str, owned: list[str]) -> Finding |
     return None
 
 
+def foreign_member(node: dict, cluster_name: str) -> Finding | None:
+    found = node["cluster"]["name"]
+    if cluster_name and found and found != cluster_name:
+        return Finding("pve_cluster_name", f"this node is in the cluster '{found}', not '{cluster_name}'")
+    return None
+
+
 def host_findings(
     node: dict,
     host: str,
@@ -41,11 +48,9 @@ def host_findings(
     prefix: str = "pve_host",
     installed: bool | None = None,
 ) -> list[str]:
-    findings = []
+    findings = [foreign_member(node, cluster_name)]
     installed = node["proxmox"]["installed"] if installed is None else switch(installed, "installed")
     found = node["cluster"]["name"]
-    if cluster_name and found and found != cluster_name:
-        findings.append(Finding("pve_cluster_name", f"this node is in the cluster '{found}', not '{cluster_name}'"))
     if "://enterprise.proxmox.com/" in repository_url and not installed:
         problem = "'enterprise' requires a subscription, which can only be set after the installation"
         findings.append(Finding(f"{prefix}_repository", problem, "Use 'no-subscription' until then"))

@@ -7,10 +7,11 @@
 from __future__ import annotations
 
 from ...module_utils.core.effects import Change
+from ..decisions.host_findings import foreign_member
 from ..decisions.network_pings import network_pings
 from . import gate
 from .context import LAST, Data, Host
-from .model import Call, Phase, Work
+from .model import Call, Phase, Problem, Work
 
 PHASE = Phase("network")
 _SURVEY, _OVS = "__pve_network_plan", "openvswitch-switch"
@@ -79,6 +80,20 @@ def survey(host: Host) -> Work:
     return _options(host)
 
 
+@PHASE.step("node_info", reads=True)
+def read(host: Host) -> Work:
+    """Of all hosts, because those that change check whether they can still reach the others."""
+    if _any_due(host):
+        yield Call({"gather": ["host", "cluster"]})
+
+
+@PHASE.step(reads=True)
+def check(host: Host) -> Work:
+    """The phase host refuses a member of another cluster, too, but the network would be changed by then."""
+    if _any_due(host) and (finding := foreign_member(dict(host.node), host.values["pve_host_cluster_name"])):
+        yield Problem(f"{host.name}: {finding}")
+
+
 @PHASE.step("packages", part_of="network.change")
 def package_lists(host: Host) -> Work:
     """A node from the ISO has the enterprise repositories until the phase host."""
@@ -95,13 +110,6 @@ def packages(host: Host) -> Work:
         )
     if _OVS in _missing(host):
         yield Call({"name": _OVS, "lock_timeout": 300}, [Change("install", _OVS)])
-
-
-@PHASE.step("node_info", reads=True)
-def read(host: Host) -> Work:
-    """Of all hosts, because those that change check whether they can still reach the others."""
-    if _any_due(host):
-        yield Call({"gather": ["host", "cluster"]})
 
 
 @PHASE.step("cluster_gate", part_of="network.change")

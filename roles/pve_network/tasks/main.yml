@@ -4,13 +4,16 @@
   check_mode: true
   register: __pve_network_plan
 
-- name: Install network packages
-  ansible.builtin.include_tasks: install.yml
-  when: lookup('baremetal.proxmox.due', 'network.packages')
-
 - name: Gather host and cluster information
   baremetal.proxmox.step: {name: network.read}
   register: __pve_read
+
+- name: Check that no host belongs to another cluster
+  baremetal.proxmox.step: {name: network.check}
+
+- name: Install network packages
+  ansible.builtin.include_tasks: install.yml
+  when: lookup('baremetal.proxmox.due', 'network.packages')
 
 - name: Change the network while this run holds the cluster
   block:
