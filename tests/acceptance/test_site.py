@@ -1,155 +1,239 @@
-"""The long tests: what a run must be, seen on real machines. Each takes minutes; `make acceptance` runs them."""
+"""What a run of site.yml must be, seen on machines. The tests that share a rack build on each other."""
 
 from __future__ import annotations
 
 import random
 import re
+import subprocess
+import threading
 import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
 
 import pytest
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import SPEC, Site, difference, site
+from site_under_test import SPEC, Run, Site, difference, kill, site
 
-KILLS = 10
+# Of all racks here: a new one takes the place of the last, and /etc/pve has the name in it
+NAME = "site"
+ROUNDS = 2
+# What is made anew for each token and guest, and the SSH key of the rack
+RANDOM = re.compile(
+    r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}|ctime=\d+|^sshkeys: .*", re.MULTILINE
+)
+# A machine without power is noticed after 20 s
+SSH = "-o ControlMaster=auto -o ControlPersist=120s -o ServerAliveInterval=4 -o ServerAliveCountMax=5"
+
+
+@dataclass(frozen=True)
+class Undisturbed:
+    """`files`: /etc/pve after the run. `plays`: {heading: seconds} of the plays that have changed something."""
+
+    files: dict[str, str]
+    plays: dict[str, float]
+
+
+@pytest.fixture(name="environment", scope="module", autouse=True)
+def fixture_environment() -> Iterator[None]:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("ANSIBLE_SSH_ARGS", SSH)
+        # the headings of plays tell where a run is
+        patch.setenv("PYTHONUNBUFFERED", "1")
+        yield
+
+
+@pytest.fixture(name="first", scope="module")
+def fixture_first() -> Iterator[Site]:
+    with site(NAME) as fresh:
+        yield fresh
 
 
 @pytest.fixture(name="undisturbed", scope="module")
-def fixture_undisturbed():
-    """(/etc/pve, seconds) of a cluster that was made without disturbance."""
-    with site("undisturbed") as fresh:
-        begin = time.monotonic()
-        fresh.converge()
-        seconds = time.monotonic() - begin
-        return fresh.cluster_files("pve1"), seconds
+def fixture_undisturbed(first: Site) -> Undisturbed:
+    """Makes a cluster of the first rack."""
+    lines, plays = [], {}
+    heading, begin, changed = "", 0.0, False
+    with _running(first) as process:
+        for line in process.stdout:
+            lines.append(line)
+            changed = changed or line.startswith("changed: ")
+            if line.startswith("PLAY "):
+                if changed:
+                    plays[heading] = time.monotonic() - begin
+                heading, begin, changed = line, time.monotonic(), False
+        assert process.wait() == 0, "".join(lines)
+    # at least network, host, cluster, resources and the systems of the guests
+    assert len(plays) >= 5, "".join(lines)
+    return Undisturbed(_comparable(first), plays)
 
 
-def test_check_mode_writes_nothing_and_the_second_run_changes_nothing():
-    with site("check") as fresh:
-        before = {node: fresh.snapshot(node, "/etc", "/usr/bin", "/var/lib/dpkg") for node in fresh.nodes}
-        run = fresh.converge("--check", "--diff")
-        assert all(changed > 0 for changed in run.changed.values()), run.output
-        after = {node: fresh.snapshot(node, "/etc", "/usr/bin", "/var/lib/dpkg") for node in fresh.nodes}
-        assert {node: difference(before[node], after[node]) for node in fresh.nodes} == {key: {} for key in fresh.nodes}
-
-        fresh.converge()
-        before = {node: fresh.snapshot(node, "/etc") for node in fresh.nodes}
-        writes = {node: fresh.writes(node) for node in fresh.nodes}
-        for arguments in (("--check", "--diff"), ()):
-            run = fresh.converge(*arguments)
-            assert run.changed == dict.fromkeys(fresh.nodes, 0), run.output
-            after = {node: fresh.snapshot(node, "/etc") for node in fresh.nodes}
-            assert {node: difference(before[node], after[node]) for node in fresh.nodes} == {
-                key: {} for key in fresh.nodes
-            }
-            assert {node: fresh.writes(node) for node in fresh.nodes} == writes
+@pytest.fixture(name="unjoined", scope="module")
+def fixture_unjoined() -> Iterator[Site]:
+    with site(NAME) as fresh:
+        yield fresh
 
 
-def _moments(seconds: float) -> list[float]:
-    """Random moments, one in each of as many equal parts of a run, so that every phase gets its share."""
-    part = seconds / KILLS
-    return [round(part * (index + random.random()), 1) for index in range(KILLS)]
+@contextmanager
+def _running(fresh: Site) -> Iterator[subprocess.Popen[str]]:
+    """site.yml, which does not outlive the block."""
+    with fresh.start() as process:
+        limit = threading.Timer(1200, kill, [process.pid])
+        limit.start()
+        try:
+            yield process
+        finally:
+            limit.cancel()
+            if process.poll() is None:
+                kill(process.pid)
 
 
-@pytest.mark.parametrize("index", range(KILLS))
-def test_a_run_that_was_killed_is_completed_by_the_next(undisturbed, index):
-    expected, seconds = undisturbed
-    moment = _moments(seconds)[index]
-    print(f"killed after {moment} s of {seconds:.0f} s")
-    with site("killed") as fresh:
-        fresh.kill_after(moment)
-        fresh.converge()
-        assert difference(expected, fresh.cluster_files("pve1")) == {}
-        assert fresh.converge().changed == dict.fromkeys(fresh.nodes, 0)
+def _comparable(fresh: Site) -> dict[str, str]:
+    return {path: RANDOM.sub("random", content) for path, content in fresh.cluster_files("pve1").items()}
 
 
-def _wait_for(condition, seconds: float, what: str) -> None:
+def _snapshots(fresh: Site, *tops: str) -> dict[str, str]:
+    """{node:path: content}"""
+    return {f"{node}:{path}": content for node in fresh.nodes for path, content in fresh.snapshot(node, *tops).items()}
+
+
+def _assert_unchanged(fresh: Site, run: Run) -> None:
+    """The recap also has the guests."""
+    assert run.changed.keys() >= set(fresh.nodes), run.output
+    assert set(run.changed.values()) == {0}, run.output
+
+
+def _assert_completed(fresh: Site, undisturbed: Undisturbed) -> None:
+    fresh.converge()
+    assert difference(undisturbed.files, _comparable(fresh)) == {}
+    _assert_unchanged(fresh, fresh.converge())
+
+
+def _wait_for(condition: Callable[[], bool], seconds: float, what: str) -> None:
     deadline = time.monotonic() + seconds
     while not condition():
         assert time.monotonic() < deadline, f"waited {seconds} s for {what}"
         time.sleep(0.05)
 
 
+def test_check_mode_writes_nothing_on_bare_machines(first: Site):
+    before = _snapshots(first, "/etc", "/usr/bin", "/var/lib/dpkg")
+    run = first.converge("--check", "--diff")
+    assert all(run.changed[node] > 0 for node in first.nodes), run.output
+    assert difference(before, _snapshots(first, "/etc", "/usr/bin", "/var/lib/dpkg")) == {}
+
+
+@pytest.mark.usefixtures("undisturbed")
+@pytest.mark.parametrize("arguments", [("--check", "--diff"), ()], ids=["check", "run"])
+def test_the_second_run_changes_nothing(first: Site, arguments: tuple[str, ...]):
+    before, writes = _snapshots(first, "/etc"), [first.writes(node) for node in first.nodes]
+    _assert_unchanged(first, first.converge(*arguments))
+    assert difference(before, _snapshots(first, "/etc")) == {}
+    assert [first.writes(node) for node in first.nodes] == writes
+
+
+@pytest.mark.usefixtures("undisturbed")
+def test_a_fourth_machine_joins_and_nothing_else_changes(first: Site):
+    before = _snapshots(first, "/etc")
+    grown = Site(Rack.bring_up(load_spec(SPEC, NAME, "trixie", 4)), skip="ceph")
+    run = grown.converge()
+    assert [host for host, count in run.changed.items() if count] == ["pve4"], run.output
+    assert all("name: pve4" in grown.run(node, ["cat", "/etc/pve/corosync.conf"]) for node in grown.nodes)
+    changed = {path.partition(":")[2] for path in difference(before, _snapshots(first, "/etc"))}
+    assert {path for path in changed if "/nodes/pve4" not in path} <= {
+        "/etc/corosync/corosync.conf",
+        "/etc/pve/corosync.conf",
+        "/etc/pve/priv/authorized_keys",
+        "/etc/pve/priv/known_hosts",
+        "/etc/pve/priv/pve-root-ca.srl",
+    }
+    _assert_unchanged(grown, grown.converge())
+
+
+@pytest.mark.usefixtures("undisturbed")
+def test_a_member_that_is_down_is_told_and_stops_nobody_else(first: Site):
+    others = [node.name for node in first.rack.spec.nodes if node.name != "pve3"]
+    first.rack.cut("pve3")
+
+    def has_left() -> bool:
+        status = first.rack.exec("pve1", ["pvecm", "status"], capture_output=True, text=True).stdout
+        return f"Total votes:      {len(others)}" in status
+
+    _wait_for(has_left, 60, "pve3 to leave")
+    run = first.play(playbook="verify.yml")
+    run.assert_refused("pve3")
+    assert run.failures[-1].role == "pve_verify"
+    # each finding begins with its host
+    telling = {finding.partition(":")[0] for finding in run.failures[-1].result["msg"] if "pve3" in finding}
+    assert telling == {*others, "pve3"}, run.output
+    assert first.converge("--limit", "pve1", "--tags", "host,cluster,storage").changed == {"pve1": 0}
+
+
+def test_limit_does_not_make_another_machine_the_first(unjoined: Site):
+    run = unjoined.play("--limit", "pve2")
+    run.assert_refused("pve_cluster_members", "pve1", "--limit")
+    assert (run.failures[-1].host, run.failures[-1].role) == ("pve2", "pve_cluster")
+    assert [node for node in unjoined.nodes if unjoined.rack.read(node, "/etc/corosync/corosync.conf")] == []
+
+
+def test_a_member_of_another_cluster_is_refused_by_name(unjoined: Site):
+    """Its network and that of pve1 differ from the inventory, and stay so."""
+    unjoined.converge("--limit", "pve3", playbook="host.yml")
+    unjoined.run("pve3", ["pvecm", "create", "lab"])
+    writable = ["sh", "-c", "pvecm status | grep -q 'Quorate: *Yes' && touch /etc/pve/x && rm /etc/pve/x"]
+    _wait_for(lambda: unjoined.rack.exec("pve3", writable).returncode == 0, 60, "the quorum of pve3")
+    before = _snapshots(unjoined, "/etc")
+    run = unjoined.play()
+    run.assert_refused("pve3", "pve_cluster_name", "'rack'", "'lab'")
+    _assert_unchanged(unjoined, run)
+    assert difference(before, _snapshots(unjoined, "/etc")) == {}
+
+
+def _kill_in(fresh: Site, heading: str, seconds: float) -> None:
+    """Starts a run, and kills it so long after this play has begun, at the latest when the play ends."""
+    lines = []
+    with _running(fresh) as process:
+        for line in process.stdout:
+            lines.append(line)
+            if line == heading:
+                break
+        assert heading in lines, f"the run has ended before {heading}{''.join(lines)}"
+        timer = threading.Timer(seconds, kill, [process.pid])
+        timer.start()
+        for line in process.stdout:
+            lines.append(line)
+            if line.startswith("PLAY "):
+                break
+        timer.cancel()
+        timer.join()
+    # other plays follow the last one that changes something, unless the run has failed
+    assert not lines[-1].startswith("PLAY RECAP"), "".join(lines)
+    print(f"killed {seconds:.1f} s into {heading}{''.join(lines[-3:])}")
+
+
+@pytest.mark.parametrize("part", range(ROUNDS))
+def test_a_run_that_was_killed_is_completed_by_the_next(undisturbed: Undisturbed, part: int):
+    """One kill in each play that changes something, at a random moment in this part of it.
+
+    Each run has to get through the play in which the one before was killed.
+    """
+    with site(NAME) as fresh:
+        for heading, seconds in undisturbed.plays.items():
+            _kill_in(fresh, heading, seconds * (part + random.random()) / ROUNDS)
+        _assert_completed(fresh, undisturbed)
+
+
 @pytest.mark.parametrize("stage", ["/etc/corosync/authkey", "/var/lib/pve-cluster/backup"])
-def test_a_node_that_was_cut_in_its_join_is_joined_by_the_next_run(undisturbed, stage):
+def test_a_node_that_was_cut_in_its_join_is_joined_by_the_next_run(undisturbed: Undisturbed, stage: str):
     """The plug is pulled when pvecm add has left the named file behind."""
-    expected, _seconds = undisturbed
-    with site("cut") as fresh:
-        process = fresh.start()
-        there = ["sh", "-c", f'test -e {stage} && test -n "$(ls -A {stage})"']
-        _wait_for(lambda: fresh.rack.exec("pve2", there).returncode == 0, 600, f"{stage} on pve2")
-        fresh.rack.cut("pve2")
-        output, _none = process.communicate(timeout=900)
+    there = ["sh", "-c", f'test -e {stage} && test -n "$(ls -A {stage})"']
+    with site(NAME) as fresh:
+        with _running(fresh) as process:
+            _wait_for(lambda: process.poll() is not None or fresh.rack.exec("pve2", there).returncode == 0, 600, stage)
+            assert process.poll() is None, process.stdout.read()
+            fresh.rack.cut("pve2")
+            output, _none = process.communicate(timeout=900)
         assert process.returncode != 0, output
         fresh.rack.start("pve2")
-        fresh.converge()
-        assert difference(expected, fresh.cluster_files("pve1")) == {}
-        assert fresh.converge().changed == dict.fromkeys(fresh.nodes, 0)
-
-
-def _corosync(fresh: Site, node: str) -> str:
-    return fresh.run(node, ["cat", "/etc/pve/corosync.conf"])
-
-
-def test_a_member_of_another_cluster_is_refused_by_name():
-    with site("foreign") as fresh:
-        fresh.converge("--limit", "pve3", "-e", "pve_hosts=pve3", "-e", "pve_cluster_name=lab")
-        before = {node: fresh.snapshot(node, "/etc") for node in fresh.nodes}
-        run = fresh.play()
-        assert run.code != 0
-        assert re.search(
-            r"pve3: pve_cluster_name: expected .*'rack'.*cluster 'lab'", re.sub(r"\s+", " ", run.output)
-        ), run.output
-        assert "Traceback" not in run.output
-        after = {node: fresh.snapshot(node, "/etc") for node in fresh.nodes}
-        assert {node: difference(before[node], after[node]) for node in fresh.nodes} == {key: {} for key in fresh.nodes}
-
-
-def test_a_member_that_is_down_is_told_and_stops_nobody_else():
-    with site("down") as fresh:
-        fresh.converge()
-        fresh.rack.cut("pve3")
-        _wait_for(
-            lambda: (
-                "Total votes:      2"
-                in fresh.rack.exec("pve1", ["pvecm", "status"], capture_output=True, text=True).stdout
-            ),
-            60,
-            "pve3 to leave",
-        )
-        run = fresh.play(playbook="verify.yml")
-        output = re.sub(r"\s+", " ", run.output)
-        assert run.code != 0
-        assert "pve3: unreachable over SSH" in output
-        assert "pve1: pve3 is offline" in output
-        assert "pve2: pve3 is offline" in output
-        assert fresh.converge("--limit", "pve1", "--tags", "host,cluster,storage").changed == {"pve1": 0}
-
-
-def test_limit_does_not_make_another_machine_the_first():
-    with site("limit") as fresh:
-        run = fresh.play("--limit", "pve2")
-        assert run.code != 0
-        assert re.search(r"pve1 creates the cluster .*, but is not in this run", re.sub(r"\s+", " ", run.output))
-
-
-def test_a_fourth_machine_joins_and_nothing_else_changes():
-    with site("grow") as fresh:
-        fresh.converge()
-        before = {node: fresh.snapshot(node, "/etc") for node in fresh.nodes}
-        grown = Site(Rack.bring_up(load_spec(SPEC, "grow", "trixie", 4)))
-        run = grown.converge()
-        assert {node: run.changed[node] for node in fresh.nodes} == dict.fromkeys(fresh.nodes, 0)
-        assert run.changed["pve4"] > 0
-        assert all("name: pve4" in _corosync(grown, node) for node in grown.nodes)
-        after = {node: grown.snapshot(node, "/etc") for node in fresh.nodes}
-        for node in fresh.nodes:
-            changed = {path for path in difference(before[node], after[node]) if "/nodes/pve4" not in path}
-            assert changed <= {
-                "/etc/corosync/corosync.conf",
-                "/etc/pve/corosync.conf",
-                "/etc/pve/priv/authorized_keys",
-                "/etc/pve/priv/known_hosts",
-                "/etc/pve/priv/pve-root-ca.srl",
-            }
-        assert grown.converge().changed == dict.fromkeys(grown.nodes, 0)
+        _assert_completed(fresh, undisturbed)
