@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import signal
 import stat
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,11 +11,12 @@ from pathlib import Path
 import pytest
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import ROOT, Site
+from site_under_test import ROOT, Site, kill
 
 SPEC = ROOT / "tests/rack/specs/backup.yml"
 TOGETHER = "TASK [baremetal.proxmox.pve_backup : Configure storages"
 KEPT = "/etc/pve/priv/storage"
+STORE = {"name": "store1", "path": "/mnt/datastore/store1"}
 # what any run writes in logs: a ticket is asked for
 LOGIN = "POST /access/ticket"
 
@@ -98,11 +98,10 @@ def test_cut_off_between_token_and_storage(made: Backup):
     key = made.key_file.read_text()
     process = made.start(playbook="backup.yml")
     assert process.stdout is not None
-    for line in process.stdout:
-        if line.startswith(TOGETHER):
-            break
-    os.killpg(process.pid, signal.SIGKILL)
+    reached = any(line.startswith(TOGETHER) for line in process.stdout)
+    kill(process.pid)
     process.communicate()
+    assert reached, f"the run has ended without {TOGETHER}"
     assert "pbs: pbs" not in made.run("pve1", ["cat", "/etc/pve/storage.cfg"])
     assert made.converge(playbook="backup.yml").changed["pve1"] > 0
     assert made.run("pve1", ["cat", f"{KEPT}/pbs.enc"]).strip() == key.strip()
@@ -131,8 +130,8 @@ def test_another_key_is_refused(made: Backup):
     made.key_file.write_text(json.dumps({**json.loads(before), "fingerprint": "00:11"}))
     run = made.play(playbook="backup.yml")
     made.key_file.write_text(before)
-    assert run.code != 0
-    assert "expected the cluster's encryption key" in " ".join(run.output.split())
+    run.assert_refused("pve_backup_storages[pbs].encryption_key_file", "00:11")
+    assert made.run("pve1", ["cat", f"{KEPT}/pbs.enc"]).strip() == before.strip()
     assert (made.calls("pbs1"), made.calls("pve1")) == calls
 
 
@@ -140,16 +139,19 @@ def test_retention_in_two_places_is_refused_before_any_change(made: Backup):
     calls = made.calls("pbs1"), made.calls("pve1")
     jobs = [{"id": "nightly", "storage": "pbs", "all": True, "schedule": "daily", "prune_backups": {"keep_last": 1}}]
     run = made.play("-e", json.dumps({"pve_backup_jobs": jobs}), playbook="backup.yml")
-    assert run.code != 0
-    assert "is already pruned by pbs_server_prune_jobs" in " ".join(run.output.split())
+    run.assert_refused("pve_backup_jobs", "nightly", "pbs_server_prune_jobs[retention]")
     assert (made.calls("pbs1"), made.calls("pve1")) == calls
 
 
 def test_a_disk_with_something_on_it_is_refused(made: Backup):
-    disks = [{"name": "other", "devices": ["/dev/disk/by-id/scsi-0RACK_DISK_pbs1-disk1"]}]
+    disk = "/dev/disk/by-id/scsi-0RACK_DISK_pbs1-disk1"
+    before = made.run("pbs1", ["blkid", "--probe", disk])
+    disks = [{"name": "other", "devices": [disk]}]
     run = made.play("-e", json.dumps({"pbs_server_disks": disks}), playbook="backup_server.yml")
-    assert run.code != 0
-    assert "to be empty, found filesystem ext4; mounted on /mnt/datastore/store1" in " ".join(run.output.split())
+    run.assert_refused(disk, "ext4", STORE["path"])
+    assert [(failure.host, failure.role) for failure in run.failures] == [("pbs1", "pbs_server")]
+    assert made.run("pbs1", ["blkid", "--probe", disk]) == before
+    made.run("pbs1", ["test", "-d", f"{STORE['path']}/.chunks"])
 
 
 def test_a_mount_from_elsewhere(made: Backup):
@@ -157,7 +159,7 @@ def test_a_mount_from_elsewhere(made: Backup):
     made.run("pbs1", ["mkdir", "-p", "/srv/elsewhere"])
     elsewhere = {
         "pbs_server_mounts": [{"path": "/mnt/nas", "src": "/srv/elsewhere", "fstype": "none", "opts": "bind"}],
-        "pbs_server_datastores": [{"name": "nas", "path": "/mnt/nas/store"}],
+        "pbs_server_datastores": [STORE, {"name": "nas", "path": "/mnt/nas/store"}],
     }
     arguments = ("-e", json.dumps(elsewhere))
     assert made.converge(*arguments, playbook="backup_server.yml").changed["pbs1"] > 0
@@ -188,6 +190,9 @@ def test_beside_proxmox_ve(made: Backup):
         "pbs_server_keyring_url": "{{ rack_repository_url }}/proxmox-archive-keyring.gpg",
         "pbs_server_keyring_checksum": "sha256:{{ rack_keyring_sha256 }}",
         "pbs_server_datastores": [{"name": "beside", "path": "/srv/beside"}],
+        # extra variables also replace the datastores of pbs1, to which these refer
+        "pve_backup_storages": [],
+        "pve_backup_jobs": [],
     }
     arguments = ("-e", json.dumps(own))
     assert made.converge(*arguments, playbook="backup_server.yml").changed["pve1"] > 0
