@@ -54,10 +54,15 @@ def test_page(tmp_path):
         (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
         gather, validate, plan, *change = map(shlex.split, documentation.commands(PAGE, "ansible-playbook"))
 
+        def work():
+            """The lines of the plan, without the notes, which give a run nothing to do."""
+            run(*plan, "-e", f"pve_plan_file={tmp_path}/work.json")
+            return [line for line in json.loads((tmp_path / "work.json").read_text()) if line["action"] != "note"]
+
         before = {node: site.snapshot(node, *WATCHED) for node in site.nodes}
         run(*gather)
         run(*validate)
-        assert "Nothing to do" in run(*plan)
+        assert work() == []
 
         file = tmp_path / "inventories/mine/group_vars/pve/access.yml"
         access = yaml.safe_load(file.read_text())
@@ -68,4 +73,5 @@ def test_page(tmp_path):
         for node in site.nodes:
             changed = difference(before[node], site.snapshot(node, *WATCHED))
             assert list(changed) == ([] if node == "pbs1" else ["/etc/pve/user.cfg"]), node
-        assert "Nothing to do" in run(*plan)
+        assert "group:auditors:" in site.run("pve1", ["cat", "/etc/pve/user.cfg"])
+        assert work() == []

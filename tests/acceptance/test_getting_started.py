@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 import yaml
 from rack import network, provision
-from site_under_test import ROOT, Rack, Site, load_spec
+from site_under_test import ROOT, Rack, Run, Site, load_spec
 
 sys.path.insert(0, str(ROOT / "tests/unit"))
 
@@ -28,6 +28,7 @@ PAGE = ROOT / "docs/getting-started.md"
 RACK = ROOT / "inventories/rack/group_vars/pve.yml"
 GUESTS = ROOT / "inventories/rack/group_vars/guests.yml"
 UID = 54321
+INSTALLED = "collections/ansible_collections/baremetal/proxmox"
 # Its entry in /etc/passwd, which ssh needs, only exists in this mount namespace
 AS_USER = (
     f'mount --bind "$HOME/passwd" /etc/passwd && exec setpriv --reuid={UID} --regid={UID} --clear-groups bash -ec "$0"'
@@ -48,8 +49,7 @@ def fixture_home():
         yield Path(name)
 
 
-@pytest.mark.parametrize("source", ["git", "archive"])
-def test_page(home, source):
+def test_page(home):
     with Rack.running(load_spec(ROOT / "tests/rack/specs/three.yml", "getting-started")) as rack:
         site, variables = Site(rack), rack.inventory()["all"]["vars"]
         for node in site.nodes:
@@ -84,11 +84,16 @@ def test_page(home, source):
 
         venv, pip, from_git, needs = next(one for one in documentation.blocks(PAGE) if "venv" in one).splitlines()
         _git, build, from_archive = documentation.commands(PAGE, "ansible-galaxy")
-        install = {
-            "git": [from_git.replace("https://git.example.org/baremetal.proxmox.git", f"file://{home}/clone")],
-            "archive": [f"(cd ~/clone && {build})", "cp ~/clone/*.tar.gz .", from_archive],
-        }
-        run(venv, pip, *install[source], needs)
+        run(venv, pip, from_git.replace("https://git.example.org/baremetal.proxmox.git", f"file://{home}/clone"), needs)
+        # an archive installs the same files, so what follows holds for both
+        run(
+            ". ~/proxmox/bin/activate",
+            f"(cd ~/clone && {build})",
+            "mkdir ~/archive",
+            "cp ansible.cfg ~/clone/*.tar.gz ~/archive",
+            f"(cd ~/archive && {from_archive})",
+            f"diff -r -x MANIFEST.json -x FILES.json {INSTALLED} ~/archive/{INSTALLED}",
+        )
         new, *others, plan, again = documentation.commands(PAGE, "ansible-playbook")
         run(new.replace("192.0.2.", "10.99.0.").replace("-u root", "-u admin"), in_rack=True)
         # what only the virtual rack needs
@@ -102,18 +107,26 @@ def test_page(home, source):
             },
         }
         (home / "cluster/rack/group_vars/all.yml").write_text(json.dumps(own))
-        assert "quorate, 3 of 3 votes" in run(*others, in_rack=True)
-        assert "Nothing was changed" in run(others[-1], in_rack=True)
+        run(*others, in_rack=True)
+        assert re.search(r"Total votes: +3\n", site.run("pve1", ["pvecm", "status"]))
+        second = Run(0, run(f"ANSIBLE_STDOUT_CALLBACK=default {others[-1]}", in_rack=True))
+        assert list(second.changed.values()) == [0, 0, 0]
+
+        def planned():
+            """The kinds of lines in the plan, without the notes, which give a run nothing to do."""
+            run(f"{plan} -e pve_plan_file=plan.json", in_rack=True)
+            lines = json.loads((home / "cluster/plan.json").read_text())
+            return {line["kind"] for line in lines if line["action"] != "note"}
 
         file = home / "cluster/rack/group_vars/pve.yml"
         file.write_text(with_bridge(file.read_text()) + first_guest((rack.directory / "id_ed25519.pub").read_text()))
-        assert "site.yml would not fail" in run(plan, in_rack=True)
+        assert planned() - {"unknown"} == {"change"}
         run(again, in_rack=True)
         ssh = "ssh -o StrictHostKeyChecking=accept-new -o ConnectionAttempts=30 root@10.99.0.100"
         assert run(f"{ssh} hostname", in_rack=True) == "first\n"
         assert "alice@pve:PVEAdmin" in site.run("pve1", ["cat", "/etc/pve/user.cfg"])
         assert "vzdump: nightly" in site.run("pve1", ["cat", "/etc/pve/jobs.cfg"])
-        assert "Nothing to do" in run(plan, in_rack=True)
+        assert planned() == set()
 
 
 def with_bridge(text):
