@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 from awx_under_test import Awx
+from site_under_test import ROOT, Run
 
-ROOT = Path(__file__).resolve().parents[2]
 VARIABLES = {
     "awx_inventory": "rack",
     "awx_credentials": ["SSH key of the rack", "Vault of the rack"],
@@ -52,6 +52,9 @@ def _play(awx: Awx, collections: Path, **variables: object) -> subprocess.Comple
             "CONTROLLER_HOST": awx.url,
             "CONTROLLER_OAUTH_TOKEN": "x",
             "ANSIBLE_COLLECTIONS_PATH": paths,
+            "ANSIBLE_NOCOLOR": "1",
+            "ANSIBLE_STDOUT_CALLBACK": "default",
+            "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
         },
         capture_output=True,
         text=True,
@@ -90,6 +93,8 @@ def test_templates_and_their_workflow(awx: Awx, collections: Path) -> None:
 
 def test_what_is_missing_is_named(awx: Awx, collections: Path) -> None:
     done = _play(awx, collections, awx_inventory="rack")
-    assert done.returncode != 0
-    assert "Set awx_credentials" in done.stdout
+    run = Run(done.returncode, done.stdout + done.stderr)
+    run.assert_refused("awx_credentials")
+    missing = [failure.result["item"] for failure in run.failures if "item" in failure.result]
+    assert missing == ["awx_credentials", "awx_project_url", "awx_image"]
     assert awx.writes == []

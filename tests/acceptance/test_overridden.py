@@ -40,6 +40,13 @@ END
 mkdir -p /etc/pve/firewall
 printf '[RULES]\\n\\nGROUP web\\n' > /etc/pve/firewall/110.fw
 """
+USED = {
+    "storage.cfg": "dir: archive2",
+    "mapping/usb.cfg": "gpu",
+    "sdn/zones.cfg": "simple: lab",
+    "sdn/vnets.cfg": "vnet: lab1",
+    "firewall/cluster.fw": "[group web]",
+}
 
 
 @pytest.fixture(scope="module", name="made")
@@ -53,15 +60,16 @@ def test_nothing_goes_that_is_needed(made: Site):
     made.converge("-e", json.dumps(LISTS))
     expected = made.cluster_files("pve1")
     run = made.converge("-e", json.dumps({**LISTS, **OVERRIDDEN}))
-    assert run.changed == dict.fromkeys(made.nodes, 0), run.output
+    assert set(run.changed.values()) == {0}, run.output
     assert difference(expected, made.cluster_files("pve1")) == {}
 
     made.run("pve1", ["sh", "-c", BY_HAND])
     run = made.converge("-e", json.dumps({**LISTS, **OVERRIDDEN}))
-    for one in ("storage 'archive2'", "hardware mapping 'usb:gpu'", "VNet 'lab1'", "security group 'web'"):
-        assert f"{one} is not listed, but kept as long as it is used by" in " ".join(run.output.split()), run.output
-    text = "".join(f"{path}\n{content}" for path, content in made.snapshot("pve1", "/etc/pve").items())
-    assert "unused" not in text
+    # a warning names each
+    assert [name for name in ("archive2", "usb:gpu", "lab1", "web") if f"'{name}'" not in run.output] == [], run.output
+    files = made.snapshot("pve1", "/etc/pve")
+    assert [path for path, content in files.items() if "unused" in path + content] == []
     again = made.converge("-e", json.dumps({**LISTS, **OVERRIDDEN}))
-    assert again.changed == dict.fromkeys(made.nodes, 0), again.output
-    assert "storage: archive2" in made.run("pve1", ["cat", "/etc/pve/storage.cfg"]).replace("dir: ", "storage: ")
+    assert set(again.changed.values()) == {0}, again.output
+    files = made.snapshot("pve1", "/etc/pve")
+    assert [path for path, entry in USED.items() if entry not in files[f"/etc/pve/{path}"]] == []

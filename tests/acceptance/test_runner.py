@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from site_under_test import ROOT, Site, site
 
-CRITICAL = ("FAILED", "deprecat")
+CRITICAL = ("FAILED", "[DEPRECATION WARNING]")
 
 
 @pytest.fixture(scope="module", name="made")
@@ -58,7 +58,7 @@ def run(made: Site, job: Path, playbook: str, **variables: Any) -> dict[str, Any
         [*words, "--cmdline", "--skip-tags ceph"], env=environment, capture_output=True, text=True, check=False
     )
     assert done.returncode == 0, done.stdout + done.stderr
-    assert not [word for word in CRITICAL if word in done.stdout]
+    assert not [word for word in CRITICAL if word in done.stdout + done.stderr], done.stdout + done.stderr
     events = [json.loads(file.read_text()) for file in artifacts.glob("job_events/*-*.json")]
     (end,) = (one["event_data"] for one in events if one["event"] == "playbook_on_stats")
     return {"artifacts": end["artifact_data"], "changed": end["changed"]}

@@ -40,6 +40,19 @@ def test_surveys_do_not_override_the_inventory() -> None:
     assert {(one["required"], "default" in one) for one in questions} == {(False, False)}
 
 
+def test_a_missing_variable_of_the_setup_is_named(play: Play, tmp_path: Path) -> None:
+    """Only the first task, because the others need the collection awx.awx."""
+    (setup,) = yaml.safe_load((ROOT / "playbooks/awx.yml").read_text())
+    (tmp_path / "hosts").write_text("pve1\n")
+    only = {"hosts": "pve1", "gather_facts": False, "tasks": setup["tasks"][:1]}
+    (tmp_path / "play.yml").write_text(json.dumps([only]))
+    playbook = os.path.relpath(tmp_path / "play.yml", ROOT / "playbooks")
+    run = play(tmp_path / "hosts", "-e", "awx_inventory=rack", playbook=playbook)
+    assert run.code != 0
+    assert "Set awx_credentials, see docs/awx.md" in run.output
+    assert "Set awx_inventory" not in run.output
+
+
 def test_host_key_checking_needs_a_variable_on_every_host(monkeypatch: pytest.MonkeyPatch) -> None:
     checked = {"ansible_host_key_checking": "true"}
     monkeypatch.setenv("ANSIBLE_HOST_KEY_CHECKING", "False")
