@@ -101,7 +101,7 @@ def test_reinstalled_server_takes_over_its_disk(site: Site, tmp_path: Path):
     files = ["sh", "-c", f"echo mark >> {STORE}/mark; find {STORE} -type f ! -name mark -exec sha256sum {{}} + | sort"]
     before, storages = site.run("pbs1", files), site.run("pve1", ["cat", "/etc/pve/storage.cfg"])
     reinstall(site.rack, "pbs1", tmp_path)
-    assert [line for line in planned(site, tmp_path, *FILES) if STORE in line]
+    assert [line for line in planned(site, tmp_path, *FILES) if line.startswith("take over") and STORE in line]
     site.run("pbs1", ["test", "!", "-e", STORE])
     site.converge(*FILES, "--tags", "backup_server,backup")
     assert (site.run("pbs1", files), site.run("pbs1", ["cat", f"{STORE}/mark"])) == (before, "mark\nmark\n")
