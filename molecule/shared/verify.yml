@@ -10,3 +10,8 @@
         argv: [python3, -m, pytest, -q, --durations=10, "{{ root }}/tests/infra"]
         chdir: "{{ root }}"
       changed_when: false
+      register: tests
+
+    - name: Show their results and times
+      ansible.builtin.debug:
+        var: tests.stdout_lines

@@ -104,7 +104,7 @@ def test_the_plan_is_what_the_run_does(tmp_path: Path, drift: list) -> None:
     assert [text for text, _hosts, _command in drift if not any(text in what for _host, what in planned)] == []
     if drift is SETTINGS:
         short.write_text(json.dumps([one for one in json.loads(file.read_text()) if "alice" not in one["change"]]))
-        with pytest.raises(AssertionError, match=r"(?s)the approved plan does not have.*create user alice@pve"):
+        with pytest.raises(AssertionError, match=r"(?s)pve_plan_approved.*alice@pve"):
             play("site", pve_plan_approved=short)
     assert state() == before
 

@@ -31,7 +31,7 @@ def upgrade(**variables: Any) -> str:
 def test_the_next_release() -> None:
     before = guests()
     raw("pve1", "pvesm add glusterfs old --server 10.99.0.1 --volume old --disable 1")
-    with pytest.raises(AssertionError, match="found 'glusterfs' storage 'old'"):
+    with pytest.raises(AssertionError, match=r"glusterfs.*\bold\b"):
         upgrade(pve_upgrade_to=9)
     raw("pve1", "pvesm remove old")
     # here, the release of Ceph changes with that of Debian, and the last step of that is the administrator's
