@@ -15,15 +15,23 @@ from site_under_test import Site, kill
 CLUSTER, MANAGEMENT = "{{ rack_networks.cluster }}", "{{ rack_networks.management }}"
 RENUMBERED = "{{ rack_networks.cluster | replace('10.98.', '10.96.') }}"
 NIC = "{{ rack_interfaces.cluster }}"
+# The validation wants each address in a declared network
+NETWORKS = {
+    "management": {"cidr": "10.99.0.0/24", "gateway": "10.99.0.1", "purposes": ["management"]},
+    "cluster": {"cidr": "10.98.0.0/24"},
+    "renumbered": {"cidr": "10.96.0.0/24"},
+    "storage": {"cidr": "10.97.0.0/24", "purposes": ["storage", "ceph_public", "ceph_cluster"]},
+}
 
 
 def links(*addresses: str) -> dict:
-    return {"pve_cluster_links": [{"number": number, "address": one} for number, one in enumerate(addresses)]}
+    items = [{"number": number, "address": one} for number, one in enumerate(addresses)]
+    return {"pve_cluster_links": items, "pve_networks": NETWORKS}
 
 
 def nic(*addresses: str, **options) -> dict:
     item = {"name": NIC, "type": "eth", "addresses": [f"{one}/24" for one in addresses], **options}
-    return {"pve_network_interfaces": [item]}
+    return {"pve_network_interfaces": [item], "pve_networks": NETWORKS}
 
 
 @pytest.fixture(scope="module", name="site")
