@@ -141,12 +141,15 @@ def test_a_change_that_cuts_the_machine_off_undoes_itself(run: Run) -> None:
     done = subprocess.run(
         ["ansible-playbook", "-i", str(INVENTORY), "playbooks/network.yml", "--limit", "pve1", "-e", json.dumps(given)],
         cwd=ROOT,
+        env={**os.environ, "ANSIBLE_STDOUT_CALLBACK": "default"},
+        stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
         check=False,
     )
-    assert done.returncode != 0 and "was rolled back" in " ".join(done.stdout.split()), done.stdout
+    assert done.returncode != 0 and "rolled_back" in done.stdout, done.stdout
+    assert json.loads(run("cat", "/run/baremetal-proxmox-network/state.json"))["state"] == "rolled_back"
     assert run("cat", "/etc/network/interfaces") == before
     assert "10.99.0.11/24" in run("ip", "-brief", "address", "show", "vmbr0")
     reach(run, "10.99.0.1")

@@ -7,17 +7,18 @@ from __future__ import annotations
 
 import json
 import os
-import signal
 import subprocess
 import sys
 import time
 from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import pytest
+from cluster_under_test import rollback
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import ROOT, Run, Site, difference
+from site_under_test import ROOT, Run, Site, difference, kill
 
 sys.path.insert(0, str(ROOT / "tests/standin"))
 from pvestandin.interfaces import reading as proxmox
@@ -64,20 +65,21 @@ WIRED = [MANAGEMENT, *REST]
 NOBODY = {"gateway": "10.99.0.250"}
 # it waits for two seconds only, armed
 BEGUN = "armed applying applied rolling_back"
+# each with what the reason for its rollback has to name
 CUTS: dict[str, tuple[list[dict[str, Any]], str]] = {
-    "wrong gateway": ([MANAGEMENT | NOBODY], "the gateway 10.99.0.250 on vmbr0 did not answer at MTU 1500"),
+    "wrong gateway": ([MANAGEMENT | NOBODY], "10.99.0.250"),
     # a bridge in VLAN 77; a second VLAN-aware one is what only Proxmox's own ifupdown2 is configured for
-    "wrong VLAN": ([MANAGEMENT | {"bridge_ports": ["ens18.77"]}], "no new connection within"),
+    "wrong VLAN": ([MANAGEMENT | {"bridge_ports": ["ens18.77"]}], "{limit} s"),
     "no carrier": (
         [
             {"name": "bond9", "slaves": ["ens24"], "bond_mode": "active-backup"},
             MANAGEMENT | {"bridge_ports": ["bond9"]},
         ],
-        "no carrier on",
+        "bond9",
     ),
     "half-way": (
         [{"name": "vmbr8", "bridge_ports": [], "addresses": ["10.88.0.1/24"], "post_up": ["false"]}, *WIRED],
-        "ifreload failed: warning: vmbr8: post-up cmd 'false' failed",
+        "vmbr8: post-up",
     ),
 }
 SEEN = r"""
@@ -112,11 +114,24 @@ class Wires(Site):
     def seen(self, node: str = "pve1") -> dict[str, Any]:
         return json.loads(self.run(node, ["python3", "-c", SEEN]))
 
-    def state(self, node: str = "pve1") -> str:
-        done = self.rack.exec(
-            node, ["cat", "/run/baremetal-proxmox-network/state.json"], capture_output=True, text=True, check=False
-        )
-        return json.loads(done.stdout)["state"] if done.returncode == 0 else "none"
+    def transaction(self) -> dict[str, Any]:
+        """What pve1 has noted about its last change since its boot."""
+        script = "cat /run/baremetal-proxmox-network/state.json || echo '{}'"
+        return json.loads(self.run("pve1", ["sh", "-c", script]))
+
+    def state(self) -> str:
+        return self.transaction().get("state", "none")
+
+    @contextmanager
+    def changing(self, config: list[dict[str, Any]], limit: int) -> Iterator[subprocess.Popen[str]]:
+        """A run that changes pve1. It is killed at the end of the block, unless it has ended."""
+        arguments = self.arguments(config, pve_network_confirm_timeout=limit)
+        with self.start(*arguments, "--limit", "pve1", playbook="network.yml") as process:
+            try:
+                yield process
+            finally:
+                if process.poll() is None:
+                    kill(process.pid)
 
     def wait_for(self, states: str, seconds: float, process: subprocess.Popen[str] | None = None) -> None:
         """`process`: the playbook that is to bring it about."""
@@ -145,6 +160,21 @@ def fixture_wired(wires: Wires) -> None:
         wires.rack.set_port(node, "ens24", up=False)
     run = wires.network(WIRED)
     assert run.code == 0, run.output
+
+
+@pytest.fixture(name="limit", scope="module")
+def fixture_limit(wires: Wires) -> int:
+    """Seconds for the changes whose time limit has to run out: more than a whole run takes on this host."""
+    begin = time.monotonic()
+    run = wires.network([{**MANAGEMENT, "comments": f"at {time.time():.0f}"}], "--limit", "pve1")
+    assert run.code == 0 and run.changed == {"pve1": 1}, run.output
+    # ssh takes a minute to give up a connection that has gone silent
+    return max(round(1.25 * (time.monotonic() - begin)) + 10, 90)
+
+
+def ended(process: subprocess.Popen[str]) -> Run:
+    output, _none = process.communicate(timeout=300)
+    return Run(process.returncode, output)
 
 
 def test_everything_is_as_it_was_asked_for(wires: Wires) -> None:
@@ -209,25 +239,18 @@ def test_a_cut_in_check_mode_does_nothing(wires: Wires, cut: str) -> None:
 
 
 @pytest.mark.parametrize("cut", CUTS)
-def test_a_cut_undoes_itself(wires: Wires, cut: str) -> None:
-    config, reason = CUTS[cut]
+def test_a_cut_undoes_itself(wires: Wires, limit: int, cut: str) -> None:
+    config, named = CUTS[cut]
     before = wires.seen()
-    process = wires.start(*wires.arguments(config), "--limit", "pve1", playbook="network.yml")
-    try:
+    with wires.changing(config, limit) as process:
         wires.wait_for(BEGUN, 300, process)
         begin = time.monotonic()
         # 2 s until it begins, and what bringing the old one up takes on an emulated machine
-        wires.wait_for("rolled_back", TIMEOUT + 2 + BACK)
-        seconds = time.monotonic() - begin
-        output, _none = process.communicate(timeout=300)
-    finally:
-        if process.poll() is None:
-            os.killpg(process.pid, signal.SIGKILL)
-    print(f"{cut}: back after {seconds:.0f} s")
-    text = " ".join(output.split())
-    assert process.returncode != 0
-    assert f"pve1: the network change was rolled back: {reason}" in text or reason in text, output
-    assert "The old configuration is back." in text
+        wires.wait_for("rolled_back", limit + 2 + BACK)
+        print(f"{cut}: back after {time.monotonic() - begin:.0f} s, with a limit of {limit} s")
+        run = ended(process)
+    assert named.format(limit=limit) in rollback(run, "pve1"), run.output
+    assert "output" in run.failures[0].result, "the time ran out before ifreload had ended"
     assert difference(before, wires.seen()) == {}
     corrected = wires.network([{**MANAGEMENT, "comments": f"after {cut}"}], "--limit", "pve1")
     assert corrected.code == 0 and corrected.changed == {"pve1": 1}, corrected.output
@@ -236,42 +259,28 @@ def test_a_cut_undoes_itself(wires: Wires, cut: str) -> None:
 @pytest.mark.parametrize("way", ["reboot", "cut"])
 def test_a_machine_that_goes_down_in_between_comes_up_with_the_old(wires: Wires, way: str) -> None:
     before = wires.seen()
-    process = wires.start(
-        *wires.arguments(CUTS["wrong VLAN"][0], pve_network_confirm_timeout=600),
-        "--limit",
-        "pve1",
-        playbook="network.yml",
-    )
-    try:
+    with wires.changing(CUTS["wrong VLAN"][0], 600) as process:
         wires.wait_for("applied", 300, process)
         if way == "reboot":
             wires.rack.reboot("pve1")
         else:
             wires.rack.cut("pve1")
             wires.rack.start("pve1")
-        output, _none = process.communicate(timeout=300)
-    finally:
-        if process.poll() is None:
-            os.killpg(process.pid, signal.SIGKILL)
-    assert process.returncode != 0
-    assert "the machine was restarted" in " ".join(output.split()), output
+        run = ended(process)
+    rollback(run, "pve1")
+    # the boot has ended the transaction, and not its timer
+    assert run.failures[0].result["id"] is None
     assert difference(before, wires.seen()) == {}
     assert wires.state() == "none"
     again = wires.network(WIRED, "--limit", "pve1")
-    assert again.code == 0 and again.recap["pve1"]["failed"] == 0, again.output
+    assert again.code == 0 and again.changed == {"pve1": 0}, again.output
 
 
-def test_a_controller_that_is_killed_leaves_the_old_one(wires: Wires) -> None:
+def test_a_controller_that_is_killed_leaves_the_old_one(wires: Wires, limit: int) -> None:
     before = wires.seen()
     config = [{**MANAGEMENT, "addresses": [*MANAGEMENT["addresses"], "10.99.0.211/24"]}]
-    process = wires.start(
-        *wires.arguments(config, pve_network_confirm_timeout=TIMEOUT), "--limit", "pve1", playbook="network.yml"
-    )
-    try:
-        wires.wait_for(BEGUN, 300, process)
-    finally:
-        if process.poll() is None:
-            os.killpg(process.pid, signal.SIGKILL)
-        process.communicate()
-    wires.wait_for("rolled_back", TIMEOUT + 2 + BACK)
+    with wires.changing(config, limit) as process:
+        wires.wait_for("applying applied", 300, process)
+    wires.wait_for("rolled_back", limit + 2 + BACK)
+    assert "output" in wires.transaction(), "the time ran out before ifreload had ended"
     assert difference(before, wires.seen()) == {}

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.baremetal.proxmox.plugins.action import node_network_confirm as plugin
+from ansible_collections.baremetal.proxmox.plugins.modules import node_network_confirm as module
 
 INVOCATION = {"invocation": {}}
 DONE = {"state": "confirmed", "remain": 40.0}
@@ -110,3 +111,9 @@ def test_never_back(ask: Any, monkeypatch: Any) -> None:
 def test_check_mode_asks_nothing(ask: Any) -> None:
     result, looks, connection = ask([], check_mode=True)
     assert looks == [] and connection.resets == 0 and result["skipped"]
+
+
+def test_a_reboot_has_ended_the_change(ask: Any) -> None:
+    result, _looks, _connection = ask([module._answer({"state": "none", "id": None}, "abc")])
+    assert (result["failed"], result["state"], result["id"]) == (True, "rolled_back", None)
+    assert "rolled back: the machine was rebooted" in result["msg"]

@@ -387,6 +387,11 @@ def test_those_that_answer_are_not_pinged_again(monkeypatch: Any) -> None:
     assert transaction.unanswered([{"address": "c", "mtu": 1500}], 0) == [{"address": "c", "mtu": 1500}]
 
 
+def test_a_ping_without_an_answer_in_words() -> None:
+    ping = {"what": "the gateway", "address": "192.0.2.1", "interface": "vmbr0", "mtu": 1500}
+    assert transaction.no_answer(ping) == "the gateway 192.0.2.1 on vmbr0 did not answer at MTU 1500"
+
+
 def test_the_file_of_a_machine_without_one(world: World) -> None:
     (world.root / "etc/network/interfaces").unlink()
     text = world.change([BRIDGE], check_mode=True)["diff"][0]["after"]
