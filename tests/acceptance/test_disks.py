@@ -55,6 +55,11 @@ def storage(site: Site, *config: dict[str, Any], check: bool = False, **options:
     return json.loads(site.run(NODE, ["python3", "/root/node_storage_here.py", given]))
 
 
+def assert_refused(result: dict[str, Any], *about: str) -> None:
+    """The module has failed, and names these things: a variable, a disk, what is on it."""
+    assert result.get("failed") and all(name in result["msg"] for name in about), result
+
+
 def test_storage_is_created_once_and_survives_a_boot(site: Site) -> None:
     config = [
         {"name": "thin", "type": "lvmthin", "devices": [disk(site, 0)]},
@@ -75,8 +80,7 @@ def test_a_used_disk_is_refused_with_its_bytes_unchanged(site: Site) -> None:
     used = disk(site, 4)
     before = site.run(NODE, ["sha256sum", used])
     for kind in ("lvmthin", "btrfs", "xfs", "zfs"):
-        refused = storage(site, {"name": "new", "type": kind, "devices": [used]})
-        assert f"{used} is not empty" in refused["msg"], refused
+        assert_refused(storage(site, {"name": "new", "type": kind, "devices": [used]}), used, "ext4")
     assert site.run(NODE, ["sha256sum", used]) == before
 
 
@@ -136,9 +140,10 @@ def test_a_single_disk_becomes_two_mirrors(site: Site) -> None:
     assert converged(site, pool(site, "grow", 8)) == ["create"]
     site.run(NODE, ["sh", "-c", "head -c 16M /dev/urandom | tee /grow/data | sha256sum > /root/grow"])
     larger = pool(site, "grow", 8, 9, 10, 11, raidlevel="raid10")
-    assert "set pve_storage_allow_extend: [grow]" in storage(site, larger)["msg"]
+    assert_refused(storage(site, larger), "pve_storage_allow_extend", "grow")
     used = pool(site, "grow", 8, 4, raidlevel="mirror")
-    assert "is not empty" in storage(site, used, allow_extend=["grow"])["msg"]
+    assert_refused(storage(site, used, allow_extend=["grow"]), disk(site, 4), "ext4")
+    assert "mirror-" not in site.run(NODE, ["zpool", "status", "grow"])
     assert converged(site, larger, allow_extend=["grow"]) == ["attach", "extend"]
     site.run(NODE, ["zpool", "wait", "-t", "resilver", "grow"])
     assert site.run(NODE, ["zpool", "status", "grow"]).count("mirror-") == 2
@@ -147,12 +152,13 @@ def test_a_single_disk_becomes_two_mirrors(site: Site) -> None:
 def test_a_pool_is_imported(site: Site) -> None:
     item = pool(site, "grow", 8, 9, 10, 11, raidlevel="raid10")
     site.run(NODE, ["zpool", "export", "grow"])
-    assert "set pve_storage_allow_import: [grow]" in storage(site, item)["msg"]
+    assert_refused(storage(site, item), "pve_storage_allow_import", "grow")
+    assert "grow" not in site.run(NODE, ["zpool", "list", "-H", "-o", "name"]).split()
     assert converged(site, item, allow_import=["grow"]) == ["import"]
 
     # as after a new installation: another host ID, and -F leaves the pool marked as active
     site.run(NODE, ["sh", "-ec", "zpool export -F grow; zgenhostid -f 0badcafe"])
-    assert "set pve_storage_force_import: [grow]" in storage(site, item, check=True, allow_import=["grow"])["msg"]
+    assert_refused(storage(site, item, check=True, allow_import=["grow"]), "pve_storage_force_import", "grow")
     assert converged(site, item, force_import=["grow"]) == ["import"]
     site.run(NODE, ["sh", "-c", "sha256sum < /grow/data | cmp - /root/grow"])
 

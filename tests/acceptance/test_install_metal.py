@@ -24,7 +24,7 @@ from rack.machine import node_dir
 from rack.metal import live, machine
 from rack.rack import Rack
 from rack.spec import parse_spec
-from site_under_test import PATIENCE, ROOT
+from site_under_test import PATIENCE, ROOT, Run
 
 NODES = ("pve1", "pve2", "pve3")
 SPEC = {
@@ -100,13 +100,14 @@ def fixture_rack() -> Iterator[Rack]:
         yield rack
 
 
-def play(rack: Rack, variables: dict[str, Any], *playbooks: str) -> str:
+def play(rack: Rack, variables: dict[str, Any], *playbooks: str) -> Run:
     command = ["ansible-playbook", "-i", "inventories/rack", "-e", json.dumps(variables)]
+    settings = {"ANSIBLE_NOCOLOR": "1", "ANSIBLE_STDOUT_CALLBACK": "default", "ANSIBLE_TIMEOUT": "120"}
     started = time.monotonic()
     done = subprocess.run(
         [*command, *(f"playbooks/{name}.yml" for name in playbooks)],
         cwd=ROOT,
-        env={**os.environ, "RACK_NAME": rack.name, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_TIMEOUT": "120"},
+        env={**os.environ, **settings, "RACK_NAME": rack.name},
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -115,7 +116,7 @@ def play(rack: Rack, variables: dict[str, Any], *playbooks: str) -> str:
     )
     print(f"{' '.join(playbooks)}: {time.monotonic() - started:.0f} s\n{done.stdout}")
     assert done.returncode == 0
-    return done.stdout
+    return Run(done.returncode, done.stdout)
 
 
 def variables(rack: Rack, bmc: redfish.Bmc, image: Path, directory: Path) -> dict[str, Any]:
@@ -152,4 +153,7 @@ def test_bare_machines_become_a_cluster(rack: Rack, tmp_path: Path) -> None:
         assert re.search(r"^Quorate:\s+Yes$", status, re.MULTILINE), status
         assert re.search(r"^Total votes:\s+3$", status, re.MULTILINE), status
         # they have a system now, and the one that they should have
-        assert "Nothing was changed" in play(rack, given, "install", "site")
+        boots = [rack.leader(name) for name in NODES]
+        bmc.writes.clear()
+        assert set(play(rack, given, "install", "site").changed.values()) == {0}
+        assert (bmc.writes, [rack.leader(name) for name in NODES]) == ([], boots)

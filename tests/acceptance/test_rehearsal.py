@@ -56,7 +56,7 @@ def rehearse(directory, *options, enter=()):
 
 
 def results(directory):
-    return dict(re.findall(r"(?m)^\| ([a-z]+) \| (.*) \| \d+ \|$", (directory / "summary.md").read_text()))
+    return dict(re.findall(r"(?m)^\| ([a-z]+) \| (\w+).* \| \d+ \|$", (directory / "summary.md").read_text()))
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
@@ -76,13 +76,19 @@ def test_a_change_that_cuts_corosync_fails(tmp_path):
         shutil.copytree(ROOT / "inventories/three_node", tmp_path / name)
         with (tmp_path / name / "group_vars/pve.yml").open("a") as file:
             file.write(INTERFACES % nics)
-    done = rehearse(tmp_path, "INVENTORY=new", "FROM=old")
-    assert done.returncode != 0
-    assert results(tmp_path / "results") == {
-        **dict.fromkeys(("create", "older", "plan", "report"), "passed"),
-        "site": "FAILED: site.yml has failed",
-    }
-    assert re.search(r"rolled back: .*(198\.51\.100\.12|corosync)", done.stdout)
+    rack = Rehearsal(Options(tmp_path / "new")).rack
+    try:
+        assert rehearse(tmp_path, "INVENTORY=new", "FROM=old", "KEEP=1").returncode != 0
+        assert results(tmp_path / "results") == {
+            **dict.fromkeys(("create", "older", "plan", "report"), "passed"),
+            "site": "FAILED",
+        }
+        command = ["cat", "/run/baremetal-proxmox-network/state.json"]
+        change = json.loads(rack.exec(rack.spec.nodes[0].name, command, check=True, capture_output=True).stdout)
+    finally:
+        rack.down()
+    assert change["state"] == "rolled_back"
+    assert re.search(r"198\.51\.100\.12|corosync", change["reason"])
 
 
 def in_namespace(pid, work):

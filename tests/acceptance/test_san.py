@@ -9,7 +9,7 @@ from rack import processes
 from rack.rack import Rack
 from rack.spec import parse_spec
 from site_under_test import Site
-from test_disks import archive, storage
+from test_disks import archive, assert_refused, storage
 
 SPEC = {"backend": "metal", "networks": {"management": {"cidr": "10.99.0.0/24"}}, "nodes": [{"name": "pve1"}]}
 INITIATOR = "iqn.2026-01.org.example:pve1"
@@ -49,7 +49,8 @@ def test_a_lun_with_two_paths(site: Site) -> None:
     site.rack.exec("pve1", ["tar", "-xzC", "/root"], check=True, input=archive())
     site.run("pve1", ["udevadm", "settle", "--timeout=600"])
     group = {"name": "guests", "wwid": WWID}
-    assert "2 paths, but no multipath device" in storage(site, group, shared=True)["msg"]
+    assert_refused(storage(site, group, shared=True), "pve_host_multipath_wwids")
+    assert site.run("pve1", ["pvs", "--noheadings"]).split() == []
 
     config = {"iscsi_initiator": INITIATOR, "multipath_wwids": [WWID]}
     predicted = site.module("pve1", "node_settings", check=True, config=config)
@@ -68,6 +69,7 @@ def test_a_lun_with_two_paths(site: Site) -> None:
     assert site.run("pve1", ["vgs", "--noheadings", "-o", "pv_name", "guests"]).split() == [f"/dev/mapper/{WWID}"]
     site.run("pve1", ["lvcreate", "-L", "8M", "-n", "vm-100-disk-0", "guests"])
     assert storage(site, group, shared=True).get("changes") == []
-    assert "is not empty" in storage(site, {"name": "other", "wwid": WWID}, shared=True)["msg"]
+    assert_refused(storage(site, {"name": "other", "wwid": WWID}, shared=True), WWID, "vgname")
+    assert site.run("pve1", ["lvs", "--noheadings", "-o", "lv_full_name"]).split() == ["guests/vm-100-disk-0"]
     assert storage(site, gather=True)["pve_storage_shared"] == [group]
     assert not site.module("pve1", "node_settings", config=config)["changed"]
