@@ -27,8 +27,9 @@ from ...node.machine import Machine
 VOLUME = re.compile(r"osd-(block|db|wal)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")
 GROUP = re.compile(r"ceph-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
-_REPORT = ("--reportformat", "json", "--units", "b", "--nosuffix", "--binary", "--readonly")
-PVS = commands.Command(("pvs", *_REPORT, "-o", "pv_name,vg_name,vg_free"))
+_REPORT = ("--reportformat", "json", "--units", "b", "--nosuffix", "--binary")
+PVS = commands.Command(("pvs", *_REPORT, "--readonly", "-o", "pv_name,vg_name,vg_free"))
+# With --readonly, LVM does not ask the kernel whether a volume is open (tools/lvmcmdline.c)
 LVS = commands.Command(("lvs", "--all", *_REPORT, "-o", "vg_name,lv_name,lv_size,lv_device_open,lv_tags"))
 
 
