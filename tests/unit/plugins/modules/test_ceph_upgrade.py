@@ -16,6 +16,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node import fake_apt
 
 HOSTS = ["pve1", "pve2", "pve3"]
 KINDS = ("mon", "mgr", "osd", "mds")
@@ -55,7 +56,7 @@ class Cluster:
         mons = {"mons": [{"name": host} for host in HOSTS]}
         self.ceph = FakeCeph(
             {
-                **{f"{kind} metadata": lambda _given, kind=kind: self.metadata(kind) for kind in KINDS},
+                **{f"{kind} metadata": lambda _given, kind=kind: list(self.metadata(kind)) for kind in KINDS},
                 "quorum_status": {"quorum_names": HOSTS, "quorum_leader_name": "pve2", "monmap": mons},
                 "mgr dump": {"active_name": "pve1", "available": True, "standbys": mons["mons"][1:]},
                 "osd dump": self.osd_dump,
@@ -65,9 +66,7 @@ class Cluster:
                 "health *": self.health,
                 "pg ls-by-osd *": lambda _given: {"pg_stats": [{"reported_epoch": self.reported}]},
                 "mon ok-to-stop *": lambda given: CephError("mon", 16, "needed") if len(given["ids"]) > 1 else None,
-                "osd ok-to-stop *": lambda given: (
-                    CephError("osd", 16, "needed") if given["ids"][self.spare :] else None
-                ),
+                "osd ok-to-stop *": self.ok_to_stop,
                 "osd set key=noout": lambda _given: self.flags.add("noout") or self.wrote("osd set noout"),
                 "osd unset key=noout": lambda _given: self.flags.discard("noout") or self.wrote("osd unset noout"),
                 "osd require-osd-release *": self.require,
@@ -79,6 +78,10 @@ class Cluster:
         self.writes.append(text)
         if len(self.writes) == self.kill_at:
             raise Killed
+
+    def ok_to_stop(self, given):
+        hosts = {int(name) % 3 for name in given["ids"]}
+        return CephError("osd", 16, "needed") if len(hosts) > 1 or given["ids"][self.spare :] else {"ok_to_stop": True}
 
     def require(self, given):
         self.required = given["release"]
@@ -94,12 +97,11 @@ class Cluster:
 
     def metadata(self, kind):
         for name, release in self.daemons[kind].items():
-            row = {
-                "id" if kind == "osd" else "name": name,
-                "hostname": name,
-                "ceph_version": f"ceph version {release}.2.1",
-            }
-            yield row | ({"hostname": HOSTS[int(name) % 3], "osd_objectstore": self.store} if kind == "osd" else {})
+            row = {"ceph_version": f"ceph version {release}.2.1"}
+            if kind == "osd":
+                yield row | {"id": int(name), "hostname": HOSTS[int(name) % 3], "osd_objectstore": self.store}
+            else:
+                yield row | {"name": name, "hostname": name}
 
     def osd_dump(self, _given):
         osds = [{"osd": number, "up": 1, "up_from": 9} for number in range(6)]
@@ -117,9 +119,9 @@ class Cluster:
     def run(self, command, timeout=0, **given):
         argv, text, version = command.argv(given), "", f"{self.installed[self.host]}.2.1-pve1"
         if argv[0] == "dpkg-query" and not given:
-            text = f"ceph\tceph-base\t{version}\tinstalled\nbash\tbash\t5.2\tinstalled\n"
+            text = fake_apt.status("ceph-base", version, "ceph") + fake_apt.status("bash", "5.2", "bash")
         elif argv[0] == "apt-cache":
-            text = f"ceph-base:\n  Installed: {version}\n  Candidate: {self.candidate}.2.1-pve1\n"
+            text = fake_apt.policy("ceph-base", version, f"{self.candidate}.2.1-pve1")
         elif "--simulate" in argv:
             text = self.simulation
         elif argv[-2:] == ["--only-upgrade", "ceph-base"]:
@@ -220,7 +222,7 @@ def test_insecure_keys_are_reported_after_the_upgrade(cluster):
         ({"away": ["pve3"]}, {}, "in maintenance: pve3"),
         ({"candidate": 18}, {}, "expected squid in the repositories, found ceph-base 18"),
         ({"candidate": 20}, {}, "expected squid in the repositories, found ceph-base 20"),
-        ({"simulation": "Remv proxmox-ve [8.4.0]\n"}, {}, "would remove proxmox-ve"),
+        ({"simulation": fake_apt.remv("proxmox-ve", "8.4.0")}, {}, "would remove proxmox-ve"),
     ],
 )
 def test_refusals_come_before_any_change(cluster, state, given, reason):

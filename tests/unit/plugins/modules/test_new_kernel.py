@@ -12,6 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node import pack
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.firmware import EFI_VARIABLES, GLOBAL
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node.fake_apt import inst, remv
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_node_upgrade, test_packages
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_node_upgrade import (
     KERNEL,
@@ -115,7 +116,7 @@ def test_nics_are_pinned_for_a_kernel_that_waits_for_its_reboot(server):
 def test_other_packages_and_check_mode_pin_nothing(server):
     server.nic()
     server.packages(Call(DPKG), query("jq"), Call(UPDATE), Call(f"{APT} install jq"), name=["jq"])
-    server.upgrade(Call(f"{APT} dist-upgrade"), plan="Inst jq [1.6] (1.7 Debian [amd64])\n")
+    server.upgrade(Call(f"{APT} dist-upgrade"), plan=inst("jq", "1.6", "1.7"))
     predicted = server.packages(bootable=True, _ansible_check_mode=True)
     assert (predicted["changed"], predicted["pinned"], server.pins()) == (True, ["eno1"], {})
 
@@ -219,11 +220,11 @@ def test_the_packaged_shim_counts_with_proxmox_boot_tool(server, shim, failed):
 @pytest.mark.parametrize("package", ["shim-signed", "grub-efi-amd64-signed"])
 def test_an_upgrade_brings_no_boot_loader_that_refuses_the_kernel(server, package):
     server.secure_boot({"debian": DEBIAN}, kernel="6.12.57+deb13-amd64")
-    result = server.upgrade(plan=f"Inst {package} [1.47] (1.47+pmx1 Proxmox [amd64])\n")
+    result = server.upgrade(plan=inst(package, "1.47", "1.47+pmx1"))
     assert f"would install Proxmox's {package}" in result["msg"]
 
 
 def test_an_upgrade_never_removes_the_support_for_secure_boot(server):
     server.secure_boot({"proxmox": PROXMOX})
-    result = server.upgrade(plan="Remv proxmox-secure-boot-support [1.0.4]\n")
+    result = server.upgrade(plan=remv("proxmox-secure-boot-support", "1.0.4"))
     assert "would remove proxmox-secure-boot-support" in result["msg"]

@@ -16,6 +16,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.modules import node_upgrade as module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node.fake_apt import inst, remv
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_packages import APT, DPKG, UPDATE
 
 PLAN = """Reading package lists...
@@ -111,14 +112,14 @@ def test_power_cut_while_dpkg_configures(machine, monkeypatch):
 def test_release_of_ceph_is_not_changed(machine, monkeypatch):
     for path in ("/usr/bin/ceph-mon", "/etc/pve/ceph.conf"):
         write(machine, path, "")
-    plan = Call(SIMULATE, stdout="Inst ceph-base [18.2.7-pve1] (19.2.3-pve1 Proxmox:stable [amd64])\n")
+    plan = Call(SIMULATE, stdout=inst("ceph-base", "18.2.7-pve1", "19.2.3-pve1"))
     assert "would change Ceph from reef to squid" in run(machine, monkeypatch, Call(DPKG), Call(UPDATE), plan)["msg"]
     write(machine, "/etc/pve/priv/baremetal-proxmox-ceph-upgrade.json", '{"release": "squid", "noout": false}')
     assert "the upgrade of Ceph to squid is unfinished" in run(machine, monkeypatch)["msg"]
 
 
 def test_proxmox_ve_is_never_removed(machine: Machine, monkeypatch: Any) -> None:
-    plan = Call(SIMULATE, stdout="Remv proxmox-ve [9.2.0]\nRemv pve-manager [9.2.10]\n")
+    plan = Call(SIMULATE, stdout=remv("proxmox-ve", "9.2.0") + remv("pve-manager", "9.2.10"))
     result = run(machine, monkeypatch, Call(DPKG), Call(UPDATE), plan)
     assert result["msg"].startswith("The upgrade would remove proxmox-ve and 1 other packages. Check the repositories")
 

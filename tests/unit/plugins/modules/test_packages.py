@@ -15,6 +15,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.modules import packages as module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node import fake_apt
+from contracts.recording import recorded
 
 DPKG = "env DEBIAN_FRONTEND=noninteractive dpkg --force-confdef --force-confold --configure --pending"
 APT = (
@@ -23,10 +25,8 @@ APT = (
 )
 UPDATE = "apt-get update -o APT::Update::Error-Mode=any"
 QUERY = "dpkg-query --show --showformat ${Package}\\t${Version}\\t${db:Status-Status}\\n"
-NOTHING = "0 upgraded, 0 newly installed, 0 to remove and 3 not upgraded.\n"
-# Debian 12 and 13
+# Debian 12; the recording is from 13
 LOCKED = "dpkg: error: dpkg frontend lock was locked by another process with pid 7\n"
-LOCKED_13 = "dpkg: error: dpkg frontend lock was locked by /usr/bin/apt-get process with pid 7\n"
 
 
 @pytest.fixture
@@ -37,8 +37,14 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
     return found
 
 
+def answer(argv: str, case: str, words: str) -> Call:
+    """What APT has answered to the command with these words in a test of tests/contracts/test_apt.py."""
+    found = recorded("apt", case, words)
+    return Call(argv, rc=found.rc, stdout=found.text)
+
+
 def query(names: str, *installed: str) -> Call:
-    text = "".join(f"{name}\t1.0\tinstalled\n" for name in installed)
+    text = "".join(fake_apt.status(name, "1.0") for name in installed)
     return Call(f"{QUERY} {names}".replace("\\t", "\t").replace("\\n", "\n"), stdout=text)
 
 
@@ -53,18 +59,18 @@ def run(machine: Machine, monkeypatch: Any, *calls: Call, **arguments: Any) -> d
 
 def test_missing_packages_are_installed_after_an_upgrade(machine: Machine, monkeypatch: Any) -> None:
     record = machine.path("/var/lib/baremetal-proxmox/install")
-    answer = "postfix postfix/main_mailer_type select Local only"
+    selection = "postfix postfix/main_mailer_type select Local only"
     calls = [
         Call(DPKG, effect=lambda: record.stat()),
         query("postfix chrony", "chrony"),
         Call(UPDATE),
-        Call(f"{APT} dist-upgrade", stdout=NOTHING),
-        Call("debconf-set-selections", secret=f"{answer}\n"),
+        answer(f"{APT} dist-upgrade", "nothing_to_do", "dist-upgrade"),
+        Call("debconf-set-selections", secret=f"{selection}\n"),
         Call("apt-mark manual chrony"),
-        Call(f"{APT} install postfix", stdout="0 upgraded, 1 newly installed, 0 to remove and 0 not upgraded.\n"),
+        answer(f"{APT} install postfix", "install", "install chrony"),
         Call("systemctl reload pveproxy"),
     ]
-    options = {"upgrade": True, "record": "install", "reload": ["pveproxy"], "answers": [answer, "chrony a b c"]}
+    options = {"upgrade": True, "record": "install", "reload": ["pveproxy"], "answers": [selection, "chrony a b c"]}
     result = run(machine, monkeypatch, *calls, name=["postfix", "chrony"], **options)
     assert (result["changed"], result["installed"], result["upgraded"]) == (True, ["postfix"], False)
     assert not record.exists()
@@ -90,7 +96,7 @@ def test_an_installation_in_the_background_is_awaited_by_the_next_call(machine: 
     result = run(machine, monkeypatch, Call(DPKG), query("ceph"), Call(UPDATE), start, background=True, **options)
     assert result["changed"] is True
     assert record.exists()
-    calls = [Call(DPKG, rc=2, stdout=LOCKED), Call(DPKG, rc=2, stdout=LOCKED_13), Call(DPKG), query("ceph", "ceph")]
+    calls = [Call(DPKG, rc=2, stdout=LOCKED), answer(DPKG, "locked", DPKG), Call(DPKG), query("ceph", "ceph")]
     result = run(machine, monkeypatch, *calls, Call("systemctl reload pveproxy"), **options)
     assert (result["changed"], result["installed"]) == (True, [])
     assert not record.exists()
@@ -104,8 +110,8 @@ def test_another_installation_that_does_not_end(machine: Machine, monkeypatch: A
 
 
 def test_missing_dependencies_are_installed(machine: Machine, monkeypatch: Any) -> None:
-    broken = Call(DPKG, rc=1, stdout="dpkg: dependency problems prevent configuration of jq:\n")
-    fix = Call(f"{APT} install --fix-broken --no-remove", stdout="1 newly installed\n")
+    broken = answer(DPKG, "missing_dependency", DPKG)
+    fix = answer(f"{APT} install --fix-broken --no-remove", "missing_dependency", "--fix-broken")
     assert run(machine, monkeypatch, broken, fix)["changed"] is True
 
 
@@ -113,20 +119,12 @@ def test_missing_dependencies_are_installed(machine: Machine, monkeypatch: Any) 
     ("calls", "message"),
     [
         (
-            [
-                Call(
-                    UPDATE,
-                    rc=100,
-                    stdout="Hit:1 http://a x\nE: Failed to fetch http://b  404\nE: Some index files failed\n",
-                ),
-            ],
-            "apt cannot download all package lists: Failed to fetch http://b  404. Check the network",
+            [answer(UPDATE, "unreachable_mirror", UPDATE)],
+            "apt cannot download all package lists: Failed to fetch http://127.0.0.1:9/debian/dists/trixie/InRelease"
+            "  Could not connect to 127.0.0.1:9 (127.0.0.1). - connect (111: Connection refused). Check the network",
         ),
         (
-            [
-                Call(UPDATE),
-                Call(f"{APT} install tre", rc=100, stdout="Reading\nE: Unable to locate package tre\n"),
-            ],
+            [Call(UPDATE), answer(f"{APT} install tre", "unknown_package", "install tre")],
             "apt cannot install tre: Unable to locate package tre",
         ),
     ],

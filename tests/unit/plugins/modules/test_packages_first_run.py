@@ -6,17 +6,15 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node.fake_apt import NONE, inst, policy
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_packages
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_packages import APT, DPKG, UPDATE, query, run
+from contracts.recording import recorded
 
 machine = test_packages.machine
-NONE = "(none)"
 CEPH = {"name": ["ceph", "ceph-fuse"], "ceph": True, "record": "ceph"}
 DHCP = "allow-hotplug eno1\niface eno1 inet dhcp\n"
-UNAUTHORIZED = (
-    "E: Failed to fetch https://enterprise.proxmox.com/debian/pve/dists/trixie/InRelease  401  Unauthorized\n"
-    "E: The repository 'https://enterprise.proxmox.com/debian/pve trixie InRelease' is not signed.\n"
-)
+UNAUTHORIZED = recorded("apt", "no_subscription").text
 
 
 def write(machine, path, text):
@@ -26,7 +24,7 @@ def write(machine, path, text):
 
 def policies(ceph, library):
     return [
-        Call(f"apt-cache policy {name}", stdout=f"{name}:\n  Installed: {installed}\n  Candidate: {candidate}\n")
+        Call(f"apt-cache policy {name}", stdout=policy(name, installed, candidate))
         for name, (installed, candidate) in (("ceph-base", ceph), ("libpve-storage-perl", library))
     ]
 
@@ -81,7 +79,9 @@ def test_only_enterprise_lists_may_be_missing(machine, monkeypatch, subscribed, 
 def test_dhclient_is_installed_before_ifupdown2(machine, monkeypatch, main, swaps):
     write(machine, "/etc/network/interfaces", main)
     write(machine, "/etc/network/interfaces.d/eno1", f"source ../interfaces\n{DHCP}")
-    plan = Call("apt-get --simulate install proxmox-ve", stdout="Reading\n" + "Inst ifupdown2 (3.3.0-1)\n" * swaps)
+    plan = Call(
+        "apt-get --simulate install proxmox-ve", stdout="Reading\n" + inst("ifupdown2", None, "3.3.0-1") * swaps
+    )
     client = [Call(f"{APT} install isc-dhcp-client")] * swaps
     calls = [Call(DPKG), query("proxmox-ve"), Call(UPDATE), plan, *client, Call(f"{APT} install proxmox-ve")]
     assert run(machine, monkeypatch, *calls, name=["proxmox-ve"])["changed"] is True

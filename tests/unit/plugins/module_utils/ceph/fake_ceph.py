@@ -2,14 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A Ceph that answers only what a test announced."""
+"""A Ceph that answers only what a test announced, within what tests/contracts/ceph.yml says of the real one."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import Ceph
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import Ceph, CephError
+from contracts.ceph_table import require_listed
 
 
 class Then:
@@ -45,7 +46,11 @@ class FakeCeph(Ceph):
         for key in (call, f"{prefix} *"):
             if key in self.answers:
                 answer = self.answers[key]
-                answer = answer(given) if callable(answer) else answer
+                try:
+                    answer = answer(given) if callable(answer) else answer
+                except CephError as error:
+                    answer = error
+                require_listed(prefix, given, answer)
                 if isinstance(answer, Exception):
                     raise answer
                 return answer

@@ -18,6 +18,7 @@ from typing import Any
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.run import OsdRun
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_osd
 
@@ -98,7 +99,10 @@ class NodeTools(Tools):
             blocks = [f"Id={unit}\nLoadState=loaded\nActiveState={self.world.unit(unit)}\n" for unit in argv[4:]]
             return commands.Output(argv, 0, "\n".join(blocks))
         if argv[0] in ("pvs", "lvs"):
-            return commands.Output(argv, 0, json.dumps({"report": [{argv[0][:2]: self.world.lvm[argv[0]]}]}))
+            rows = self.world.lvm[argv[0]]
+            if argv[0] == "lvs" and "--readonly" in argv:
+                rows = [{**row, "lv_device_open": "-1"} for row in rows]
+            return commands.Output(argv, 0, json.dumps({"report": [{argv[0][:2]: rows}]}))
         if argv[:2] == ["ip", "-json"]:
             return commands.Output(argv, 0, json.dumps([{"addr_info": [{"local": "10.99.0.11"}]}]))
         if argv[0] in ("ceph-volume", "vgchange", "lvremove", "systemctl", "umount"):
@@ -154,8 +158,8 @@ class OsdWorld:
 
     def osd(self, number: int, *, host: str = "pve1", up: bool = True, new: bool = False, **more: Any) -> str:
         """An OSD in the map; its UUID."""
-        row = {"uuid": str(uuid.uuid4()), "up": up, "in": up or not new, "new": new, "host": host, "class": "ssd"}
-        self.osds[number] = row | {"placed": not new} | more
+        row = {"uuid": str(uuid.uuid4()), "up": up, "in": True, "new": new, "host": host}
+        self.osds[number] = row | {"placed": not new, "class": None if new else "ssd"} | more
         if up:
             self.units[number] = "active"
         return str(self.osds[number]["uuid"])
@@ -300,7 +304,7 @@ class OsdWorld:
             file.write(f"Running command: /usr/bin/ceph -i - osd new {osd}\n")
         self.step()
         number = next(one for one in range(100) if one not in self.osds)
-        self.osd(number, up=False, new=True, uuid=osd, **{"class": None, "in": False})
+        self.osd(number, up=False, new=True, uuid=osd)
         self.step()
         if self.fail_once:
             self.failed, self.fail_once = self.fail_once, ""
@@ -376,9 +380,24 @@ class OsdWorld:
             number = int(argv[3]) if argv[2] == "activate" else max(self.osds)
             self.units[number] = "active"
             self.osds[number].update({"up": True})
+        elif argv[0] == "lvremove":
+            (row,) = self._closed(argv, lambda row: f"{row['vg_name']}/{row['lv_name']}" == argv[-1])
+            self.lvm["lvs"].remove(row)
+            for physical in self.lvm["pvs"]:
+                if physical["vg_name"] == row["vg_name"]:
+                    physical["vg_free"] = str(int(physical["vg_free"]) + int(row.get("lv_size", 0)))
+                    self._write_group(physical)
         elif argv[0] == "vgchange":
+            self._closed(argv, lambda row: row["vg_name"] == argv[-1])
             for holder in (self.tree.root / "sys").rglob("holders/*"):
                 holder.unlink()
+
+    def _closed(self, argv: list[str], meant: Any) -> list[dict[str, str]]:
+        """The volumes that a command of LVM is about. It fails if one is open."""
+        rows = [row for row in self.lvm["lvs"] if meant(row)]
+        if any(row["lv_device_open"] == "1" for row in rows):
+            raise CliError(argv, 5, "", "Logical volume in use.")
+        return rows
 
     # -- Ceph
 
@@ -390,7 +409,7 @@ class OsdWorld:
                 {"id": number, "hostname": row["host"]} for number, row in self.osds.items() if not row["new"]
             ],
             "osd purge-new *": self._purge_new,
-            "osd purge-actual *": lambda given: self.osds.pop(given["id"]) and None,
+            "osd purge-actual *": self._purge,
             "osd safe-to-destroy *": self._safe,
             "osd crush rule dump": lambda _given: [
                 {
@@ -466,6 +485,11 @@ class OsdWorld:
         self.osds.pop(given["id"], None)
         self.step()
 
+    def _purge(self, given: Any) -> None:
+        if self.osds.get(given["id"], {}).get("up"):
+            raise CephError("osd purge-actual", errno.EBUSY, f"osd.{given['id']} is not `down`.")
+        self.osds.pop(given["id"], None)
+
     def _safe(self, given: Any) -> Any:
         """With format=json, the only error is about unknown placement groups. The verdict is in the answer."""
         if unknown := sum(one["count"] for one in self.states if one["state_name"] == "unknown"):
@@ -473,12 +497,24 @@ class OsdWorld:
             raise CephError("osd safe-to-destroy", errno.EAGAIN, sentence)
         answer: dict[str, list[int]] = {"safe_to_destroy": [], "active": [], "missing_stats": [], "stored_pgs": []}
         for number in map(int, given["ids"]):
-            answer[self.unsafe.get(number, "safe_to_destroy")].append(number)
+            answer[self.unsafe.get(number) or self._verdict(number)].append(number)
         return answer
+
+    def _verdict(self, number: int) -> str:
+        """An OSD that is out is empty at once, unless C(unsafe) has it."""
+        row = self.osds.get(number)
+        if row and row["up"] and row["in"] and self.pools:
+            return "active"
+        if row and not row["up"] and any("active+clean" not in one["state_name"] for one in self.states):
+            return "missing_stats"
+        return "safe_to_destroy"
 
     def _class(self, given: Any, value: str | None) -> None:
         for name in given["ids"]:
-            self.osds[int(name[4:])]["class"] = value
+            row = self.osds[int(name[4:])]
+            if value and row["class"] not in (None, value):
+                raise CephError("osd crush set-device-class", errno.EBUSY, f"{name} has already bound to a class")
+            row["class"] = value
 
     def _move(self, given: Any) -> None:
         place = dict(word.split("=") for word in given["args"])

@@ -11,6 +11,7 @@ import itertools
 import json
 import re
 import socket
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -98,13 +99,17 @@ class Cluster(commands.Cli):
             self.reload()
         elif line == "corosync-cfgtool -s":
             for number, network in self.networks().items():
-                text += f"LINK ID {number} udp\n"
-                for peer in {1, 2, 3} - {own}:
+                text += f"LINK ID {number} udp\n\taddr\t= 10.0.{network}.{own}\n\tstatus:\n"
+                for peer in NODES.values():
                     down = network in self.broken and {own, peer} == {2, 3}
-                    text += f"\t\tnodeid: {peer}:\t{'dis' * down}connected\n"
-        elif self.invalid:
+                    text += f"\t\tnodeid: {peer}:\t{'localhost' if peer == own else 'dis' * down + 'connected'}\n"
+        elif self.invalid or not same_links(parse_conf(Path(given["file"]).read_text())):
             raise errors.CliError(argv, 8, "", "parse error in config")
         return commands.Output(argv, 0, text)
+
+
+def same_links(conf):
+    return all(node.links.keys() == conf.links for node in conf.nodes.values())
 
 
 @pytest.fixture

@@ -20,6 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.interfaces 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import node_network
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
+from contracts.recording import recorded
 
 FILE = "auto lo\niface lo inet loopback\n\niface ens18 inet manual\n\nsource /etc/network/interfaces.d/*\n"
 LINKS = [
@@ -208,10 +209,15 @@ def test_what_is_so_already_is_left_alone(world: World) -> None:
     assert [argv[0] for argv in world.cli.calls] == ["ip"]
 
 
+def ifup(case: str) -> tuple[int, str]:
+    answer = recorded("ifupdown2", case)
+    return answer.rc, answer.stderr
+
+
 def test_ifupdown2_refuses(world: World) -> None:
-    world.cli.answers["ifup"] = (1, "error: /tmp/x: line3: iface vmbr0: unsupported keyword\n")
+    world.cli.answers["ifup"] = ifup("syntax_error")
     assert world.findings([BRIDGE]) == [
-        "pve1: config: ifupdown2: error: /tmp/x: line3: iface vmbr0: unsupported keyword"
+        "pve1: config: ifupdown2: error: /run/contract-file: line6: iface vmbr0: invalid syntax 'mtu'"
     ]
 
 
@@ -223,7 +229,7 @@ def test_another_run_of_ifupdown2_is_waited_for(world: World, monkeypatch: pytes
         output = plain(command, **given)
         if output.argv[0] == "ifup" and busy:
             busy.pop()
-            return commands.Output(output.argv, 89, "", "error: Another instance of this program is already running.\n")
+            return commands.Output(output.argv, *ifup("busy"))
         return output
 
     monkeypatch.setattr(world.cli, "run", run)
@@ -233,14 +239,13 @@ def test_another_run_of_ifupdown2_is_waited_for(world: World, monkeypatch: pytes
 
 def test_ifupdown2_that_never_ends_is_named(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(node, "PATIENCE", 0)
-    world.cli.answers["ifup"] = (89, "error: Another instance of this program is already running.\n")
+    world.cli.answers["ifup"] = ifup("busy")
     with pytest.raises(errors.Timeout, match="waited 0 s for another run of ifupdown2 to finish"):
         world.change([BRIDGE])
 
 
 def test_ifupdown2_does_not_know_what_proxmox_writes(world: World) -> None:
-    warning = 'warning: vmbr0: bridge-ports: invalid value "none": valid attribute values: [...]\n'
-    world.cli.answers["ifup"] = (1, warning)
+    world.cli.answers["ifup"] = ifup("bridge_without_ports")
     assert world.change([{"name": "vmbr0", "bridge_ports": []}], check_mode=True)["changed"]
 
 

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network import guard
+from contracts.recording import recorded
 
 OLD_TEXT, NEW_TEXT = "auto lo\n# old\n", "auto lo\n# new\n"
 
@@ -129,16 +130,15 @@ def test_apply_happens_once(world: World) -> None:
     assert world.calls == []
 
 
+NO_PORT, FAILED = recorded("ifupdown2", "missing_port"), recorded("ifupdown2", "failed_command")
+
+
 @pytest.mark.parametrize(
     ("output", "rc", "reason"),
     [
-        ("error: vmbr0: cannot add eno1\n", 1, "ifreload failed with exit code 1: error: vmbr0: cannot add eno1"),
-        ("error: vmbr0: cannot add eno1\n", 0, "ifreload failed: error: vmbr0: cannot add eno1"),
-        (
-            "warning: vmbr0: post-up cmd 'x' failed: returned 1\n",
-            0,
-            "ifreload failed: warning: vmbr0: post-up cmd 'x' failed",
-        ),
+        (NO_PORT.stderr, NO_PORT.rc, "ifreload failed with exit code 1: error: vmbr0: bridge port eno1"),
+        (NO_PORT.stderr, 0, "ifreload failed: error: vmbr0: bridge port eno1"),
+        (FAILED.stderr, FAILED.rc, "ifreload failed: warning: vmbr0: post-up cmd 'false' failed"),
         ("", 3, "ifreload failed with exit code 3: no output"),
     ],
 )

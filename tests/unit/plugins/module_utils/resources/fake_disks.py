@@ -17,6 +17,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.file_s
 
 A, B, C, D = (f"/dev/disk/by-id/ata-{letter}" for letter in "ABCD")
 KERNEL = {A: "/dev/sdb", B: "/dev/sdc", C: "/dev/nvme0n1", D: "/dev/sdd"}
+# These and the answers of ZFS below are compared with the real ones by tests/contracts/test_zfs.py
+FOREIGN = "status: The pool was last accessed by another system.\n"
+IN_USE = "cannot import 'tank': pool was previously in use from another system."
 
 
 def disk(link: str, *contents: dict[str, Any], empty: bool | None = None) -> Disk:
@@ -42,18 +45,20 @@ def in_pool(link: str, pool: str = "tank") -> Disk:
 
 
 class FakeCli:
-    """Takes every command, and has C(answers) by its first words."""
+    """Takes every command, and has C(answers) by its first words. The longest match counts, and an exception is raised."""
 
     def __init__(self) -> None:
         self.asked: list[str] = []
-        self.answers: dict[str, str] = {}
+        self.answers: dict[str, str | Exception] = {}
 
     def run(self, command: Command, *, timeout: float = 60, **given: Any) -> Output:
         argv = command.argv(given)
         self.asked.append(" ".join(argv))
-        return Output(
-            argv, 0, next((text for start, text in self.answers.items() if self.asked[-1].startswith(start)), "")
-        )
+        starts = [start for start in self.answers if self.asked[-1].startswith(start)]
+        answer = self.answers[max(starts, key=len)] if starts else ""
+        if isinstance(answer, Exception):
+            raise answer
+        return Output(argv, 0, answer)
 
 
 class FakeDisks:
@@ -120,6 +125,23 @@ def vdev(
     """A line of C(zpool status -P)."""
     found = {"name": name, "state": state, "read": errors, "write": 0, "cksum": 0, "msg": msg}
     return {**found, "children": list(children)} if children else found
+
+
+def gone(guid: str, device: str) -> dict[str, Any]:
+    """The line of a disk that ZFS cannot find."""
+    return vdev(guid, state="UNAVAIL", msg=f"was {device}-part1")
+
+
+def listing(guid: str = "77", state: str = "ONLINE", status: str = "", name: str = "tank") -> str:
+    """A pool in the answer of C(zpool import)."""
+    return (
+        f"  pool: {name}\n    id: {guid}\n state: {state}\n{status}action: Import it.\nconfig:\n\n\t{name} {state}\n\n"
+    )
+
+
+def datasets(name: str, mountpoint: str) -> str:
+    """The answer of C(zfs list) for a pool without further datasets."""
+    return f"{name}\t{mountpoint}\n"
 
 
 def tree(pool: str, *vdevs: dict[str, Any], state: str = "ONLINE", **classes: list[dict[str, Any]]) -> dict[str, Any]:

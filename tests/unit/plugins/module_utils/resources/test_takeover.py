@@ -10,8 +10,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import disks as module
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.takeover import LOOK
 
-from .fake_disks import A, B, FakeApi, Shelf, one, wanted
-from .test_zpool_import import FOREIGN, SCAN, listing
+from .fake_disks import FOREIGN, A, B, FakeApi, Shelf, datasets, listing, one, wanted
+from .test_zpool_import import SCAN
 
 UNIT = "mnt-datastore-store1.mount"
 PLACE = "/mnt/datastore/store1"
@@ -34,7 +34,7 @@ def disks(tmp_path):
 def pool(tmp_path):
     found = Shelf("AB", root=tmp_path)
     found.cli.answers = {SCAN: listing(status=FOREIGN), "unshare": "/mnt/.chunks\n"}
-    found.cli.answers["zfs list"] = f"{INSPECT}\t/mnt/datastore/tank\n"
+    found.cli.answers["zfs list"] = datasets(INSPECT, "/mnt/datastore/tank")
     return found
 
 
@@ -114,7 +114,7 @@ def test_pool_is_seen_read_only_and_then_imported(pool):
 
 @pytest.mark.parametrize(
     ("answers", "message"),
-    [({"unshare": ""}, "without a datastore"), ({"zfs list": f"{INSPECT}\t/mnt/datastore/tank2\n"}, "outside of")],
+    [({"unshare": ""}, "without a datastore"), ({"zfs list": datasets(INSPECT, "/mnt/datastore/tank2")}, "outside of")],
 )
 def test_other_pool_is_exported_and_refused(pool, answers, message):
     pool.cli.answers |= answers

@@ -14,10 +14,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.zfs import health
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.disks import create, plan
 
-from .fake_disks import A, B, C, D, FakeApi, FakeDisks, disk, in_pool, mounted, one, tree, vdev, wanted
+from .fake_disks import A, B, C, D, FakeApi, FakeDisks, disk, gone, in_pool, mounted, one, tree, vdev, wanted
 
 PART = "-part1"
-GONE = vdev("5141213111023", state="UNAVAIL", msg=f"was {A}{PART}")
+GONE = gone("5141213111023", A)
 HEALTHY_B = vdev(f"{B}{PART}")
 
 

@@ -11,15 +11,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import disks as module
 
-from .fake_disks import A, B, FakeApi, Shelf, layout, tree
+from .fake_disks import FOREIGN, IN_USE, A, B, FakeApi, Shelf, layout, listing, tree
 
 SCAN = "zpool import -d /dev/disk/by-id"
-FOREIGN = "status: The pool was last accessed by another system.\n"
 ALLOW, FORCE = {"allow_import": ["tank"]}, {"force_import": ["tank"]}
-
-
-def listing(guid="77", state="ONLINE", status=""):
-    return f"  pool: tank\n    id: {guid}\n state: {state}\n{status}action: Import it.\nconfig:\n\n\ttank {state}\n\n"
 
 
 class Node(FakeApi):
@@ -79,15 +74,8 @@ def test_pool_of_another_host_needs_force(node):
     assert node.disks.cli.asked[-1] == f"{SCAN} -f 77"
 
 
-def test_refusal_by_zpool_gets_the_same_hint(node, monkeypatch):
-    run = node.disks.cli.run
-
-    def refuse(command, **given):
-        if given.get("arguments"):
-            raise CliError(["zpool"], 1, "", "cannot import 'tank': pool was previously in use from another system.")
-        return run(command, **given)
-
-    monkeypatch.setattr(node.disks.cli, "run", refuse)
+def test_refusal_by_zpool_gets_the_same_hint(node):
+    node.disks.cli.answers[f"{SCAN} 77"] = CliError(["zpool"], 1, "", IN_USE)
     with pytest.raises(CliError, match=r"config\[tank\].devices: another host .* pve_storage_force_import"):
         node.run(**ALLOW)
     assert node.calls == []
