@@ -181,15 +181,16 @@ class Site:
     def kill_after(self, seconds: float, *arguments: str, playbook: str = "site.yml") -> str | None:
         """Start a playbook and kill it, workers and all, after so many seconds.
 
-        The task at which it was; None if it was done before that.
+        The task at which it was; None if it had succeeded before that.
         """
         process = self.start(*arguments, playbook=playbook)
         try:
-            process.communicate(timeout=seconds)
+            output, _none = process.communicate(timeout=seconds)
         except subprocess.TimeoutExpired:
             kill(process.pid)
             output, _none = process.communicate()
             return (["the beginning", *TASK.findall(output)])[-1]
+        assert process.returncode == 0, output
         return None
 
     def run(self, node: str, command: Sequence[str]) -> str:
