@@ -9,9 +9,10 @@ import uuid
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import health, verdicts
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd import removal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd import leftovers, removal
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd_map import OsdMap
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.osd_world import OsdWorld
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_ceph_upgrade
@@ -38,13 +39,16 @@ class Fake:
             self.world.osd(number, host=HOSTS[number % 3])
         self.world.pools = [{"pool_name": "vms", "crush_rule": 0, "size": 3}]
         self.ceph = FakeCeph(self.world.answers())
+        self.machine = self.world.tree.machine
 
     def eventually(self, unmet):
         assert not unmet()
 
     @contextlib.contextmanager
     def new_osd(self):
-        yield self.world.osd(6, up=False, new=True)
+        name = self.world.osd(6, up=False, new=True)
+        self.world.requested(name, "10.99.0.11")
+        yield name
 
     @contextlib.contextmanager
     def stopped(self, osd):
@@ -54,8 +58,9 @@ class Fake:
 
 
 class Real:
-    def __init__(self, rack, ceph):
+    def __init__(self, rack, ceph, root):
         self.rack, self.ceph = rack, ceph
+        self.machine = Machine(root, Node(rack))
 
     def eventually(self, unmet):
         health.CephWait(self.ceph, Deadline(180)).until("Ceph", unmet)
@@ -96,7 +101,9 @@ def real(rack):
 
 @pytest.fixture
 def cluster(side, request, tmp_path):
-    return Fake(tmp_path) if side == "fake" else Real(request.getfixturevalue("rack"), request.getfixturevalue("real"))
+    if side == "fake":
+        return Fake(tmp_path)
+    return Real(request.getfixturevalue("rack"), request.getfixturevalue("real"), tmp_path)
 
 
 def refusal(ceph, prefix, /, **arguments):
@@ -135,6 +142,13 @@ def test_new_osd_is_purged_twice(cluster, prefix):
         for _attempt in range(2):
             assert cluster.ceph.command(prefix, id=osd.number, yes_i_really_mean_it=True) is None
             assert OsdMap.read(cluster.ceph).by_uuid(name) is None
+
+
+def test_audit_log_names_the_node_of_a_new_osd(cluster):
+    with cluster.new_osd() as name:
+        cluster.eventually(lambda: None if leftovers._audited(cluster.machine, cluster.ceph, {name}) else "no entry")
+        cluster.machine.addresses = lambda: ["192.0.2.1"]
+        assert leftovers._audited(cluster.machine, cluster.ceph, {name}) == set()
 
 
 def test_device_class_is_not_overwritten(cluster):

@@ -255,11 +255,8 @@ def test_a_number_without_a_disk_is_purged_if_it_is_ours(world: OsdWorld) -> Non
     for number, host in ((0, "pve1"), (1, "pve2"), (2, "pve3")):
         world.osd(number, host=host, up=False, new=True)
     world.disk("sda")
-    text = 'from=\'client.? {}:0/1\' entity=\'client.bootstrap-osd\' cmd=[{{"prefix": "osd new", "uuid": "{}"}}]: done'
-    world.audit = [
-        {"message": text.format("10.99.0.11", world.osds[0]["uuid"])},
-        {"message": text.format("10.99.0.110", world.osds[1]["uuid"])},
-    ]
+    world.requested(world.osds[0]["uuid"], "10.99.0.11")
+    world.requested(world.osds[1]["uuid"], "10.99.0.110")
     result = world.run({"device": A})
     assert result["changes"] == [{"action": "purge", "osd": 0}, {"action": "create", "device": A}]
     assert world.writes == ["osd purge-new id=0 yes_i_really_mean_it=True", f"{POST} dev={A}"]

@@ -164,6 +164,13 @@ class OsdWorld:
             self.units[number] = "active"
         return str(self.osds[number]["uuid"])
 
+    def requested(self, osd: str, address: str) -> None:
+        """The audit log's entry for a new OSD."""
+        command = json.dumps([{"prefix": "osd new", "uuid": osd}])
+        self.audit.append(
+            {"message": f"from='client.? {address}:0/1' entity='client.bootstrap-osd' cmd={command}: done"}
+        )
+
     def shared(self, name: str, group: str, numbers: list[int], *, size: int, free: int) -> str:
         """A disk with a volume of C(size) GiB for the DB of each of these OSDs, and C(free) GiB. Its stable name."""
         device = self.disk(name)
