@@ -38,6 +38,8 @@ OTHERWISE = {
 }
 """Calls that are made, but whose answer is another one."""
 BACKUP = 228
+MANAGED = 20
+"""Before this call, the guests were no HA resources yet."""
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ2x admin@example.org"
 
 Answers = dict[int, tuple[int, str, dict[str, Any], str | None]]
@@ -67,7 +69,12 @@ def answers(cluster_for_guests: rig.Rig) -> Answers:
     """Every call is made once, in the order of the record, and waited for."""
     root = cluster_for_guests.root_ticket()
     found = {}
+    resources = cluster_for_guests.pve / "ha/resources.cfg"
+    managed = resources.read_text()
+    resources.write_text("")
     for call in CALLS:
+        if call.number == MANAGED:
+            resources.write_text(managed)
         if call.number not in NOT_MADE:
             found[call.number] = _made(cluster_for_guests, call, root)
         if call.number == BACKUP:

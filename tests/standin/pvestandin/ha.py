@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
+import hashlib
 import json
 import re
 import signal
@@ -21,6 +23,7 @@ RESOURCES, GROUPS, RULES, STATUS = (
     f"ha/{name}" for name in ("resources.cfg", "groups.cfg", "rules.cfg", "manager_status")
 )
 TYPES = {"qemu": "vm", "lxc": "ct"}
+_IDLE_ROUNDS = 60
 # /etc/pve cannot be read at every moment, and .members may grow between two reads
 _UNREADABLE = (ApiError, OSError, json.JSONDecodeError)
 
@@ -122,12 +125,34 @@ def sid(text: str) -> tuple[str, str, str]:
 
 
 def _write_lrm(node: str, mode: str) -> None:
-    status = {"state": "wait_for_agent_lock", "mode": mode, "results": {}, "timestamp": int(time.time())}
-    # the manager asks the cluster's file system for it
-    status["standin-release"] = paths.release()[0]
-    with contextlib.suppress(Failure, OSError):
+    with contextlib.suppress(*_UNREADABLE):
         if pvefiles.quorate():
-            pvefiles.write(_lrm_file(node), json.dumps(status))
+            # the manager asks the cluster's file system for the release
+            status = {**_lrm_work(node, mode), "mode": mode, "standin-release": paths.release()[0]}
+            pvefiles.write(_lrm_file(node), json.dumps({**status, "timestamp": int(time.time())}))
+
+
+def _lrm_work(node: str, mode: str) -> dict[str, Any]:
+    """An LRM takes its lock, and with it the watchdog, for the first active service. It keeps it long after the last one."""
+    services = json.loads(pvefiles.read(STATUS).strip() or "{}").get("service_status", {})
+    own, before = {name: one for name, one in services.items() if one["node"] == node}, lrm_status(node)
+    idle = 0 if own or has_active(services, node) else before.get("standin-idle", 0) + 1
+    kept = mode == "active" and before.get("state") == "active" and idle <= _IDLE_ROUNDS
+    locked = mode in ("active", "maintenance") and (kept or has_active(services, node))
+    done = {name: one for name, one in own.items() if locked and (one.get("running") or one["state"] == "stopped")}
+    results = {_uid(name, one): {"exit_code": 0, "sid": name, "state": one["state"]} for name, one in done.items()}
+    return {"state": mode if locked else "wait_for_agent_lock", "results": results, "standin-idle": idle}
+
+
+def has_active(services: dict[str, Any], node: str) -> bool:
+    """count_active_services of PVE/HA/Tools.pm."""
+    idle = ("stopped", "freeze", "error", "request_start")
+    return any(node in (one["node"], one.get("target")) and one["state"] not in idle for one in services.values())
+
+
+def _uid(service: str, entry: dict[str, Any]) -> str:
+    made = hashlib.sha256(f"{service} {entry['node']} {entry['state']}".encode()).digest()
+    return base64.b64encode(made).decode()[:22]
 
 
 def turn(node: str) -> None:
@@ -137,7 +162,7 @@ def turn(node: str) -> None:
     def report(own: str) -> None:
         _write_lrm(own, maintenance.mode(own))
 
-    for work in (maintenance.take_requests, report, migration.carry_out, maintenance.carry_out, _migrate_groups):
+    for work in (maintenance.take_requests, report, maintenance.carry_out, migration.carry_out, _migrate_groups):
         with contextlib.suppress(*_UNREADABLE):
             work(node)
 
@@ -152,7 +177,7 @@ def lrm(ready: Callable[[], None]) -> None:
 
     def orders() -> Any:
         with contextlib.suppress(*_UNREADABLE):
-            return maintenance.requests(), maintenance.mode(paths.node_name()), maintenance.notes()["arrived"]
+            return [pvefiles.read(name) for name in (migration.HA_COMMANDS, maintenance.NOTES, RESOURCES)]
         return None
 
     signal.signal(signal.SIGTERM, end)
@@ -202,6 +227,10 @@ def age(timestamp: int) -> str:
     return "old timestamp - dead?" if seconds > 30 else "detected time drift!" if seconds < -2 else "active"
 
 
+def manager_runs() -> bool:
+    return daemon.running(paths.at("/run/pve-ha-crm.pid")) is not None
+
+
 def manager_status() -> dict[str, Any]:
     """What the manager has written. It writes when there is something to manage; here, when it is asked for."""
     from . import maintenance  # which needs this module
@@ -209,15 +238,17 @@ def manager_status() -> dict[str, Any]:
     text = pvefiles.read(STATUS)
     status: dict[str, Any] = json.loads(text) if text.strip() else {}
     notes = maintenance.notes()
-    runs = daemon.running(paths.at("/run/pve-ha-crm.pid")) is not None
-    if runs and pvefiles.quorate() and (read(RESOURCES).ids or notes["disarm"] or "disarm" in status):
+    has_work = read(RESOURCES).ids or notes["disarm"] or "disarm" in status or status.get("service_status")
+    if has_work and manager_runs() and pvefiles.quorate():
         was = status.get("disarm", {}).get("state")
         nodes = pvefiles.members().get("nodelist") or {paths.node_name(): {"online": 1}}
         online = sorted(name for name, entry in nodes.items() if entry.get("online"))
+        requests = {name: {} for name in status.get("node_request", ())}
+        requests |= {name: {"maintenance": 1} for name in notes["nodes"]}
         status = {
             "master_node": status.get("master_node") or online[0],
             "node_status": {name: _node_state(name, name in online) for name in sorted(nodes)},
-            **({"node_request": {name: {"maintenance": 1} for name in notes["nodes"]}} if notes["nodes"] else {}),
+            **({"node_request": requests} if requests else {}),
             "service_status": _services(notes, online),
             "timestamp": int(time.time()),
         }
@@ -237,19 +268,26 @@ def _node_state(node: str, online: bool) -> str:
 
 
 def _services(notes: dict[str, Any], online: list[str]) -> dict[str, Any]:
+    from . import ha_power  # which needs this module
+
     known, moved = pvefiles.guests(), notes["services"]
     found = {}
     for name, section in read(RESOURCES).ids.items():
-        if name.partition(":")[2] in known and section.get("state") != "ignored":
-            node = known[name.partition(":")[2]]["node"]
-            frozen = lrm_status(node).get("mode") == "restart" or notes["disarm"] == "freeze"
-            found[name] = {"node": node, "state": "freeze" if frozen else section.get("state", "started")}
-            found[name] |= {"maintenance_node": moved[name]} if name in moved else {}
-            move = notes["moving"].get(name)
-            if move and move["node"] in online:
-                found[name] |= move
-            elif found[name]["state"] == "started":
-                found[name]["running"] = 1
+        step = ha_power.step(notes, name, section)
+        if name.partition(":")[2] not in known or section.get("state") == "ignored" or step == ha_power.QUEUED:
+            continue
+        node, move = known[name.partition(":")[2]]["node"], notes["moving"].get(name)
+        if move and move["node"] in online:
+            entry = dict(move)
+        elif lrm_status(node).get("mode") == "restart" or notes["disarm"] == "freeze":
+            entry = {"node": node, "state": "freeze"}
+        else:
+            entry = {"node": node, **ha_power.SHOWN[step]}
+        found[name] = {
+            "uid": _uid(name, entry),
+            **entry,
+            **({"maintenance_node": moved[name]} if name in moved else {}),
+        }
     return found
 
 

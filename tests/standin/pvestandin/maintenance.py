@@ -3,8 +3,8 @@
 The manager notes from where it has moved a guest, and moves it back after the maintenance. Here, each node does this for its own
 guests, and the notes are in a file of their own.
 
-A configuration reaches its new node before the manager knows. For two rounds of that node, the service stays in C(migrate) or
-C(relocate), and a container is off. For one more round, it is C(started) without C(running).
+A service is in C(migrate) or C(relocate) for a round before its configuration moves, and for two rounds of its new node after
+that, while a container is off. For one more round, it is C(started) without C(running).
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import uuid
 from collections.abc import Iterator
 from typing import Any
 
-from . import guests, ha, ha_placement, migration, paths, pvefiles
+from . import guests, ha, ha_placement, ha_power, migration, paths, pvefiles
 from .errors import Failure
 
 NOTES = "ha/standin-maintenance"
@@ -38,10 +38,10 @@ def queue(line: str) -> None:
 def notes() -> dict[str, Any]:
     """The nodes, where the guests come from that have left them, migrations, and the resource mode while disarmed.
 
-    C(arrived): the rounds that a service has been on its new node.
+    C(arrived): the rounds that a service has been on its new node. C(steps): see ha_power.py.
     """
     found = json.loads(pvefiles.read(NOTES).strip() or "{}")
-    return {"nodes": [], "services": {}, "moving": {}, "arrived": {}, "disarm": None, **found}
+    return {"nodes": [], "services": {}, "moving": {}, "arrived": {}, "steps": {}, "disarm": None, **found}
 
 
 def mode(node: str) -> str:
@@ -67,6 +67,10 @@ def _note(kind: str, service: str, value: Any) -> None:
             found[kind] = {name: one for name, one in {**found[kind], service: value}.items() if one}
 
 
+def note_step(service: str, step: str | None) -> None:
+    _note("steps", service, step)
+
+
 def requests() -> list[str]:
     """The commands that any node may take."""
     return [line for line in pvefiles.read(migration.HA_COMMANDS).splitlines() if not line.startswith("migrate ")]
@@ -83,6 +87,8 @@ def take_requests(_node: str) -> None:
                 found["disarm"] = found["disarm"] or word
             elif verb == "arm-ha":
                 found["disarm"] = None
+            elif verb == "stop":
+                ha_power.take_stop(found, word.split()[0])
             elif verb == f"disable{_COMMAND}":
                 found["nodes"] = sorted({*found["nodes"]} - {word})
             elif not found["disarm"]:
@@ -92,36 +98,42 @@ def take_requests(_node: str) -> None:
 
 
 def carry_out(node: str) -> None:
-    """What the manager was asked for, and the guests of a node that belong elsewhere."""
+    """The LRM does what the manager has decided in the last round. Then the manager decides on the guests of this node."""
     take_requests(node)
     _receive(node)
-    status, known = ha.manager_status(), pvefiles.guests()
-    own = {
-        service: known[service.partition(":")[2]]["type"]
-        for service, section in sorted(ha.read(ha.RESOURCES).ids.items())
-        if section.get("state", "started") == "started"
-        and known.get(service.partition(":")[2], {}).get("node") == node
-        and status.get("service_status", {}).get(service, {}).get("node") == node
-        and not status.get("disarm")
-        and service not in notes()["arrived"]
-    }
-    targets = _targets(node, list(own)) if own else {}
-    for service, entry in notes()["moving"].items():
-        if entry["node"] == node == _place(service) and service not in {*targets, *notes()["arrived"]}:
-            _note("moving", service, None)
-    for service, target in targets.items():
+    _send(node)
+    status, resources, found = ha.manager_status(), ha.read(ha.RESOURCES).ids, notes()
+    if status.get("disarm") or not status:
+        return
+    for service in found["steps"]:
+        if resources.get(service, {"state": "ignored"}).get("state") == "ignored":
+            note_step(service, None)
+    started = []
+    for service, section in sorted(resources.items()):
+        if _place(service) != node or section.get("state") == "ignored" or service in found["moving"]:
+            continue
+        step = ha_power.advance(node, service, ha_power.step(found, service, section), section)
+        note_step(service, step)
+        if step in (ha_power.STARTING, ha_power.RUNNING):
+            started.append(service)
+    for service, target in (_targets(node, started) if started else {}).items():
         announce(service, node, target)
         if notes()["services"].get(service) != node:
             _note("services", service, None)
-    for service, kind in own.items():
+
+
+def _send(node: str) -> None:
+    """The migrations from this node. After one has failed, the manager may order it again, with a new uid."""
+    members = pvefiles.members().get("nodelist", {})
+    for service, entry in notes()["moving"].items():
+        if entry["node"] != node or "target" not in entry or _place(service) != node:
+            continue
         vmid = service.partition(":")[2]
-        # the next round tries it again, so that others only see a new uid
-        with contextlib.suppress(Failure):
-            if service in targets:
-                move(kind, node, vmid, targets[service])
-            elif not guests.running(vmid):
-                # such as after a migration whose node was switched off
-                migration.start(kind, node, vmid)
+        if members.get(entry["target"], {}).get("online"):
+            with contextlib.suppress(Failure):
+                move(pvefiles.guests()[vmid]["type"], node, vmid, entry["target"])
+        if _place(service) == node:
+            _note("moving", service, None)
 
 
 def announce(service: str, node: str, target: str) -> None:
@@ -146,16 +158,15 @@ def _receive(node: str) -> None:
         if _place(service) not in (node, None) or (entry["node"] == node and "target" in entry):
             continue
         vmid, rounds = service.partition(":")[2], found["arrived"].get(service, 0) + 1
-        starts = _place(service) and service in resources and resources[service].get("state", "started") == "started"
+        starts = _place(service) and service in resources and ha_power.wanted(resources[service]) == "started"
         _note("arrived", service, rounds)
         if rounds == 1:
             continue
         if rounds == 2 and starts:
             _note("moving", service, {"state": "started", "node": node})
             continue
-        if starts and not guests.running(vmid):
-            with contextlib.suppress(Failure):
-                migration.start(pvefiles.guests()[vmid]["type"], node, vmid)
+        if starts:
+            ha_power.start(node, vmid)
         _note("moving", service, None)
         _note("arrived", service, None)
 
@@ -166,7 +177,6 @@ def _targets(node: str, services: list[str]) -> dict[str, str]:
     closed = ha.lrm_status(node).get("mode") == "maintenance"
     for service in (one for one in services if one in placement.services and (closed or node in placement.online)):
         entry = placement.services[service]
-        entry.pop("target", None)
         if closed:
             entry["maintenance_node"] = node
             _note("services", service, node)

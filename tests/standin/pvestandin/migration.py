@@ -182,7 +182,8 @@ def start(of: str, target: str, vmid: str) -> None:
 
     load()
     path = f"/nodes/{target}/{of}/{vmid}/status"
-    started = answer(Call("POST", f"{path}/start", {}, "root@pam"))
+    # with the source of its state, the start is no matter for the HA manager
+    started = answer(Call("POST", f"{path}/start", {"stateuri": "unix"} if of == "qemu" else {}, "root@pam"))
     if started.status != 200:
         raise Failure(f"migration problems: {started.message}")
     deadline = time.monotonic() + 30
@@ -222,7 +223,7 @@ def ask_ha(service: str, target: str) -> None:
 
 
 def carry_out(node: str) -> None:
-    """What the HA manager was asked for, as far as the guests are on this node."""
+    """What the HA manager was asked for, as far as the guests are on this node. It forgets a wish for one that is moving."""
     from . import maintenance  # which needs this module
 
     lines = pvefiles.read(HA_COMMANDS).splitlines()
@@ -235,6 +236,6 @@ def carry_out(node: str) -> None:
     for line in own:
         _migrate, service, target = line.split()
         vmid = service.partition(":")[2]
-        if pvefiles.guests()[vmid]["node"] == node != target:
+        moving = "target" in maintenance.notes()["moving"].get(service, {})
+        if pvefiles.guests()[vmid]["node"] == node != target and not moving:
             maintenance.announce(service, node, target)
-            maintenance.move(known[vmid]["type"], node, vmid, target)

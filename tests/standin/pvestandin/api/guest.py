@@ -13,6 +13,7 @@ from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..text import hash_order, split_list, truth
 from . import guest_removal
+from .ha import update_resource
 
 ABOUT = ("node", "vmid", "delete", "digest", "revert", "force", "skiplock", "background_delay")
 # The tasks are called like the commands pct and qm of old
@@ -26,6 +27,17 @@ def managed(sort: Sort, vmid: str) -> str | None:
     if service not in known or known[service].get("state") == "ignored":
         return None
     return None if maintenance.notes()["disarm"] == "ignore" else service
+
+
+def ask_to_start(node: str, service: str, title: str) -> None:
+    """The tasks hastart and hastop end as soon as the request is written."""
+    print(f"Requesting HA start for {title}")
+    update_resource(Context("root@pam", node), {"sid": service, "state": "started"})
+
+
+def ask_to_stop(service: str, title: str, timeout: int) -> None:
+    print(f"Requesting HA stop for {title}")
+    maintenance.queue(f"stop {service} {timeout}")
 
 
 def wanted_change(params: dict[str, Any]) -> dict[str, Any]:
@@ -111,22 +123,30 @@ def _register(sort: Sort) -> None:
     @endpoint("POST", f"{one}/status/start")
     def start(ctx: Context, params: dict[str, Any]) -> str:
         vmid = str(params["vmid"])
-        if guests.running(vmid):
+        service = None if params.get("stateuri") else managed(sort, vmid)
+        if guests.running(vmid) and not (service and kind == "qemu"):
             raise Failure(f"{sort.title} {vmid} already running")
+        if service:
+            title = f"{sort.title} {vmid}"
+            return tasks.start(ctx, "hastart", vmid, ask_to_start, node=ctx.node, service=service, title=title)
         return tasks.start(ctx, f"{task}start", vmid, configs.start, of=kind, node=ctx.node, vmid=vmid)
 
-    def stopped(ctx: Context, vmid: str, name: str) -> str:
-        if not guests.running(vmid):
+    def stopped(ctx: Context, vmid: str, name: str, timeout: int) -> str:
+        service = managed(sort, vmid)
+        if not guests.running(vmid) and not (service and kind == "qemu"):
             raise Failure(f"{sort.title} {vmid} not running")
+        if service:
+            title = f"{sort.title} {vmid}"
+            return tasks.start(ctx, "hastop", vmid, ask_to_stop, service=service, title=title, timeout=timeout)
         return tasks.start(ctx, f"{task}{name}", vmid, configs.stop, vmid=vmid)
 
     @endpoint("POST", f"{one}/status/shutdown")
     def shutdown(ctx: Context, params: dict[str, Any]) -> str:
-        return stopped(ctx, str(params["vmid"]), "shutdown")
+        return stopped(ctx, str(params["vmid"]), "shutdown", int(params.get("timeout", 60)))
 
     @endpoint("POST", f"{one}/status/stop")
     def stop(ctx: Context, params: dict[str, Any]) -> str:
-        return stopped(ctx, str(params["vmid"]), "stop")
+        return stopped(ctx, str(params["vmid"]), "stop", 0)
 
     @endpoint("POST", f"{one}/status/reboot")
     def reboot(ctx: Context, params: dict[str, Any]) -> str:

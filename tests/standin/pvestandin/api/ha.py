@@ -6,7 +6,7 @@ import re
 import time
 from typing import Any
 
-from .. import ha, maintenance, paths, pvefiles
+from .. import ha, ha_power, maintenance, paths, pvefiles
 from ..errors import Failure
 from ..registry import Context, endpoint
 from ..section import SectionConfig, Sections
@@ -78,6 +78,8 @@ def create_resource(ctx: Context, params: dict[str, Any]) -> None:
     if ha.TYPES[known["type"]] != kind and paths.release()[0] >= 9:
         raise Failure(f"resource '{name}' - guest with ID {number} is not a {dict(vm='VM', ct='container')[kind]}")
     section = ha.table(ha.RESOURCES).check_config(kind, values, create=True)
+    if ha.manager_runs() and name not in ha.read(ha.RESOURCES).ids:
+        maintenance.note_step(name, ha_power.QUEUED)
     with ha.lock("create resource failed"):
         sections = ha.read(ha.RESOURCES)
         if name in sections.ids:
@@ -99,6 +101,12 @@ def update_resource(ctx: Context, params: dict[str, Any]) -> None:
     state = ha.manager_status().get("service_status", {}).get(name, {}).get("state")
     if state == "error" and values.get("state") != "disabled":
         raise Failure(f"service '{name}' in error state, must be disabled and fixed first")
+    before = ha.read(ha.RESOURCES).ids.get(name)
+    if ha.manager_runs() and before is not None and "state" in (*values, *delete):
+        if before.get("state") == "ignored":
+            maintenance.note_step(name, ha_power.QUEUED)
+        elif name not in maintenance.notes()["steps"]:
+            maintenance.note_step(name, ha_power.step(maintenance.notes(), name, before))
     with ha.lock("update resources config failed"):
         sections = ha.read(ha.RESOURCES)
         sections.assert_unmodified(expected)
@@ -226,6 +234,7 @@ def manager_status(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     lrms = {node: ha.lrm_status(node) for node in known.get("node_status", {})}
     for one in lrms.values():
         one.pop("standin-release", None)
+        one.pop("standin-idle", None)
     return {"manager_status": {"node_status": {}, **known}, "quorum": quorum, **({"lrm_status": lrms} if lrms else {})}
 
 
@@ -260,34 +269,58 @@ def current(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
                 "standby (CRM watchdog standby)",
             )
         )
-        answer.append({"id": "fencing", "type": "fencing", "node": ctx.node, "armed-state": armed, "status": text})
-    answer += [_lrm(node) for node in sorted(known.get("node_status", {}))]
+        answer.append(
+            {"id": "fencing", "type": "fencing", "node": master or ctx.node, "armed-state": armed, "status": text}
+        )
+    answer += [_lrm(node, known.get("service_status", {})) for node in sorted(known.get("node_status", {}))]
     return answer + [_service(name, section, known) for name, section in sorted(ha.read(ha.RESOURCES).ids.items())]
 
 
-def _lrm(node: str) -> dict[str, Any]:
+def _lrm(node: str, services: dict[str, Any]) -> dict[str, Any]:
     entry, status = {"id": f"lrm:{node}", "type": "lrm", "node": node}, ha.lrm_status(node)
     if not status:
         return {**entry, "status": f"{node} (unable to read lrm status)"}
-    state = ha.age(status["timestamp"])
-    if state == "active":
-        state = "idle" if status["mode"] == "active" else f"{status['mode']} mode"
-    watchdog = "watchdog released" if status["mode"] == "disarm" else "watchdog standby"
+    state, mode, own = ha.age(status["timestamp"]), status["mode"], status.get("state", "wait_for_agent_lock")
+    if state == "active" and own in ("active", "maintenance"):
+        watchdog = "watchdog active"
+    else:
+        watchdog = "watchdog released" if mode == "disarm" else "watchdog standby"
+    if state == "active" and mode == "active":
+        state = "idle" if own == "wait_for_agent_lock" and not ha.has_active(services, node) else own
+    elif state == "active" or mode in ("maintenance", "disarm"):
+        state = f"{mode} mode"
     parts = [state, *([watchdog] if paths.release()[0] >= 9 else []), time.ctime(status["timestamp"])]
     return {**entry, "status": f"{node} ({', '.join(parts)})", "timestamp": status["timestamp"]}
 
 
+def _verbose(service: dict[str, Any], wanted: str) -> str:
+    """get_verbose_service_state of PVE/HA/Tools.pm."""
+    state = service.get("state", "queued")
+    if state == "started" and not service.get("running"):
+        return "starting"
+    ahead = {
+        ("stopped", "started"): "starting",
+        ("stopped", "disabled"): "disabled",
+        ("started", "stopped"): "stopping",
+        ("started", "disabled"): "stopping",
+        ("error", "disabled"): "clearing error flag",
+    }
+    return "ignored" if wanted == "ignored" else ahead.get((state, wanted), state)
+
+
 def _service(name: str, section: dict[str, Any], known: dict[str, Any]) -> dict[str, Any]:
     guest = pvefiles.guests().get(name.partition(":")[2])
-    state = known.get("service_status", {}).get(name, {}).get("state", "queued" if guest else "deleting")
+    service = known.get("service_status", {}).get(name, {})
+    state = _verbose(service, ha_power.wanted(section)) if guest else "deleting"
     state = "ignore" if known.get("disarm", {}).get("mode") == "ignore" else state
-    node = guest["node"] if guest else None
+    node = service.get("node") or (guest["node"] if guest else None)
     entry = {
         "id": f"service:{name}",
         "type": "service",
         "sid": name,
         "node": node,
         "state": state,
+        **({"crm_state": service["state"]} if service else {}),
         "status": f"{name} ({node or '-'}, {state})",
         "request_state": section.get("state", "started"),
         "max_restart": section.get("max_restart", 1),

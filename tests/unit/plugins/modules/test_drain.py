@@ -47,6 +47,7 @@ def fixture_clock(api, _machine, monkeypatch):  # noqa: F811
                 there.setenv("PVE_STANDIN_NODE", node)
                 manager.turn(node)
 
+    clock.sleep = sleep
     for module in (checks, converge, drain, ha, migration):
         monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, clock=lambda: clock.now, sleep=sleep))
     # the environment says which node answers
@@ -102,7 +103,7 @@ def assert_in_service(api):
     assert not run(api, state="absent", check=True)["active"]
 
 
-def test_preferred_nodes_taken_by_a_partner_are_refused(api):
+def test_preferred_nodes_taken_by_a_partner_are_refused(api, clock):
     add(api, "pve2", 112)
     both = "vm:110,vm:112"
     manage(api, both, prefer(both, "pve1,pve2"), apart(both))
@@ -112,6 +113,8 @@ def test_preferred_nodes_taken_by_a_partner_are_refused(api):
     ]
     assert (api.writes, maintenance.requests()) == ([], [])
     api.call("PUT", "/cluster/ha/resources/vm:112", state="stopped")
+    for _round in range(2):
+        clock.sleep(10)
     assert target(run(api, **LONG), 110) == "pve2"
 
 

@@ -18,6 +18,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
 from ansible_collections.baremetal.proxmox.plugins.modules import guest_migrate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, guests, proxy
+from pvestandin import ha as manager
 from pvestandin import migration as played
 
 FILES = {
@@ -169,7 +170,7 @@ def test_the_ha_manager_is_asked_and_waited_for(api: StandIn, monkeypatch: Any) 
         "VM 110 web: waited 0 s for it to arrive on pve2; last seen: on pve1. The HA manager"
     )
     api.write("ha/crm_commands", "")
-    after(api, monkeypatch, "/cluster/resources", lambda: played.carry_out("pve1"))
+    after(api, monkeypatch, "/cluster/resources", lambda: manager.turn("pve1"))
     assert migrate(api, guest)["changed"]
     assert (api.pve / "nodes/pve2/qemu-server/110.conf").exists()
 
@@ -178,7 +179,7 @@ def test_the_ha_manager_moves_guests_together(api: StandIn, monkeypatch: Any) ->
     api.write("nodes/pve1/qemu-server/112.conf", "name: db\n")
     api.write("ha/resources.cfg", "vm: 110\n\nvm: 112\n")
     api.write("ha/rules.cfg", "resource-affinity: shop\n\taffinity positive\n\tresources vm:110,vm:112\n")
-    after(api, monkeypatch, "/cluster/resources", lambda: played.carry_out("pve1"))
+    after(api, monkeypatch, "/cluster/resources", lambda: manager.turn("pve1"))
     result = migrate(api, {"vmid": 110, "node": "pve2"}, {"vmid": 112, "node": "pve2"})
     assert not result.get("failed"), result
     assert [path for _method, path, _params in api.writes] == ["/nodes/pve1/qemu/110/migrate"]
@@ -196,7 +197,7 @@ def test_a_guest_is_still_on_its_way_with_another(api: StandIn, monkeypatch: Any
     begin = "/nodes/pve1/qemu/110/migrate"
     after(api, monkeypatch, begin, lambda: api.writes and api.call("PUT", config, lock="migrate"))
     after(api, monkeypatch, "/nodes/pve1/tasks", end)
-    after(api, monkeypatch, "/cluster/resources", lambda: played.carry_out("pve1"))
+    after(api, monkeypatch, "/cluster/resources", lambda: manager.turn("pve1"))
     result = migrate(api, {"vmid": 110, "node": "pve2"}, {"vmid": 112, "node": "pve2"})
     assert not result.get("failed"), result
     assert [path for _method, path, _params in api.writes] == [begin]

@@ -1,0 +1,64 @@
+"""How the HA stack starts and stops a service, one step in each round (PVE/HA/{Manager,LRM}.pm).
+
+The manager notices what the configuration asks for, and the LRM does it one round later. The step that a service has reached is
+in the notes of maintenance.py. A service without one, which a test has written to resources.cfg, counts as settled.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from typing import Any
+
+from . import configs, guests, ha, pvefiles
+from .errors import Failure
+
+QUEUED, STARTING, RUNNING, STOPPING, STOPPED = "queued", "starting", "running", "request_stop", "stopped"
+SHOWN: dict[str, dict[str, Any]] = {
+    STARTING: {"state": "started"},
+    RUNNING: {"state": "started", "running": 1},
+    STOPPING: {"state": "request_stop"},
+    STOPPED: {"state": "stopped"},
+}
+"""In the status of the manager, which does not have a queued service yet."""
+
+
+def wanted(section: dict[str, Any]) -> str:
+    state = section.get("state", "started")
+    return "started" if state == "enabled" else str(state)
+
+
+def step(notes: dict[str, Any], service: str, section: dict[str, Any]) -> str:
+    return str(notes["steps"].get(service) or (RUNNING if wanted(section) == "started" else STOPPED))
+
+
+def advance(node: str, service: str, reached: str, section: dict[str, Any]) -> str:
+    """The next step of a service on its own node. A start that fails is tried again in each round."""
+    vmid = service.partition(":")[2]
+    if reached in (STOPPING, STOPPED) and guests.running(vmid):
+        configs.stop(vmid)
+    if reached == STOPPING:
+        return STOPPED
+    if wanted(section) != "started":
+        return STOPPED if reached == STOPPED else STOPPING
+    if reached in (QUEUED, STOPPED):
+        return STARTING
+    start(node, vmid)
+    return RUNNING if guests.running(vmid) else STARTING
+
+
+def start(node: str, vmid: str) -> None:
+    if not guests.running(vmid):
+        with contextlib.suppress(Failure):
+            configs.start(pvefiles.guests()[vmid]["type"], node, vmid)
+
+
+def take_stop(notes: dict[str, Any], service: str) -> None:
+    """With HA's lock. The manager forgets the command if the service is about to change its state anyway."""
+    sections = ha.read(ha.RESOURCES)
+    if service not in sections.ids or notes["disarm"] or "target" in notes["moving"].get(service, {}):
+        return
+    section = sections.ids[service]
+    if wanted(section) == "started" and step(notes, service, section) in (STARTING, RUNNING):
+        notes["steps"][service] = step(notes, service, section)
+        section["state"] = "stopped"
+        ha.write(ha.RESOURCES, sections)
