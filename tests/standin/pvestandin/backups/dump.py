@@ -6,6 +6,7 @@ It runs no hook scripts, sends no notifications and keeps no log beside the back
 from __future__ import annotations
 
 import re
+import shlex
 import time
 from contextlib import ExitStack
 from typing import Any
@@ -46,7 +47,10 @@ def defaults() -> dict[str, Any]:
     """With the node's /etc/vzdump.conf."""
     file = paths.at("/etc/vzdump.conf")
     own = re.findall(r"^([a-z-]+):\s*(.*\S)", file.read_text() if file.exists() else "", re.MULTILINE)
-    return {**DEFAULTS, **{key: int(value) if isinstance(DEFAULTS.get(key), int) else value for key, value in own}}
+    found = {**DEFAULTS, **{key: int(value) if isinstance(DEFAULTS.get(key), int) else value for key, value in own}}
+    if "exclude-path" in found:
+        found["exclude-path"] = [path for key, value in own if key == "exclude-path" for path in shlex.split(value)]
+    return found
 
 
 def included(kind: str, current: Config) -> list[tuple[str, str, bool, str]]:
@@ -88,6 +92,10 @@ def job(node: str, vmids: list[str], given: dict[str, Any], max_protected: int) 
         raise Failure("\n".join(errors))
     section = stores.enabled(name)
     options = {**defaults(), **{key: section[key] for key in ("prune-backups",) if key in section}, **given}
+    patterns = given.get("exclude-path", [])
+    patterns = [*defaults().get("exclude-path", []), *(patterns.split() if isinstance(patterns, str) else patterns)]
+    # a trailing slash matches a directory for the backup server's client, and nothing for tar
+    options["exclude-path"] = [one.rstrip("/") if section["type"] == "pbs" else one for one in patterns]
     options |= {"storage": name, "max-protected": int(section.get("max-protected-backups", max_protected))}
     failed = False
     with file_lock("/var/run/vzdump.lock", int(options["lockwait"]) * 60):
@@ -130,6 +138,9 @@ def _guest(store: Store, node: str, vmid: str, options: dict[str, Any]) -> None:
         print(f"INFO: backup mode: {options['mode'] if running else 'stop'}")
         if stopped:
             guests.switch(vmid, False)
+        _log_volumes(kind, current)
+        if kind == "qemu":
+            _log_sections(guests.read(node, vmid))
         name = _save(store, kind, vmid, current, options)
         if template := options.get("notes-template"):
             store.update(name, notes=_notes(template, node, vmid, guests.name(vmid, kind, current)))
@@ -144,6 +155,30 @@ def _guest(store: Store, node: str, vmid: str, options: dict[str, Any]) -> None:
         if stopped:
             guests.switch(vmid, True)
     print(f"INFO: Finished Backup of VM {vmid} (00:00:01)")
+
+
+def _log_volumes(kind: str, current: Config) -> None:
+    """These lines are the only sign of what is left out: the task still ends with OK."""
+    for slot, volid, wanted, reason in included(kind, current):
+        given = devices.parse(str(current[slot]))[1]
+        if kind == "qemu" and wanted:
+            print(f"INFO: include disk '{slot}' '{volid}' {given.get('size', '')}".rstrip())
+        elif kind == "qemu":
+            print(f"INFO: exclude disk '{slot}' '{volid}' ({reason})")
+        elif wanted:
+            print(f"INFO: including mount point {slot} ('{given.get('mp', '/')}') in backup")
+        else:
+            sort = "device" if volid.startswith("/dev/") else "bind" if volid.startswith("/") else "volume"
+            print(f"INFO: excluding {sort} mount point {slot} ('{given['mp']}') from backup ({reason})")
+
+
+def _log_sections(guest: guests.Guest) -> None:
+    for key in filter(re.compile(r"unused\d+").fullmatch, guest.current):
+        print(f"INFO: skip unused drive '{guest.current[key]}' (not included into backup)")
+    if guest.snapshots:
+        print("INFO: snapshots found (not included into backup)")
+    if guest.pending:
+        print("INFO: pending configuration changes found (not included into backup)")
 
 
 def _check_limits(earlier: list[dict[str, Any]], limit: int, options: dict[str, Any]) -> None:
@@ -190,8 +225,8 @@ def _excluded(current: Config, options: dict[str, Any]) -> list[str]:
     slots = [slot for slot, _volid, wanted, _reason in included("lxc", current) if not wanted]
     found = [f"{devices.parse(str(current[slot]))[1]['mp'].rstrip('/')}/?*" for slot in slots]
     found += ["/tmp/?*", "/var/tmp/?*", "/var/run/?*.pid"] if truth(options["stdexcludes"]) else []
-    given = options.get("exclude-path", [])
-    return [*found, *(given.split() if isinstance(given, str) else given)]
+    found += ["lost+found"] if truth(current.get("unprivileged")) else []
+    return [*found, *options["exclude-path"]]
 
 
 def _notes(template: str, node: str, vmid: str, name: str) -> str:
