@@ -34,8 +34,8 @@ dir: backup
 """
 TEMPLATE = "guests:vztmpl/debian-13.tar.zst"
 _SERVER = f"""
-import json
-from pbsstandin import certificate, dispatch, server, tasks
+import json, sys
+from pbsstandin import acl, certificate, dispatch, server, tasks
 
 def call(method, path, /, **params):
     answer = dispatch.answer(method, path, lambda: "root@pam", lambda: (params, False))[0]
@@ -50,6 +50,7 @@ call("POST", "/access/users", userid="backup@pbs")
 secret = call("POST", "/access/users/backup@pbs/token/pve")["value"]
 for who in ("backup@pbs", "{TOKEN}"):
     call("PUT", "/access/acl", path="/datastore/{STORE}/{NAMESPACE}", role="DatastorePowerUser", **{{"auth-id": who}})
+acl.CACHE = acl.Cache(float(sys.argv[1]))
 print(json.dumps([running.server_address[1], certificate.fingerprint(), secret]), flush=True)
 running.serve_forever()
 """
@@ -77,16 +78,18 @@ class Site(rig.Rig):
         self.client_environment: dict[str, str] = {}
         """For proxmox-backup-client."""
 
-    def _on_server(self) -> dict[str, str]:
+    def on_server(self) -> dict[str, str]:
         own = {"PVE_STANDIN_ROOT": str(self.base / "pbs1"), "PVE_STANDIN_NODE": "pbs1"}
         return {**self.environment(next(iter(self.nodes))), **own}
 
-    def start_server(self) -> None:
+    def start_server(self, acl_cache: float = 5) -> None:
         version = self.base / "pbs1/usr/share/pbs-standin/version.json"
         version.parent.mkdir(parents=True)
         version.write_text(json.dumps({"version": "4.2", "release": "3", "repoid": "0"}))
-        command = [sys.executable, "-c", _SERVER]
-        self.server = subprocess.Popen(command, env=self._on_server(), stdout=subprocess.PIPE, text=True)
+        (self.base / "pbs1/etc").mkdir()
+        (self.base / "pbs1/etc/resolv.conf").touch()
+        command = [sys.executable, "-c", _SERVER, str(acl_cache)]
+        self.server = subprocess.Popen(command, env=self.on_server(), stdout=subprocess.PIPE, text=True)
         assert self.server.stdout
         port, fingerprint, secret = json.loads(self.server.stdout.readline())
         self.client_environment = {
@@ -134,7 +137,7 @@ class Site(rig.Rig):
         storage, _colon, name = volid.partition(":backup/")
         if storage == "pbs":
             command = [sys.executable, "-m", "pbsstandin.damage", f"{STORE}:{NAMESPACE}", name]
-            subprocess.run(command, env=self._on_server(), check=True)
+            subprocess.run(command, env=self.on_server(), check=True)
         else:
             file = self.root(node) / "srv" / storage / "dump" / name
             file.write_bytes(file.read_bytes()[:-1])
@@ -150,11 +153,11 @@ class Site(rig.Rig):
 
 
 @contextmanager
-def running(directory: Path, nodes: int = 1) -> Iterator[Site]:
+def running(directory: Path, nodes: int = 1, acl_cache: float = 5) -> Iterator[Site]:
     site = Site(directory, dict(list(rig.NODES.items())[:nodes]))
     try:
         site.start()
-        site.start_server()
+        site.start_server(acl_cache)
         yield site
     finally:
         site.stop_server()

@@ -15,11 +15,13 @@ HERE = Path(__file__).resolve().parent
 
 
 def shared() -> Path:
-    """The directory; the calling test module is skipped when there is none."""
+    """The directory; the calling test module is skipped when there is none, unless BAREMETAL_SHARED names one."""
     named = os.environ.get("BAREMETAL_SHARED")
     for candidate in [Path(named)] if named else [parent / "shared" for parent in HERE.parents]:
         if (candidate / "golden" / "api-9.2.jsonl").exists():
             return candidate
+    if named:
+        pytest.fail(f"BAREMETAL_SHARED is {named}, which has no recorded answers in golden/", pytrace=False)
     pytest.skip("no recorded answers to compare with: ../shared/golden is missing", allow_module_level=True)
 
 
@@ -34,6 +36,8 @@ class Call:
     status: int
     answer: dict[str, Any]
     ended: str | None = None
+    server: str = ""
+    reason: str = ""
 
     @property
     def name(self) -> str:
@@ -50,7 +54,8 @@ def api_calls(directory: Path, name: str = "api-9.2.jsonl") -> list[Call]:
         secret = {"smb": "p4ss", "pbs1": "x"}.get(given.get("storage"), "secret-of-the-record")
         params = {key: secret if value == "<secret>" else value for key, value in given.items()}
         ended = (entry.get("task") or {}).get("exitstatus")
-        calls.append(Call(number, method, path, params, entry["status"], entry["answer"], ended))
+        more = {key: entry.get(key) or "" for key in ("server", "reason")}
+        calls.append(Call(number, method, path, params, entry["status"], entry["answer"], ended, **more))
     return calls
 
 

@@ -140,7 +140,7 @@ class Rig:
     def call(
         self,
         method: str,
-        path: str,
+        path: str | bytes,
         params: dict[str, Any] | None = None,
         *,
         node: str = "",

@@ -74,6 +74,8 @@ class Servers:
         root = self.base / "pbs1"
         place = root / "usr/share/pbs-standin"
         place.mkdir(parents=True)
+        (root / "etc").mkdir()
+        (root / "etc/resolv.conf").touch()
         (place / "version.json").write_text(
             json.dumps({"version": "4.1", "release": "1", "repoid": "0123456789abcdef"})
         )

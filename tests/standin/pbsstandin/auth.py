@@ -104,7 +104,7 @@ def verify_csrf_token(userid: str, token: str | None) -> None:
 
 
 def identify(method: str, cookie: str, authorization: str, csrf: str | None) -> str:
-    """Who a request comes from: the cookie counts before a token. Raises 401 with the reason."""
+    """Who a request comes from: the cookie counts before a token. Raises 401."""
     try:
         ticket = _from_cookie(cookie)
         if ticket is not None:
@@ -117,8 +117,8 @@ def identify(method: str, cookie: str, authorization: str, csrf: str | None) -> 
         if authorization.startswith("PBSAPIToken"):
             return _from_token(authorization)
     except ApiError as error:
-        raise unauthorized(error.message) from error
-    raise unauthorized("no authentication credentials provided.")
+        raise unauthorized() from error
+    raise unauthorized()
 
 
 def _from_cookie(cookie: str) -> str | None:

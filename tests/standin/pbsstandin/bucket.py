@@ -51,6 +51,10 @@ class Bucket:
         parts = [*([self.name] if self.endpoint.get("path-style") else []), *([self.prefix, key] if key else [])]
         try:
             status, content = self._send(host, region, method, quote("/" + "/".join(parts)), body)
+        except ConnectionRefusedError as error:
+            url = f"https://{host}:{self.endpoint['port']}/" if "port" in self.endpoint else f"https://{host}/"
+            cause = f"error connecting to {url} - tcp connect error: Connection refused (os error 111)"
+            raise refused(f"{context}: client error (Connect): {cause}") from error
         except (OSError, http.client.HTTPException) as error:
             raise refused(f"{context}: client error (Connect): {error}") from error
         if status >= 300 and not (status == 404 and method == "GET"):

@@ -41,7 +41,9 @@ def create(*, force: bool = False) -> None:
 def _full_name() -> str:
     name = paths.node_name()
     file = paths.at("/etc/resolv.conf")
-    for line in file.read_text().splitlines() if file.exists() else []:
+    if not file.exists():
+        raise refused('unable to read "/etc/resolv.conf" - No such file or directory (os error 2)')
+    for line in file.read_text().splitlines():
         words = line.split()
         if len(words) > 1 and words[0] == "search":
             return f"{name}.{words[1]}"

@@ -22,8 +22,9 @@ def forbidden(message: str = "permission check failed") -> ApiError:
     return ApiError(403, message)
 
 
-def unauthorized(message: str) -> ApiError:
-    return ApiError(401, f"authentication failed - {message}")
+def unauthorized() -> ApiError:
+    """The client never learns the reason."""
+    return ApiError(401, "authentication failed")
 
 
 class ParameterError(ApiError):

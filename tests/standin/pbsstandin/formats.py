@@ -82,7 +82,10 @@ def _group_filter(text: str) -> None:
         try:
             re.compile(value)
         except re.error as error:
-            raise ValueError(f"regex parse error: {error}") from error
+            reason = "unclosed group" if "missing )" in error.msg else error.msg
+            raise ValueError(
+                f"regex parse error:\n    {value}\n    {' ' * (error.pos or 0)}^\nerror: {reason}"
+            ) from error
     if kind not in ("type", "group", "regex"):
         raise ValueError(f"unknown filter type '{kind}'")
 
@@ -97,7 +100,8 @@ _TIMEFRAME = re.compile(
 def _timeframe(text: str) -> None:
     """`mon..wed 8:00-16:30` (proxmox-time, daily_duration.rs)."""
     if not _TIMEFRAME.fullmatch(text.strip()):
-        raise ValueError(f"unable to parse daily duration at '{text}'")
+        context = ' - Context("weekday")' if text[:1].isalpha() and not re.match(_DAYS, text, re.IGNORECASE) else ""
+        raise ValueError(f"unable to parse daily duration at '{text}'{context}")
 
 
 _CHECKS: dict[str, Callable[[str], Any]] = {

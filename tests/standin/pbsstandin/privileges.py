@@ -17,15 +17,15 @@ PRIVILEGES = (
     "Remote.Audit",
     "Remote.Modify",
     "Remote.Read",
+    "Remote.DatastoreBackup",
+    "Remote.DatastoreModify",
+    "Remote.DatastorePrune",
     "Sys.Console",
     "Tape.Audit",
     "Tape.Modify",
     "Tape.Write",
     "Tape.Read",
     "Realm.Allocate",
-    "Remote.DatastoreBackup",
-    "Remote.DatastoreModify",
-    "Remote.DatastorePrune",
 )
 NO_ACCESS = "NoAccess"
 _DATASTORE = ("Audit", "Modify", "Read", "Verify", "Backup", "Prune")
@@ -49,7 +49,7 @@ ROLES: dict[str, tuple[str, frozenset[str]]] = {
     "RemoteAdmin": ("Remote Administrator", frozenset(("Remote.Audit", "Remote.Modify", "Remote.Read"))),
     "RemoteSyncOperator": ("Synchronization Operator", frozenset(("Remote.Audit", "Remote.Read"))),
     "RemoteSyncPushOperator": (
-        "Synchronization Operator (push direction)",
+        "Synchronisation Operator (push direction)",
         frozenset(("Remote.Audit", "Remote.DatastoreBackup")),
     ),
     "RemoteDatastorePowerUser": (

@@ -138,15 +138,16 @@ class Server(web.Server):
         yield files.at("proxy.pem"), files.at("proxy.key")
 
 
-def prepare() -> None:
-    """What proxmox-backup-api makes when it first starts: keys, certificate, directories."""
+def prepare(*, daemon: bool = True) -> None:
+    """What proxmox-backup-api first makes: keys, directories, and the certificate, which needs /etc/resolv.conf."""
     directory = files.at("")
     directory.mkdir(parents=True, exist_ok=True)
     directory.chmod(0o700)
     files.own(directory)
     auth.create_keys()
-    certificate.create()
     tasks.prepare()
+    if daemon or paths.at("/etc/resolv.conf").exists():
+        certificate.create()
 
 
 def create(port: int = PORT, address: str = "") -> web.Server:

@@ -196,8 +196,9 @@ def create(name: str, path: str, *, reuse: bool = False, cache: bool = False) ->
     try:
         chunks.mkdir()
     except FileExistsError as error:
-        message = f"unable to create chunk store '{name}' subdir \"{path}/.chunks\" - EEXIST: File exists"
-        raise refused(message) from error
+        shown = f'"{path}/.chunks"'
+        cause = f"unable to create directory {shown} - EEXIST: File exists"
+        raise refused(f"unable to create chunk store '{name}' subdir {shown} - {cause}") from error
     (base / ".lock").touch(mode=0o644)
     directories = [chunks, *(chunks / f"{number:04x}" for number in range(CHUNK_DIRECTORIES))]
     for directory in directories:

@@ -86,7 +86,10 @@ def store_password(userid: str, password: str) -> None:
             known = {**files.read_json("shadow.json"), name: passwords.encrypt(password)}
             files.write_secret("shadow.json", json.dumps(known, indent=2))
     elif kind == "pam":
-        passwords.store("pam", name, password)
+        try:
+            passwords.store("pam", name, password)
+        except Failure as error:
+            raise refused("error changing auth token - AUTHTOK_ERR (20)") from error
     else:
         raise refused(f"storing passwords is not implemented for {kind} realms")
 

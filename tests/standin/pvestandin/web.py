@@ -103,8 +103,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         reason = (message or "").split("\n", 1)[0] or _reason(status)
         ends = (status >= 400 and self.closes_after_errors) or self.left <= 0
         self.close_connection = self.close_connection or ends
-        # The reason carries the sentence; it may hold more than Latin-1.
-        line = f"{self.protocol_version} {status} {reason}\r\n".encode(errors="replace")
+        # Perl writes the sentence in Latin-1 if it can
+        text = f"{self.protocol_version} {status} {reason}\r\n"
+        line = text.encode("latin-1" if max(text) <= "\xff" else "utf-8", errors="replace")
         packed = {}
         if len(body) > _COMPRESSED and "gzip" in self.headers.get("Accept-Encoding", ""):
             body, packed = gzip.compress(body, 1), {"Content-Encoding": "gzip"}

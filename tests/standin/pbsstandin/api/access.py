@@ -25,6 +25,7 @@ def create_ticket(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
             users.verify_password(userid, password)
     except ApiError as error:
         raise ApiError(401, "permission check failed.") from error
+    ctx.attributes.update(status=200, success=True)
     return {
         "username": userid,
         "ticket": auth.create_ticket(userid),

@@ -20,7 +20,7 @@ def list_datastores(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]
     for name, data in kinds.DATASTORE.read().all("datastore").items():
         here = known.has(ctx.user, ["datastore", name], "Datastore.Audit", "Datastore.Backup")
         if here or _any_namespace(ctx, known, stores.Store(name, data)):
-            entry = {"store": name, **{key: data[key] for key in ("comment",) if key in data}}
+            entry = {"store": name, "comment": data.get("comment") if here else None}
             if data.get("maintenance-mode"):
                 entry["maintenance"] = data["maintenance-mode"]
             if release.major() >= 4:
@@ -88,7 +88,7 @@ def list_groups(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
 
 def _groups(store: stores.Store, ns: str) -> list[stores.Group]:
     if not store.ns_path(ns).is_dir():
-        raise refused(f"namespace '{ns}' does not exist")
+        raise refused("ENOENT: No such file or directory")
     return store.groups(ns)
 
 
@@ -143,7 +143,8 @@ def _shown(snapshot: stores.Snapshot, owner: str) -> dict[str, Any]:
     unprotected = manifest.get("unprotected", {})
     size = (snapshot.directory / manifests.NAME).stat().st_size
     listed = [{key: file[key] for key in ("filename", "crypt-mode", "size")} for file in manifest["files"]]
-    entry["files"] = [*listed, {"filename": manifests.NAME, "crypt-mode": "none", "size": size}]
+    mode = "sign-only" if manifest.get("signature") else "none"
+    entry["files"] = [*listed, {"filename": manifests.NAME, "crypt-mode": mode, "size": size}]
     entry["size"] = sum(file["size"] for file in entry["files"])
     if unprotected.get("notes"):
         entry["comment"] = unprotected["notes"].splitlines()[0]

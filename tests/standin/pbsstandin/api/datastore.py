@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import shutil
-import socket
 import uuid
 from pathlib import PurePosixPath
 from typing import Any
@@ -43,18 +42,20 @@ def create_datastore(ctx: Context, params: dict[str, Any]) -> str:
     name, path = data["name"], data["path"]
     known = kinds.DATASTORE.read()
     DATASTORE.check_new(known, name)
-    _check_place(known.all("datastore"), path)
+    if not path.startswith("/"):
+        raise bad_parameter("path", f"expected an absolute path, '{path}' is not")
     bucket = Bucket.of(name, data)
     if bucket:
         bucket.ask("failed to access bucket", "HEAD")
     prune = {key: data.pop(key) for key in ("prune-schedule", *KEEP_OPTIONS) if key in data}
 
     def work(worker: tasks.Worker) -> None:
+        _check_place(known.all("datastore"), path)
         if bucket:
             _claim(bucket, overwrite=overwrite)
         stores.create(name, path, reuse=reuse, cache=bucket is not None)
         if bucket:
-            marker = json.dumps({"hostname": socket.gethostname().partition(".")[0]}).encode()
+            marker = json.dumps({"hostname": ctx.node}).encode()
             bucket.ask("failed to upload in-use marker for datastore", "PUT", MARKER, marker)
         for percent in range(1, 0 if reuse else 100):
             worker.log(f"Chunkstore create: {percent}%")
@@ -69,14 +70,14 @@ def create_datastore(ctx: Context, params: dict[str, Any]) -> str:
 
 
 def _check_place(known: dict[str, dict[str, Any]], path: str) -> None:
-    """A datastore lies in no other one, and its path is absolute."""
-    if not path.startswith("/"):
-        raise bad_parameter("path", f"expected an absolute path, '{path}' is not")
+    """A datastore lies in no other one."""
     here = PurePosixPath(path)
+    if here == here.parent:
+        raise refused("cannot create datastore in root path")
     for name, data in known.items():
         other = PurePosixPath(data["path"])
         if here == other or other in here.parents or here in other.parents:
-            raise bad_parameter("path", f"nested datastores not allowed: '{name}' already in '{other}'")
+            raise bad_parameter("path", f"nested datastores not allowed: '{name}' already in \"{other}\"")
 
 
 def _claim(bucket: Bucket, *, overwrite: bool) -> None:
@@ -101,10 +102,24 @@ def update_datastore(ctx: Context, params: dict[str, Any]) -> None:
         mode = formats.property_string("maintenance-mode", before.get("maintenance-mode", ""))
         if mode.get("type") == "delete" and before.get("maintenance-mode") != after.get("maintenance-mode"):
             raise refused("datastore is being deleted")
+        if params.get("maintenance-mode"):
+            after["maintenance-mode"] = _printed(params["name"], params["maintenance-mode"])
 
     before, after = DATASTORE.update(ctx, params, adjust)
     if "gc-schedule" in params and before.get("gc-schedule") != after.get("gc-schedule"):
         jobs.rescheduled(jobs.GARBAGE, params["name"])
+
+
+def _printed(name: str, given: str) -> str:
+    """The server writes a maintenance mode anew. A comma is no reason for it to quote the message, which it then cannot read."""
+    mode = formats.property_string("maintenance-mode", given)
+    message = mode.get("message")
+    if message and set(message) & set('"\\'):
+        message = json.dumps(message, ensure_ascii=False)
+    elif message and "," in message:
+        cause = bad_parameter("maintenance-mode/type", "duplicate key").message
+        raise refused(f"writing \"{files.CONFIG}/datastore.cfg\" failed: verify section '{name}' failed - {cause}")
+    return mode["type"] + ("" if message is None else f",message={message}")
 
 
 @endpoint("DELETE", _NAME)
@@ -117,6 +132,8 @@ def delete_datastore(ctx: Context, params: dict[str, Any]) -> str:
         raise not_found(f"datastore '{name}' does not exist.")
     if not params.get("keep-job-configs"):
         _forget_jobs(ctx, name)
+        # left over from listing the tape jobs
+        ctx.attributes["digest"] = files.digest("")
 
     def work(worker: tasks.Worker) -> None:
         _destroy(ctx, name, worker, data=params.get("destroy-data", False))
@@ -148,7 +165,7 @@ def _destroy(ctx: Context, name: str, worker: tasks.Worker, *, data: bool) -> No
     """Mark it as being deleted, remove its data if asked to, then its entry (pbs-datastore, datastore.rs, destroy)."""
     with files.lock(kinds.DATASTORE.lock):
         known = kinds.DATASTORE.read()
-        config = {**known.get("datastore", name), "maintenance-mode": "type=delete"}
+        config = {**known.get("datastore", name), "maintenance-mode": "delete"}
         known.set("datastore", name, config)
         kinds.DATASTORE.write(known)
     if any(active_operations(ctx, {"store": name}).values()):

@@ -41,8 +41,8 @@ def delete_namespace(ctx: Context, params: dict[str, Any]) -> dict[str, int] | N
     store = stores.lookup(params["store"], "write")
     groups = params.get("delete-groups", False)
     whole, counted = stores.remove_namespace(store, params["ns"], groups=groups)
-    if not whole and not groups:
-        raise refused("only partially deleted due to existing groups but `delete-groups` not true ")
     if not whole and params.get("error-on-protected", True):
+        if not groups:
+            raise refused("only partially deleted due to existing groups but `delete-groups` not true")
         raise refused("group only partially deleted due to protected snapshots")
     return counted

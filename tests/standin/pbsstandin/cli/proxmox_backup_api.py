@@ -5,12 +5,18 @@ from __future__ import annotations
 import signal
 import sys
 
+from pvestandin.errors import ApiError
+
 from .. import server
 from . import service
 
 
 def main() -> int:
-    server.prepare()
+    try:
+        server.prepare()
+    except ApiError as error:
+        print(f"Error: {error.message}", file=sys.stderr)
+        return 255
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     service.ready("api")

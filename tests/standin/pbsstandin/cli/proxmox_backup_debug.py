@@ -14,6 +14,6 @@ def main() -> int:
     if len(sys.argv) < 4 or sys.argv[1] != "api" or sys.argv[2] not in _METHODS:
         print("Usage: proxmox-backup-debug api get|set|create|delete <api-path> [OPTIONS]", file=sys.stderr)
         return 255
-    server.prepare()
+    server.prepare(daemon=False)
     table.load()
     return commandline.execute("proxmox-backup-debug", Command(_METHODS[sys.argv[2]], sys.argv[3]), sys.argv[4:])

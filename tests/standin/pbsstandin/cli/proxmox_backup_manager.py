@@ -71,7 +71,7 @@ def _versions() -> int:
 
 
 def main() -> int:
-    server.prepare()
+    server.prepare(daemon=False)
     own = {"cert info": _certificate, "versions": _versions}
     for words, work in own.items():
         if sys.argv[1:] == words.split():

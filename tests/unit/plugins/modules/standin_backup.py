@@ -36,6 +36,7 @@ class BackupStandIn:
         self.writes: list[tuple[str, str, dict[str, Any]]] = []
         self._monkeypatch = monkeypatch
         (root / "etc/proxmox-backup").mkdir(parents=True)
+        (root / "etc/resolv.conf").touch()
         place = root / "usr/share/pbs-standin"
         place.mkdir(parents=True)
         version = {"version": release, "release": "1", "repoid": "0123456789abcdef"}

@@ -17,6 +17,7 @@ class Server:
         self.root = root
         self.etc = root / "etc/proxmox-backup"
         self.etc.mkdir(parents=True)
+        (root / "etc/resolv.conf").touch()
         self.set_release("4.1.1")
 
     def set_release(self, version: str) -> None:

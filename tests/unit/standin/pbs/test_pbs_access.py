@@ -60,11 +60,11 @@ def test_a_token_and_its_secret(backup: Any) -> None:
         {"tokenid": "backup@pbs!pve", "token-name": "pve", "comment": "cluster"}
     ]
     fresh = backup.call("PUT", path, regenerate="1")
-    with pytest.raises(ApiError, match="authentication failed - invalid credentials"):
+    with pytest.raises(ApiError, match=r"^authentication failed$"):
         auth.identify("GET", "", header, None)
     assert auth.identify("GET", "", f"PBSAPIToken=backup@pbs!pve:{fresh['secret']}", None) == "backup@pbs!pve"
     backup.call("PUT", path, enable="0")
-    with pytest.raises(ApiError, match="disabled or expired"):
+    with pytest.raises(ApiError, match=r"^authentication failed$"):
         auth.identify("GET", "", f"PBSAPIToken=backup@pbs!pve:{fresh['secret']}", None)
     backup.call("DELETE", path)
     assert backup.refusal("DELETE", path) == (400, "token 'pve' of user 'backup@pbs' does not exist.")

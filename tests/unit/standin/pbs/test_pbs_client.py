@@ -97,7 +97,7 @@ def test_from_elsewhere(pbs: Any, port: int) -> None:
     with pytest.raises(ApiError, match="permission check failed"):
         token.delete("/access/users/new@pbs")
     wrong = Client.backup_server(Module(port, **{**named, "api_token_secret": "wrong"}))
-    with pytest.raises(AuthError, match="authentication failed - invalid credentials"):
+    with pytest.raises(AuthError, match="authentication failed"):
         wrong.get("/access/users")
     other = Client.backup_server(Module(port, api_fingerprint="AB:" * 31 + "AB", **named))
     with pytest.raises(session.TrustError):

@@ -34,9 +34,8 @@ def test_a_second_one_of_the_name_is_refused(pbs: Any) -> None:
     pbs.datastore()
     wrong = (400, "parameter verification failed - 'name': datastore 'store1' already exists.")
     assert pbs.refusal("POST", "/config/datastore", name="store1", path="/srv/other") == wrong
-    status, message = pbs.refusal("POST", "/config/datastore", name="store2", path="/srv/store1/deeper")
-    assert status == 400
-    assert "nested datastores not allowed" in message
+    nested = pbs.call("POST", "/config/datastore", name="store2", path="/srv/store1/deeper")
+    assert "nested datastores not allowed" in pbs.task(nested)[0]
 
 
 def test_a_directory_with_something_in_it_is_not_taken(pbs: Any) -> None:
@@ -124,7 +123,7 @@ def test_namespaces(pbs: Any) -> None:
     missing = (400, "cannot create new namespace, parent nosuch doesn't already exists")
     assert pbs.refusal("POST", path, name="x", parent="nosuch") == missing
     pbs.snapshots(store, "host/elsa", [NOW], ns="site/rack")
-    kept = (400, "only partially deleted due to existing groups but `delete-groups` not true ")
+    kept = (400, "only partially deleted due to existing groups but `delete-groups` not true")
     assert pbs.refusal("DELETE", path, ns="site") == kept
     pbs.call("DELETE", path, ns="site", delete_groups="1")
     assert [entry["ns"] for entry in pbs.call("GET", path)] == [""]

@@ -59,7 +59,7 @@ def test_a_ticket_with_its_csrf_token(api: Client) -> None:
     status, text = api.call(
         "PUT", "/api2/json/access/users/ops@pbs", {"comment": "x"}, **{**login, "CSRFPreventionToken": ""}
     )
-    assert (status, text) == (401, "authentication failed - missing CSRF prevention token")
+    assert (status, text) == (401, "authentication failed")
     assert api.call("PUT", "/api2/json/access/users/ops@pbs", {"comment": "x"}, **login) == (200, '{"data":null}')
 
 
@@ -72,8 +72,8 @@ def test_a_token_on_a_connection_that_stays(api: Client) -> None:
     assert api.call("GET", "/api2/json/config/remote/nosuch", **header) == (400, "no such remote 'nosuch'")
     assert api.connection.sock is socket
     refused = api.call("GET", "/api2/json/version", Authorization="PBSAPIToken=ops@pbs!robot:wrong")
-    assert refused == (401, "authentication failed - invalid credentials")
-    assert api.call("GET", "/api2/json/version")[1] == "authentication failed - no authentication credentials provided."
+    assert refused == (401, "authentication failed")
+    assert api.call("GET", "/api2/json/version")[1] == "authentication failed"
 
 
 def test_bodies_and_formats(api: Client) -> None:
