@@ -57,6 +57,11 @@ def _write_maintenance(value: Mapping[str, str]) -> str:
     return f"type={value['type']}" + (f',message="{message}"' if message else "")
 
 
+def _breaks_on_comma(message: str) -> bool:
+    """On an update, the server only keeps the quotes of a message with a quote or backslash (proxmox-schema, ser/mod.rs)."""
+    return "," in message and not set(message) & set('"\\')
+
+
 _MAINTENANCE = Kind("maintenance mode", _read_maintenance, _write_maintenance, {"type": "dict"})
 _TUNING = properties(
     "tuning",
@@ -280,6 +285,8 @@ class Datastore(BackupServerResource):
             yield from too_new(api, change, "tuning", _TUNING_SINCE)
             if (mode := new.get("maintenance-mode")) and mode.get("type") not in _MODES:
                 yield change.finding("maintenance_mode", str(expected(f"one of {listed(_MODES)}", mode.get("type"))))
+            if change.action == "update" and mode and _breaks_on_comma(mode.get("message", "")):
+                yield change.finding("maintenance_mode", "the server cannot store a message with a comma", "Reword it")
             # from another machine, the directory cannot be inspected
             if _on_s3(new) and new.get("reuse-datastore") and (api.host or os.path.exists(f"{new['path']}/.chunks")):
                 problem = f"reuse_datastore erases the chunks in {new['path']}, also those of a former local datastore"

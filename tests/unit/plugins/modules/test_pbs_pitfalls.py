@@ -94,6 +94,12 @@ def test_no_access_beside_another_role_is_refused(server):
         ("4.2", SyncJob, {**SYNC, "group_filter": ["group:100"]}, "expected a group"),
         ("4.2", Datastore, {**COLD, "backend": {"type": "s3", "client": "cloud"}}, "backend.bucket: required"),
         ("4.2", Datastore, {"name": "store1", "maintenance_mode": "type=delete"}, "one of read-only, offline"),
+        (
+            "4.2",
+            Datastore,
+            {"name": "store1", "maintenance_mode": {"type": "offline", "message": "back at 5, maybe"}},
+            "comma",
+        ),
         ("4.2", User, {"userid": "root@pam", **PASSWORD}, "only be changed in the realm pbs"),
     ],
     indirect=["server"],
