@@ -16,7 +16,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.ha_forecast import Rule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration, settling
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     FILES,
     fixture_api,  # noqa: F401
@@ -48,7 +49,7 @@ def fixture_clock(api, _machine, monkeypatch):  # noqa: F811
                 manager.turn(node)
 
     clock.sleep = sleep
-    for module in (checks, converge, drain, ha, migration):
+    for module in (checks, converge, drain, ha, migration, settling):
         monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, clock=lambda: clock.now, sleep=sleep))
     # the environment says which node answers
     monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: ThreadPoolExecutor(1))
@@ -165,6 +166,17 @@ def test_a_migration_ends_when_the_container_runs_again(api):
     manage(api, "ct:120")
     assert migrate(api, {"vmid": 120, "node": "pve3"}, restart=True)["changed"]
     assert (node_of(120), guests.running("120")) == ("pve3", True)
+
+
+def test_stop_and_start_end_when_the_manager_has_acted(api):
+    manage(api, "vm:110")
+    for running, state in ((False, "stopped"), (True, "started")):
+        result = api.module(VirtualMachine, config=[{"vmid": 110, "running": running}])
+        assert result.get("changed") and not result.get("failed"), result
+        assert (guests.running("110"), manager.manager_status()["service_status"]["vm:110"]["state"]) == (
+            running,
+            state,
+        )
 
 
 def test_a_guest_that_ha_is_moving_away_is_not_at_its_target(api):
