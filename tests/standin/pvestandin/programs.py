@@ -22,11 +22,16 @@ _SYSTEM = ("/bin/", "/sbin/", "/usr/")
 
 
 def _executable(command: Sequence[Any]) -> str | None:
-    """Return the program to start in place of this one, which then fails. A test's own programs in PATH do run."""
+    """Return the program to start in place of this one, which then fails. A test's own programs in PATH do run.
+
+    One that is missing fails in the same way, so that a test does not depend on what a person has installed.
+    """
     name = Path(command[0]).name
     lists_links = name == "ip" and {"-j", "-json"} & set(command)
     found = shutil.which(command[0])
-    if paths.is_machine() or name in _HARMLESS or lists_links or not (found or "").startswith(_SYSTEM):
+    if paths.is_machine():
+        return None
+    if found and (name in _HARMLESS or lists_links or not found.startswith(_SYSTEM)):
         return None
     return shutil.which("false")
 
