@@ -4,7 +4,7 @@
 #   arguments: their names and types
 #   answer:    its keys and their types; "*" is any key. A fake may leave out keys. Without this, the answer is empty
 #   example:   arguments that get such an answer on the demo rack
-#   refusals:  the error numbers, each with arguments that get it on the demo rack
+#   refusals:  the error numbers, each with arguments that get it on the demo rack, or null if a test has to arrange more
 
 auth del:
   arguments: {entity: str}
@@ -174,7 +174,7 @@ osd purge-actual:
   refusals: {EBUSY: {id: 0, yes_i_really_mean_it: true}}
 osd purge-new:
   arguments: {id: int, yes_i_really_mean_it: bool}
-  refusals: {EPERM: {id: 0, yes_i_really_mean_it: true}}
+  refusals: {EBUSY: {id: 0, yes_i_really_mean_it: true}, EPERM: null}
 osd require-osd-release:
   arguments: {release: str}
 osd safe-to-destroy:

@@ -44,6 +44,8 @@ class Programs(Cli):
             given["file"] = FILE
         argv = command.argv(given)
         answer = self.answer(argv)
+        if "file" in given:
+            self.sh(f"rm {FILE}")
         if answer.rc not in command.ok:
             raise CliError(argv, answer.rc, answer.text, answer.stderr)
         return Output(argv, answer.rc, answer.text, answer.stderr)

@@ -487,6 +487,8 @@ class OsdWorld:
     def _purge_new(self, given: Any) -> None:
         self.step()
         row = self.osds.get(given["id"])
+        if row and row["up"]:
+            raise CephError("osd purge-new", errno.EBUSY, f"osd.{given['id']} is not `down`.")
         if row and not row["new"]:
             raise CephError("osd purge-new", errno.EPERM, f"osd.{given['id']} is not new")
         self.osds.pop(given["id"], None)
