@@ -61,7 +61,7 @@ def make_proxy_control(root: Path) -> None:
     """systemctl, as far as it makes the API take another certificate: its process is in the file run/pveproxy.pid."""
     _write_script(
         root / "bin/systemctl",
-        f'[ "$*" = "reload-or-restart pveproxy" ] && exec kill -HUP "$(cat {root}/run/pveproxy.pid)"\nexit 1\n',
+        f'[ "$*" = "reload-or-restart pveproxy" ] && kill -HUP "$(cat {root}/run/pveproxy.pid)"\n',
     )
 
 

@@ -103,6 +103,7 @@ class Rig:
         (root / "usr/share/pve-standin/version.json").write_text(json.dumps(VERSION))
         (root / "etc/network/interfaces").write_text(INTERFACES)
         (root / "etc/hosts").write_text(HOSTS)
+        (root / "etc/timezone").write_text("Etc/UTC\n")
         (root / "etc/resolv.conf").write_text("search example.test\nnameserver 127.0.0.1\n")
         machine.make(root, node)
         machine.make_proxy_control(root)

@@ -39,6 +39,7 @@ def node(tmp_path):
             made.stop()
 
 
+@pytest.mark.system
 def test_first_guest_user_and_backup_job(node, tmp_path):
     roles = [{"include_role": {"name": f"baremetal.proxmox.pve_{name}"}} for name in ("guest", "access", "backup")]
     playing.write(tmp_path / "play.yml", playing.by_token(node), VARIABLES, tasks=roles)

@@ -73,6 +73,7 @@ def there(cluster: rig.Rig, name: str) -> list[str]:
     return [node for node in NODES if any((cluster.root(node) / "var/lib/vz").rglob(f"{name}*"))]
 
 
+@pytest.mark.system
 def test_images_and_guests_in_one_run(cluster: rig.Rig, server: FileServer, tmp_path: Path) -> None:
     variables = {
         "pve_guest_images": [
@@ -121,6 +122,7 @@ def test_firewall_of_a_new_guest_on_another_node(cluster: rig.Rig, tmp_path: Pat
     assert list(cluster.pve.glob("**/130.*")) == []
 
 
+@pytest.mark.system
 def test_downloads_of_a_killed_run(cluster: rig.Rig, server: FileServer, tmp_path: Path) -> None:
     """They go on, and the next run waits for them."""
     image = {"name": "slow.iso", "storage": "local", "url": f"{server.url}/slow.iso"}
@@ -137,6 +139,7 @@ def test_downloads_of_a_killed_run(cluster: rig.Rig, server: FileServer, tmp_pat
         assert (file.name, file.read_bytes()) == ("slow.iso", FILES["slow.iso"])
 
 
+@pytest.mark.system
 def test_a_stopped_download(cluster: rig.Rig, server: FileServer, tmp_path: Path) -> None:
     """What it leaves is no image, and the next run downloads the whole."""
     image = {"name": "stopped.iso", "storage": "local", "url": f"{server.url}/slow.iso", "nodes": ["pve1"]}
