@@ -16,6 +16,8 @@ import pytest
 import yaml
 
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
+# The honest node is this machine, and without root the runs would end early
+pytestmark = pytest.mark.system
 
 
 class Liar:
@@ -68,6 +70,7 @@ class Liar:
         }
         common = {
             "ansible_connection": "local",
+            "ansible_become": False,
             "ansible_host": "{{ where }}",
             "pve_cluster_name": "prod",
             "pve_backup_storages": [
@@ -93,7 +96,6 @@ class Liar:
 @pytest.fixture
 def liar(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Liar:
     monkeypatch.setenv("ANSIBLE_INJECT_FACT_VARS", "True")
-    monkeypatch.setenv("ANSIBLE_BECOME", "False")
     return Liar(tmp_path)
 
 

@@ -67,6 +67,7 @@ def cluster(tmp_path_factory):
     made.stop()
 
 
+@pytest.mark.system
 def test_replaced_storages_and_guests_converge(cluster, url, tmp_path):
     setting = Setting("container", False, "trixie", url, "", "key", NODES)
     variables = GIVEN | replace([Host("pve1", "pve", GIVEN, GIVEN)], setting).variables["pve1"]
