@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass
 
-from . import programs
+from . import paths, programs
 
 
 @dataclass(frozen=True)
@@ -23,7 +23,9 @@ Links = dict[str, Link]
 
 def read() -> Links:
     """Name → link, in the kernel's order."""
-    done = programs.run(["ip", "-details", "-json", "link", "show"], capture_output=True, text=True, check=True)
+    command = ["ip", "-details", "-json", "link", "show"]
+    # A person's computer may have no iproute2
+    done = programs.run(command, capture_output=True, text=True, check=paths.is_machine())
     return parse(done.stdout)
 
 

@@ -79,6 +79,7 @@ def prepared(directory: Path) -> Path:
     return directory / "proxmox.iso"
 
 
+@pytest.mark.system
 def test_an_installation(directory: Path, offer: Offer) -> None:
     offer()
     machine = installer.description("X7", "52:54:00:00:00:09", "52:54:00:00:00:01")
@@ -93,6 +94,7 @@ def test_an_installation(directory: Path, offer: Offer) -> None:
     ended(directory)
 
 
+@pytest.mark.system
 def test_an_answer_is_given_once_and_only_to_its_machine(directory: Path, offer: Offer) -> None:
     offer(pve_install_serial="X7")
     url = installer.settings(prepared(directory))["http"]["url"]
@@ -104,16 +106,19 @@ def test_an_answer_is_given_once_and_only_to_its_machine(directory: Path, offer:
     assert strangers[0] == "serial number X8 or X8-B, MAC 52:54:00:00:00:01"
 
 
+@pytest.mark.system
 def test_a_serial_number_that_yaml_reads_as_a_number(directory: Path, offer: Offer) -> None:
     offer(pve_install_serial=1234567)
     assert installer.fetch_answer(prepared(directory), installer.description("1234567", "52:54:00:00:00:01"))
 
 
+@pytest.mark.system
 def test_the_installer_only_connects_to_ipv4_addresses_and_names(offer: Offer) -> None:
     with pytest.raises(AnsibleActionFail, match=r"IPv6 address ::1\. Set pve_install_address to a host name"):
         offer(pve_host_address="::1", pve_networks={"management": {"cidr": "::/64", "gateway": "::2"}})
 
 
+@pytest.mark.system
 def test_without_the_secret_nobody_learns_anything(directory: Path, offer: Offer) -> None:
     url = offer()
     secret = (directory / "secret").read_text()
@@ -129,6 +134,7 @@ def test_without_the_secret_nobody_learns_anything(directory: Path, offer: Offer
         assert installer.fetch_answer(prepared(directory), machine)
 
 
+@pytest.mark.system
 def test_the_bmc_reads_the_image_in_parts(directory: Path, offer: Offer) -> None:
     offer()
     url, image = (directory / "url").read_text(), prepared(directory).read_bytes()
@@ -138,6 +144,7 @@ def test_the_bmc_reads_the_image_in_parts(directory: Path, offer: Offer) -> None
     assert installer.request(url, Range=f"bytes={len(image)}-")[0] == 416
 
 
+@pytest.mark.system
 def test_the_prepared_image_boots_like_the_original(directory: Path, offer: Offer, image: Path) -> None:
     def boot(file: Path) -> list[str]:
         command = ["xorriso", "-indev", str(file), "-report_el_torito", "cmd", "-report_system_area", "cmd"]
@@ -152,6 +159,7 @@ def test_the_prepared_image_boots_like_the_original(directory: Path, offer: Offe
     assert prepared(directory).stat().st_mtime_ns == made
 
 
+@pytest.mark.system
 def test_only_its_owner_reads_secrets(directory: Path, offer: Offer) -> None:
     offer()
     secret = (directory / "secret").read_text()
@@ -166,6 +174,7 @@ def test_only_its_owner_reads_secrets(directory: Path, offer: Offer) -> None:
     assert secret not in server
 
 
+@pytest.mark.system
 def test_the_server_ends_with_its_run(directory: Path, offer: Offer, monkeypatch: pytest.MonkeyPatch) -> None:
     with subprocess.Popen(["sleep", "60"]) as run:
         monkeypatch.setattr(os, "getppid", lambda: run.pid)
@@ -176,6 +185,7 @@ def test_the_server_ends_with_its_run(directory: Path, offer: Offer, monkeypatch
     assert (directory / "pve1.json").exists()
 
 
+@pytest.mark.system
 def test_a_port_that_is_taken(directory: Path, image: Path) -> None:
     with socket.create_server(("", 0)) as taken:
         given = {"host": "pve1", "image": None, "address": None, "port": taken.getsockname()[1], "variables": VARIABLES}
@@ -183,6 +193,7 @@ def test_a_port_that_is_taken(directory: Path, image: Path) -> None:
             action._offer(directory, given)
 
 
+@pytest.mark.system
 def test_an_image_of_something_else(directory: Path, tmp_path: Path) -> None:
     (tmp_path / "other").mkdir()
     (tmp_path / "other/README").touch()
@@ -193,6 +204,7 @@ def test_an_image_of_something_else(directory: Path, tmp_path: Path) -> None:
         action._offer(directory, given)
 
 
+@pytest.mark.system
 def test_a_disk_given_as_text_selects_only_that_disk(directory: Path, offer: Offer) -> None:
     offer(pve_install_disks="/dev/disk/by-id/ata-DISK_A", pve_install_ssh_keys="ssh-ed25519 AAAA admin\n")
     made = installer.fetch_answer(prepared(directory), installer.description("X7", "52:54:00:00:00:01"))
@@ -201,6 +213,7 @@ def test_a_disk_given_as_text_selects_only_that_disk(directory: Path, offer: Off
 
 
 @pytest.mark.parametrize("disk", ["", "/dev/disk/by-id/", "/dev/disk/by-id/*"])
+@pytest.mark.system
 def test_a_name_that_would_select_all_disks_gets_no_answer(directory: Path, offer: Offer, disk: str) -> None:
     with pytest.raises(AnsibleActionFail, match=r"pve1: pve_install_disks\[0\]: expected a path"):
         offer(pve_install_disks=[disk])

@@ -35,8 +35,8 @@ def world(tmp_path: Path, monkeypatch: Any) -> OsdWorld:
     return OsdWorld(tmp_path / "root", monkeypatch)
 
 
-def ext4(tmp_path: Path) -> bytes:
-    return hardware.made("mke2fs", "-q", "-t", "ext4", "-L", "data", path=tmp_path / "fs")
+def ext4() -> bytes:
+    return hardware.stored("ext4")
 
 
 def lvm(world: OsdWorld, group: str, logical: dict[str, list[str]], devices: tuple[str, ...] = ("/dev/sda",)) -> None:
@@ -58,12 +58,12 @@ def swap(world: OsdWorld, tmp_path: Path) -> None:
 
 
 def filesystem(world: OsdWorld, tmp_path: Path) -> None:
-    world.disk("sda", ext4(tmp_path))
+    world.disk("sda", ext4())
 
 
 def partitions(world: OsdWorld, tmp_path: Path) -> None:
     world.disk("sda", hardware.gpt(DISK, [hardware.LINUX]))
-    world.tree.partition(base(world), 1, "8:1", ext4(tmp_path))
+    world.tree.partition(base(world), 1, "8:1", ext4())
 
 
 def physical_volume(world: OsdWorld, _path: Path) -> None:

@@ -93,6 +93,7 @@ def there(api: StandIn) -> set[str]:
     return {str(one.relative_to(api.root)) for root in roots for one in root.rglob("*") if one.is_file()}
 
 
+@pytest.mark.system
 def test_each_file_is_downloaded_once(api: StandIn, server: FileServer) -> None:
     wanted = [
         {"name": TEMPLATE, "storage": "local"},
@@ -142,6 +143,7 @@ def test_each_file_is_downloaded_once(api: StandIn, server: FileServer) -> None:
     assert len(server.asked) == 3
 
 
+@pytest.mark.system
 def test_a_compressed_image_is_decompressed(api: StandIn, server: FileServer) -> None:
     url = f"{server.url}/debian.iso.gz"
     run(
@@ -165,6 +167,7 @@ def test_a_compressed_image_is_decompressed(api: StandIn, server: FileServer) ->
         ("page.html", {"name": "page.qcow2"}, "Image is not in qcow2 format", ""),
     ],
 )
+@pytest.mark.system
 def test_a_failed_download_says_why_and_leaves_nothing(
     api: StandIn, server: FileServer, name: str, given: dict[str, Any], reason: str, hint: str
 ) -> None:
@@ -178,6 +181,7 @@ def test_a_failed_download_says_why_and_leaves_nothing(
     assert there(api) == set()
 
 
+@pytest.mark.system
 def test_a_certificate_that_nobody_knows(api: StandIn, tmp_path: Path) -> None:
     tls = (tmp_path / "certificate.pem", tmp_path / "key.pem")
     selfsigned.make(*tls, subject="/CN=127.0.0.1")
@@ -246,6 +250,7 @@ def test_wrong_settings_are_named(api: StandIn, item: dict[str, Any], problem: s
     assert problem in refused(api, {"storage": "local", **item})
 
 
+@pytest.mark.system
 def test_removal(api: StandIn, server: FileServer) -> None:
     item = {"name": "debian.iso", "storage": "local"}
     run(api, {**item, "url": f"{server.url}/debian.iso"})
@@ -275,6 +280,7 @@ def test_what_exists_is_gathered_and_accepted(api: StandIn) -> None:
     assert not run(api, *found, state="overridden")["changed"]
 
 
+@pytest.mark.system
 def test_a_guest_of_the_same_run(api: StandIn) -> None:
     """Its template does not exist yet when the plan is made."""
     guest = {"vmid": "120", "ostemplate": f"local:vztmpl/{TEMPLATE}", "rootfs": {"storage": "tank", "size": "1G"}}

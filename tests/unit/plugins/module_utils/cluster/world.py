@@ -181,6 +181,8 @@ class World:
     def write(self, path: str, content: str | bytes) -> None:
         target = self.root / path
         target.parent.mkdir(parents=True, exist_ok=True)
+        if target.exists() and not os.access(target, os.W_OK):
+            target.unlink()
         target.write_bytes(content.encode() if isinstance(content, str) else content)
 
     def text(self, path: str) -> str | None:

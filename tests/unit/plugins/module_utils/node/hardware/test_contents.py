@@ -53,7 +53,7 @@ def test_remains_without_a_signature_are_no_contents_but_are_told(tree: Tree) ->
 
 
 def test_a_filesystem(tree: Tree, tmp_path: Path) -> None:
-    tree.disk("sda", "8:0", BUS, content=world.made("mke2fs", "-q", "-t", "ext4", "-L", "data", path=tmp_path / "fs"))
+    tree.disk("sda", "8:0", BUS, content=world.stored("ext4"))
     disk = look(tree)
     assert whats(disk) == [("/dev/sda", "filesystem")]
     assert disk["contents"][0]["text"] == "filesystem ext4 (data)"
@@ -105,7 +105,7 @@ def test_a_system_disk(tree: Tree, tmp_path: Path) -> None:
     size = 64 * MIB
     base = tree.disk("nvme0n1", "259:0", "pci0000:00/0000:01:00.0/nvme/nvme0", size=size)
     tree.image("nvme0n1", world.gpt(size, [world.EFI, world.LINUX]), size)
-    tree.partition(base, 1, "259:1", world.made("mke2fs", "-q", path=tmp_path / "esp"))
+    tree.partition(base, 1, "259:1", world.stored("ext4"))
     part = tree.partition(base, 2, "259:2", world.stored("lvm"))
     tree.holder(part, "dm-0", "253:0", "pve-root", "LVM")
     tree.holder(part, "dm-1", "253:1", "pve-swap", "LVM")

@@ -179,7 +179,7 @@ class Tree:
 
 
 def made(tool: str, *arguments: str, path: Path, size: int = 16 * MIB) -> bytes:
-    """What mke2fs or mkswap make of an empty file."""
+    """What mkswap makes of an empty file."""
     path.write_bytes(b"")
     os.truncate(path, size)
     environment = {**os.environ, "PATH": commands.ENVIRONMENT["PATH"]}
@@ -188,7 +188,7 @@ def made(tool: str, *arguments: str, path: Path, size: int = 16 * MIB) -> bytes:
 
 
 def stored(name: str) -> bytes:
-    """The beginning of a disk that the real tool has written: pvcreate with vgcreate and lvcreate, ceph-osd --mkfs."""
+    """The beginning of a disk that the real tool has written: pvcreate with vgcreate and lvcreate, ceph-osd --mkfs, mke2fs."""
     return lzma.decompress((IMAGES / f"{name}.xz").read_bytes())
 
 
