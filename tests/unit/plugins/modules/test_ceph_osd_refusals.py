@@ -367,7 +367,7 @@ def test_what_came_between_the_plan_and_the_wipe(world: OsdWorld, tmp_path: Path
 
     def zero(device: str) -> None:
         send(device)
-        world.put("sdb", ext4(tmp_path / "other") if (tmp_path / "other").mkdir() is None else b"")
+        world.put("sdb", ext4())
 
     monkeypatch.setattr(world, "_zero", zero)
     result = world.run({"device": A, "wipe": True}, {"device": B, "wipe": True}, allow_wipe=True)
