@@ -148,7 +148,7 @@ docs-serve: docs ## the same at http://localhost:8000, or PORT=8080
 # No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time.
 # Without SSL_CERT_FILE, OpenSSL would read all public authorities for every connection.
 PYTEST := RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null python3 -m pytest -q --dist loadfile --no-loadscope-reorder
-QUICK_TESTS := $(wildcard tests/conformance tests/contracts tests/unit)
+QUICK_TESTS := tests/conformance tests/contracts tests/unit
 # $(call flag,VALUE,OPTION)
 flag = $(if $(filter 1 yes true,$(1)),$(2))
 

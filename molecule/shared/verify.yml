@@ -15,3 +15,19 @@
     - name: Show their results and times
       ansible.builtin.debug:
         var: tests.stdout_lines
+
+    - name: Compare the fakes of the unit tests with the real programs
+      ansible.builtin.command:
+        argv:
+          - python3
+          - -m
+          - pytest
+          - -q
+          - --real
+          - tests/contracts/test_apt.py
+          - tests/contracts/test_ceph.py
+          - tests/contracts/test_corosync.py
+          - tests/contracts/test_ifupdown2.py
+        chdir: "{{ root }}"
+      changed_when: false
+      when: lookup('ansible.builtin.env', 'RACK_RELEASE') == 'trixie'

@@ -101,7 +101,7 @@ def _target(words: list[str]) -> Iterator[str]:
     makefile = (ROOT / "Makefile").read_text()
     for word in words[2:] if words[0] == "-C" else words:
         variable = word.partition("=")[0] if "=" in word else ""
-        if not re.search(rf"\$\({variable}\)|\$\$\{{{variable}-" if variable else rf"(?m)^{word}:", makefile):
+        if not re.search(rf"\$\({variable}[):]|\$\$\{{{variable}-" if variable else rf"(?m)^{word}:", makefile):
             yield f"no {word}"
 
 

@@ -6,6 +6,7 @@
 
 import socket
 
+import pytest
 import yaml
 from site_playbook import runner
 
@@ -21,6 +22,7 @@ VARIABLES = {
 }
 
 
+@pytest.mark.system
 def test_a_job_of_awx_spares_one_machine_and_names_the_one_that_failed(tmp_path_factory, tmp_path):
     ssh, inventory, image = tmp_path / "ssh", tmp_path / "hosts.yml", tmp_path / "pve.iso"
     ssh.write_text("#!/bin/sh\necho 'ssh: Connection timed out' >&2\nexit 255\n")

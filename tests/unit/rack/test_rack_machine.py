@@ -4,6 +4,7 @@ import json
 import stat
 from pathlib import Path
 
+import pytest
 from rack import cgroup, cpuinfo, disks, inventory, machine, network, provision
 from rack.spec import parse_spec
 
@@ -194,6 +195,7 @@ def test_machines_are_for_ha_if_the_guests_of_the_demo_are_there_and_have_somewh
     assert groups(1, 110, 111) == groups(3, 110) == groups(3) == groups(3, 110, 111, stand_in=False) == ["pve"]
 
 
+@pytest.mark.system
 def test_guests_lie_where_the_stand_in_looks(tmp_path):
     image = tmp_path / "image"
     for directory in ("etc/network", "etc/apt/sources.list.d", "etc/apt/apt.conf.d", "etc/ssh", "root/.ssh"):
@@ -208,6 +210,7 @@ def test_guests_lie_where_the_stand_in_looks(tmp_path):
     assert not (tmp_path / "b" / provision.GUESTS).exists()
 
 
+@pytest.mark.system
 def test_a_machine_has_a_resolv_conf_without_name_server(tmp_path):
     image, layer = tmp_path / "image", tmp_path / "layer"
     for directory in ("etc/network", "etc/apt/sources.list.d", "etc/apt/apt.conf.d", "etc/ssh", "root/.ssh"):
