@@ -181,9 +181,12 @@ class World:
     def write(self, path: str, content: str | bytes) -> None:
         target = self.root / path
         target.parent.mkdir(parents=True, exist_ok=True)
-        if target.exists() and not os.access(target, os.W_OK):
-            target.unlink()
+        target.touch()
+        # as root, who also writes files that are read-only
+        mode = target.stat().st_mode
+        target.chmod(0o600)
         target.write_bytes(content.encode() if isinstance(content, str) else content)
+        target.chmod(mode)
 
     def text(self, path: str) -> str | None:
         target = self.root / path
