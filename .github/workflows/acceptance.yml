@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - id: list
         run: |
-          names=$(basename --suffix=.py tests/acceptance/test_*.py | jq --raw-input 'ltrimstr("test_")' | jq --slurp --compact-output .)
+          names=$(basename --suffix=.py tests/acceptance/test_*.py | jq -R 'ltrimstr("test_")' | jq -sc .)
           echo "names=$names" >> "$GITHUB_OUTPUT"
 
   file:
