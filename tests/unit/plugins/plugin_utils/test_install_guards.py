@@ -1,0 +1,104 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A machine that may have an operating system is only installed with both switches."""
+
+from types import SimpleNamespace
+
+import pytest
+from ansible.errors import AnsibleConnectionFailure
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.action import install_check
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+
+SILENT = "ssh: connect to host pve1 port 22: Connection timed out"
+CLOSED = "ssh: connect to host pve1 port 22: Connection refused"
+BOTH = {"pve_install_reinstall": True, "pve_allow_reinstall": True}
+KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI" + "A" * 43
+
+
+class Hostvars(dict):
+    raw_get = dict.get
+
+
+class Machine:
+    """pve1, next to a node that answers."""
+
+    def __init__(self, directory):
+        self.directory, self.known_hosts, self.members = directory, directory / "known_hosts", ["pve2"]
+        self.known_hosts.touch()
+
+    def run(self, **variables):
+        neighbor = {"inventory_hostname": "pve2", "__pve_install_found": {"members": self.members}}
+        own = {"inventory_hostname": "pve1", "hostvars": Hostvars(pve2=neighbor), "pve_install_iso": "pve.iso"}
+        own |= {"inventory_hostname_short": "pve1"}
+        own |= dict.fromkeys(("ansible_play_hosts", "ansible_play_hosts_all"), ("pve1", "pve2"))
+        own |= {"pve_install_directory": str(self.directory), "pve_install_known_hosts": str(self.known_hosts)}
+        return Run(own | variables, DataLoader())
+
+    def is_installed(self, error, **variables):
+        """`error` is what ssh says, None if the login works."""
+
+        def login(*_arguments, **_options):
+            if error:
+                raise AnsibleConnectionFailure(error)
+            return {"rc": 2, "stdout": ""}
+
+        (call,) = task(self.run(**variables), "install.survey").calls
+        action = install_check.ActionModule.__new__(install_check.ActionModule)
+        action._task = SimpleNamespace(args=call.arguments)
+        action._connection = SimpleNamespace(get_option={"host": "pve1", "port": 22}.get)
+        action._low_level_execute_command = login
+        return decided(self.run(**variables, **{"__pve_install_found": action.run()}), "install.wanted")
+
+
+@pytest.fixture
+def machine(tmp_path, monkeypatch):
+    monkeypatch.setattr(install_check.ActionBase, "run", lambda *_arguments: {})
+    for name in ("AWX_PRIVATE_DATA_DIR", "AWX_ISOLATED_DATA_DIR"):
+        monkeypatch.delenv(name, raising=False)
+    return Machine(tmp_path)
+
+
+@pytest.mark.system
+class TestSilentMachine:
+    """These need ssh-keygen."""
+
+    def test_is_installed(self, machine):
+        assert machine.is_installed(SILENT)
+
+    def test_with_a_known_host_key_is_kept(self, machine):
+        machine.known_hosts.write_text(f"pve1 {KEY}\n")
+        assert not machine.is_installed(SILENT)
+
+    def test_known_to_its_cluster_is_kept(self, machine):
+        machine.members = ["pve1", "pve2"]
+        assert not machine.is_installed(SILENT)
+
+    def test_is_kept_by_a_job_that_forgets_host_keys(self, machine, monkeypatch):
+        monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", "/runner")
+        assert not machine.is_installed(SILENT)
+
+
+@pytest.mark.parametrize("error", [None, CLOSED, "Permission denied (publickey).", "Host key verification failed."])
+def test_machine_that_answers_is_kept(machine, error):
+    assert not machine.is_installed(error)
+
+
+@pytest.mark.parametrize("switch", BOTH)
+def test_reinstallation_needs_both_switches(machine, switch):
+    assert machine.is_installed(None, **BOTH)
+    assert not machine.is_installed(None, **{switch: True})
+    assert not machine.is_installed(None, **BOTH | {switch: "no"})
+
+
+@pytest.mark.parametrize(
+    ("power", "our_image", "switches", "refused"),
+    [("on", False, {}, True), ("off", False, {}, False), ("on", True, {}, False), ("on", False, BOTH, False)],
+)
+def test_silent_machine_that_is_on_is_not_turned_off(machine, power, our_image, switches, refused):
+    found = {"__pve_result": {"machine": {"power": power}, "already_inserted": our_image}}
+    problems = task(machine.run(**switches, **found), "install.check").problems
+    assert ["pve1 is on, but does not answer on SSH" in one for one in problems] == [True] * refused
