@@ -7,7 +7,7 @@
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import shutdown_record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record, shutdown_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.shutdown_record import Shutdown
 from ansible_collections.baremetal.proxmox.plugins.module_utils.power import controller, guests, node
@@ -261,6 +261,16 @@ def test_unhealthy_ceph_is_refused(power):
     assert not power.stop(accept=["OSD_DOWN"]).get("failed")
     assert "Repair Ceph" in power.start(patience=0)["msg"]
     assert (power.api.writes, power.flags) == ([], {"noout"})
+
+
+def test_node_in_maintenance_is_refused(power):
+    power.base.drained("pve2")
+    power.refuses("pve2 is in maintenance")
+
+
+def test_unfinished_upgrade_of_ceph_is_refused(power):
+    ceph_record.Record("squid", noout=True).save(power.machine)
+    power.refuses("the upgrade of Ceph to squid is unfinished")
 
 
 def test_offline_node_has_to_be_named(power):

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import qdevice
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_qdevice
 
-from ..module_utils.cluster.world import Call, World
+from ..module_utils.cluster.world import Call, World, conf
 from ..module_utils.fake_api import run_module
 
 ADDRESS = "192.0.2.20"
@@ -59,3 +59,11 @@ def test_a_node_that_joined_later(world: World, monkeypatch: Any) -> None:
     configure(world)
     unregistered = Call(TOOL, stdout=NODES.format("NR"))
     assert converge(monkeypatch, world, unregistered, address=ADDRESS, _ansible_check_mode=True)["changed"]
+
+
+def test_offline_node_is_refused(world: World, monkeypatch: Any) -> None:
+    world.write("etc/pve/corosync.conf", conf(3, 1, 2, 3))
+    assert (
+        "All nodes must be online to change the QDevice, but pve3"
+        in converge(monkeypatch, world, address=ADDRESS)["msg"]
+    )

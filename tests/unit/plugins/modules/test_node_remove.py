@@ -8,10 +8,13 @@ from __future__ import annotations
 
 import json
 import os
+import time
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import removal
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
@@ -160,6 +163,40 @@ def test_ceph_without_the_node(api: StandIn) -> None:
     answers["status"] = {"pgmap": {"num_pgs": 9, "pgs_by_state": [{"state_name": "active+undersized", "count": 9}]}}
     assert run(api, FakeCeph(answers), recover=[130], ceph=True)["changed"]
     assert api.read("ceph.conf") == "[global]\n\tfsid = a\n\tmon_host = 192.0.2.1 192.0.2.2\n\n"
+
+
+@pytest.mark.parametrize(
+    ("up", "quorum", "problem"),
+    [(1, ["pve1", "pve2"], "osd.4 of pve3 is running"), (0, ["pve1", "pve3"], "the monitors have no quorum")],
+    ids=["osd", "monitor"],
+)
+def test_daemons_that_ceph_still_uses_are_kept(api, up, quorum, problem):
+    mons = [{"name": f"pve{number}"} for number in (1, 2, 3)]
+    answers = {
+        "osd tree": {"nodes": [{"type": "host", "name": "pve3", "children": [4]}]},
+        "osd metadata": [],
+        "mon dump": {"mons": mons},
+        "osd dump": {"osds": [{"osd": 4, "up": up}]},
+        "health detail=detail": {"status": "HEALTH_WARN", "checks": {}},
+        "status": {"pgmap": {"num_pgs": 9, "pgs_by_state": [{"state_name": "active+clean", "count": 9}]}},
+        "quorum_status": {"quorum_names": quorum, "monmap": {"mons": mons}},
+    }
+    (found,) = run(api, FakeCeph(answers), recover=[130], ceph=True)["problems"]
+    assert problem in found
+    assert api.writes == []
+
+
+def test_node_does_not_remove_itself(api):
+    assert "a node cannot remove itself" in run(api, name="pve1")["msg"]
+    assert api.writes == []
+
+
+def test_removal_needs_the_lock(api, monkeypatch):
+    monkeypatch.setenv(VARIABLE, Run("ours", "bob", "desk").encode())
+    with Record(flow.Machine()).edit() as state:
+        state.holder = Holder("theirs", "alice", "upgrade", time.time(), time.time(), "desk")
+    assert "held by alice" in run(api, recover=[130])["msg"]
+    assert (api.writes, api.read("nodes/pve3/lrm_status")) == ([], "{}")
 
 
 def test_ceph_forgets_a_node_whose_daemons_are_gone(api: StandIn) -> None:

@@ -159,6 +159,13 @@ def test_groups_of_other_clients_keep_their_owner(lost, source):
     assert [owners[f"site/{name}"] for name in ("ct/100", "host/laptop", "vm/900")] == [TOKEN, "root@pam", "laptop@pbs"]
 
 
+def test_datastore_that_is_not_held_gets_no_copy(lost, source):
+    """Its prune jobs would still run."""
+    result = lost.recovery("copied", sources=[{**source, "store": "store2"}])
+    assert "the datastore store2 is not held" in result["msg"]
+    assert lost.writes == []
+
+
 def test_giving_up_returns_borrowed_groups(lost, source, monkeypatch):
     lost.lay("site", "ct/100", [9000], owner=TOKEN)
     send = lost.send

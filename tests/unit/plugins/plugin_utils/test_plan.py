@@ -113,6 +113,22 @@ def test_artifact_of_a_workflow_is_the_approved_plan():
     assert "  create vm 200 (erp)" in approval.refusal(run(proxmox_plan=[]).own, [NEW])
 
 
+def test_approval_for_one_node_does_not_cover_another():
+    approved, now = (
+        line(STEPS["reboot.node"], host, Change("reboot", "for cmdline", ("interrupts",))) for host in ("pve1", "pve2")
+    )
+    assert approval.unapproved([approved, now], [approved]) == [now]
+
+
+@pytest.mark.parametrize(("approved", "refused"), [([NEW], False), ([BOTH], True)])
+def test_unapproved_change_fails_the_comparison(approved, refused):
+    variables = {"__pve_compared": {"planned": [], "declared": [NEW]}, "proxmox_plan": approved}
+    variables |= {name: ["pve1"] for name in ("ansible_play_hosts", "ansible_play_hosts_all")}
+    variables |= {"ansible_run_tags": ["all"], "groups": {"pve": ["pve1"]}}
+    problems = tasks.task(run(**variables), "compare.plan").problems
+    assert ("  create vm 200 (erp)" in problems) is refused
+
+
 def test_step_does_not_run_past_an_approval():
     with pytest.raises(InputError, match="has not been compared"):
         tasks.task(run(pve_plan_approved="plan.json", pve_certificate_absent=True), "certificate.removal")

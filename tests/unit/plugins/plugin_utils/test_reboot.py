@@ -45,6 +45,11 @@ def test_one_reboot_covers_all_reasons(state, reboots, check):
     assert (checked.problems, bool(checked.notes)) == ([], "pending" in state and not reboots)
 
 
+def test_single_node_with_guests_is_not_rebooted():
+    assert step("node", installed=True, pending=["cmdline"]).calls != []
+    assert step("node", installed=True, pending=["cmdline"], guests=1).calls == []
+
+
 def test_debian_kernel_goes_only_from_a_new_node_that_has_booted_the_other():
     assert "None is installed" in step("check", kernel={**DEBIAN, "installed_proxmox": []}).problems[0]
     assert "booted the kernel 6.12.1-amd64 instead of 6.17.2-pve" in step("booted").problems[0]

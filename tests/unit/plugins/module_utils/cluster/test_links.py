@@ -278,3 +278,11 @@ def test_bad_link_is_refused(cluster, values, message):
 def test_unfit_cluster_is_refused(cluster, prepare, message):
     prepare(cluster)
     assert message in refusal(cluster, nodes({0: 1, 1: 2}))
+
+
+def test_edit_by_somebody_else_is_not_overwritten(cluster, monkeypatch):
+    edited = CONF.replace("token: 5000", "token: 9000")
+    monkeypatch.setattr(link_change.LinkChange, "_check", lambda *_arguments: cluster.start(edited))
+    with pytest.raises(errors.ProxmoxError, match="was changed in the meantime"):
+        converge(nodes({0: 1, 1: 2}))
+    assert cluster.file.read_text() == edited

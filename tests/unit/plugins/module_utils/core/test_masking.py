@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import Module, masked
 
@@ -49,3 +50,11 @@ def test_a_module_stays_readable_and_hides_the_value(capsys: pytest.CaptureFixtu
         [result["found"], result["nested"], result["invocation"]["module_args"]["password"]]
     )
     assert result["invocation"]["module_args"]["name"] == "techops1"
+
+
+def test_warnings_hide_secrets(monkeypatch: pytest.MonkeyPatch) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text: warnings.append(text))
+    with patch_module_args({"password": "correct-horse"}):
+        Module(argument_spec={"password": {"type": "str", "no_log": True}}).warn("the server refused correct-horse")
+    assert warnings == ["the server refused VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"]

@@ -9,8 +9,10 @@ import multiprocessing
 import os
 import subprocess
 import time
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.action import node_module
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import lock
@@ -163,6 +165,23 @@ def test_controller_knows_whether_its_runs_are_alive():
         assert runs.has_ended({**holder, "process": f"{other.pid}-1"}, run)
     assert runs.has_ended(holder, run)
     assert not runs.has_ended({**holder, "controller": "another"}, run)
+
+
+@pytest.mark.parametrize(("ended", "attempts"), [(False, [""]), (True, ["", "theirs"])])
+def test_lock_is_only_taken_from_a_run_that_has_ended(monkeypatch, ended, attempts):
+    run, sent = runs.this_run({}), []
+    holder = {"id": "theirs", "controller": run.controller, "process": run.process + "0" * ended}
+
+    def refuse(action, **_options):
+        monkeypatch.setenv(VARIABLE, action._task.environment[-1][VARIABLE])
+        sent.append(Run.current().ended)
+        return {"failed": True, "holder": holder}
+
+    monkeypatch.setattr(runs.ActionBase, "_execute_module", refuse)
+    action = node_module.ActionModule.__new__(node_module.ActionModule)
+    action._task = SimpleNamespace(action="baremetal.proxmox.cluster_gate", environment=[])
+    runs.PartOfRun._execute_module(action, task_vars={})
+    assert sent == attempts
 
 
 def test_owner_stays_text(monkeypatch):
