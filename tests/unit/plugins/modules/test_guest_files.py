@@ -79,6 +79,14 @@ def test_snippet_is_written_changed_and_removed(node):
     assert list(file.parent.iterdir()) == []
 
 
+@pytest.mark.parametrize("allowed", [[], ["local:snippets/other.yml"]])
+def test_snippet_is_only_removed_by_name(node, allowed):
+    node.module(GuestSnippet, config=[SNIPPET])
+    result = node.module(GuestSnippet, config=[SNIPPET], state="deleted", allow_remove=allowed)
+    assert "set allow_remove: ['local:snippets/user.yml']" in result["msg"]
+    assert (node.root / "var/lib/vz/snippets/user.yml").read_text() == SNIPPET["content"]
+
+
 def test_snippet_requires_its_content_type(node):
     assert (
         "`tank` does not accept snippets" in node.module(GuestSnippet, config=[{**SNIPPET, "storage": "tank"}])["msg"]

@@ -148,6 +148,12 @@ def test_reuse_is_not_advised_for_a_cache(server, tmp_path):
     assert "Use an empty directory" in server.module(Datastore, config=[{**COLD, "path": str(cache)}])["msg"]
 
 
+@pytest.mark.parametrize("allowed", [[], ["store2"]])
+def test_datastore_is_only_removed_by_name(server, allowed):
+    message = refusal(server, Datastore, {"name": "store1"}, state="deleted", allow_remove=allowed)
+    assert "set allow_remove: ['store1']" in message
+
+
 def test_busy_datastore_is_not_removed(server):
     counts = server.root / "run/proxmox-backup/active-operations/store1"
     counts.parent.mkdir(parents=True)
