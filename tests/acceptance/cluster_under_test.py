@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import os
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Any
 
-from site_under_test import SPEC, TASK, Rack, Run, Site, kill, load_spec
+from site_under_test import SPEC, Rack, Run, Site, load_spec
 
 LOG = "/var/log/quorum.log"
 UNIT = "quorum-log.service"
@@ -26,24 +26,6 @@ SERVICE = "[Service]\nExecStart=/bin/sh /usr/local/lib/quorum-log\n[Install]\nWa
 
 def extra(variables: Mapping[str, Any]) -> tuple[str, str]:
     return "-e", json.dumps(variables)
-
-
-def kill_in(site: Site, task: str, wait: Callable[[], object], *arguments: str, playbook: str) -> list[str]:
-    """Kill a run when this task has begun and `wait` has returned. The tasks that have begun in the meantime."""
-    with site.start(*arguments, playbook=playbook) as process:
-        assert process.stdout
-        try:
-            before = ""
-            for line in process.stdout:
-                if TASK.match(line) and task in line:
-                    break
-                before += line
-            else:
-                raise AssertionError(f"the run did not get to {task}:\n{before}")
-            wait()
-        finally:
-            kill(process.pid)
-        return TASK.findall(process.stdout.read())
 
 
 def rollback(run: Run, node: str) -> str:

@@ -5,10 +5,13 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import queue
 import re
 import signal
 import subprocess
-from collections.abc import Iterator, Sequence
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -74,6 +77,7 @@ class Failure:
 
     host: str
     role: str
+    task: str
     result: dict[str, Any]
 
 
@@ -98,17 +102,121 @@ class Run:
         """In their order, rescued ones too."""
         found = []
         for match in FAILURE.finditer(self.output):
-            task = ["", *TASK.findall(self.output, 0, match.start())][-1]
-            role = task.rpartition(" : ")[0].removeprefix("baremetal.proxmox.")
-            found.append(Failure(match[1], role, json.JSONDecoder().raw_decode(self.output, match.end())[0]))
+            role, task = _role_and_task(["", *TASK.findall(self.output, 0, match.start())][-1])
+            found.append(Failure(match[1], role, task, json.JSONDecoder().raw_decode(self.output, match.end())[0]))
         return found
 
-    def assert_refused(self, *about: str) -> None:
-        """A task has failed without a crash, and names these things: a variable, a disk, a guest, the ID of a check."""
-        assert self.code != 0, self.output
+    def assert_refused(self, *about: str, role: str | None = None, task: str | None = None) -> None:
+        """The task that failed last did not crash, and names these things: a variable, a disk, a guest, the ID of a check.
+
+        Earlier failures do not count, because they may have been rescued.
+        """
+        failures = self.failures
+        assert self.code != 0 and failures, self.output
         assert "Traceback" not in self.output, self.output
-        results = [json.dumps(failure.result, ensure_ascii=False) for failure in self.failures]
+        last = failures[-1]
+        assert role in (None, last.role) and task in (None, last.task), self.output
+        own = [one.result for one in failures if (one.role, one.task) == (last.role, last.task)]
+        results = [json.dumps(result, ensure_ascii=False) for result in own]
         assert any(all(name in result for name in about) for result in results), self.output
+
+
+def _role_and_task(heading: str) -> tuple[str, str]:
+    role, _colon, task = heading.rpartition(" : ")
+    return role.removeprefix("baremetal.proxmox."), task
+
+
+class Running:
+    """Ansible in the background. It is killed at the end of the block, and no wait lasts beyond `timeout` from its start."""
+
+    def __init__(self, process: subprocess.Popen[str], timeout: float = 1200) -> None:
+        self._process, self._deadline = process, time.monotonic() + timeout
+        self._printed: list[str] = []
+        self._unread: queue.SimpleQueue[str | None] = queue.SimpleQueue()
+        # a full pipe would hold the run up
+        self._reader = threading.Thread(target=self._read, daemon=True)
+        self._reader.start()
+
+    def __enter__(self) -> Running:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self.kill()
+
+    def _read(self) -> None:
+        assert self._process.stdout
+        with self._process.stdout as stream:
+            for line in stream:
+                self._printed.append(line)
+                self._unread.put(line)
+        self._unread.put(None)
+
+    def _left(self) -> float:
+        return max(self._deadline - time.monotonic(), 0)
+
+    @property
+    def output(self) -> str:
+        return "".join(self._printed)
+
+    @property
+    def task(self) -> str:
+        """The one that has begun last."""
+        return _role_and_task(["the beginning", *TASK.findall(self.output)][-1])[1]
+
+    def ends_within(self, seconds: float) -> bool:
+        try:
+            self._process.wait(min(seconds, self._left()))
+        except subprocess.TimeoutExpired:
+            return False
+        self._reader.join(30)
+        return True
+
+    def lines(self) -> Iterator[str]:
+        """As they come, from where the last call has stopped."""
+        while True:
+            try:
+                line = self._unread.get(timeout=self._left())
+            except queue.Empty:
+                raise AssertionError(f"The run has used up its time:\n{self.output}") from None
+            if line is None:
+                self._unread.put(None)
+                return
+            yield line
+
+    def until_task(self, name: str) -> Run:
+        """The run up to the start of a task. Fails if it ends without that task."""
+        output = ""
+        for line in self.lines():
+            output += line
+            if (heading := TASK.match(line)) and _role_and_task(heading[1])[1] == name:
+                return Run(0, output)
+        raise AssertionError(f"The task '{name}' never came:\n{self.output}")
+
+    def until(self, condition: Callable[[], object], what: str, seconds: float, interval: float = 0.05) -> None:
+        """Waits for something that the run brings about. Fails if it ends without that."""
+        deadline = min(time.monotonic() + seconds, self._deadline)
+        ended = False
+        while not condition():
+            assert not ended, f"The run has ended without {what}:\n{self.output}"
+            assert time.monotonic() < deadline, f"Waited in vain for {what}:\n{self.output}"
+            ended = self.ends_within(interval)
+
+    def result(self, seconds: float = 1200) -> Run:
+        """Waits for the end."""
+        assert self.ends_within(seconds), f"The run has not ended in time:\n{self.output}"
+        return Run(self._process.returncode, self.output)
+
+    def kill(self) -> None:
+        """Workers and all, unless it has ended."""
+        if self._process.poll() is None:
+            kill(self._process.pid)
+        self._process.wait()
+        self._reader.join(30)
+
+    def interrupt(self) -> None:
+        """Kills a run that must not have ended yet."""
+        assert not self.ends_within(0), f"The run has ended before the kill:\n{self.output}"
+        self.kill()
 
 
 class Site:
@@ -127,6 +235,8 @@ class Site:
             "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_STDOUT_CALLBACK": self.callback,
             "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
+            # the headings tell where a run is
+            "PYTHONUNBUFFERED": "1",
         }
         return subprocess.Popen(
             ["ansible-playbook", "-i", "inventories/rack", f"playbooks/{playbook}", *self.skip, *arguments],
@@ -139,6 +249,10 @@ class Site:
             text=True,
             start_new_session=True,
         )
+
+    def running(self, *arguments: str, playbook: str = "site.yml", timeout: float = 1200) -> Running:
+        """For a `with` statement."""
+        return Running(self.start(*arguments, playbook=playbook), timeout)
 
     def play(self, *arguments: str, playbook: str = "site.yml", timeout: float = 1200) -> Run:
         process = self.start(*arguments, playbook=playbook)
@@ -184,14 +298,11 @@ class Site:
 
         The task at which it was; None if it had succeeded before that.
         """
-        process = self.start(*arguments, playbook=playbook)
-        try:
-            output, _none = process.communicate(timeout=seconds)
-        except subprocess.TimeoutExpired:
-            kill(process.pid)
-            output, _none = process.communicate()
-            return (["the beginning", *TASK.findall(output)])[-1]
-        assert process.returncode == 0, output
+        with self.running(*arguments, playbook=playbook) as running:
+            if not running.ends_within(seconds):
+                return running.task
+            run = running.result()
+        assert run.code == 0, run.output
         return None
 
     def run(self, node: str, command: Sequence[str]) -> str:

@@ -11,10 +11,9 @@ from pathlib import Path
 import pytest
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import ROOT, Site, kill
+from site_under_test import ROOT, Site
 
 SPEC = ROOT / "tests/rack/specs/backup.yml"
-TOGETHER = "TASK [baremetal.proxmox.pve_backup : Configure storages"
 KEPT = "/etc/pve/priv/storage"
 STORE = {"name": "store1", "path": "/mnt/datastore/store1"}
 # what any run writes in logs: a ticket is asked for
@@ -96,12 +95,8 @@ def test_cut_off_between_token_and_storage(made: Backup):
     """The secret of the new token is lost with the run."""
     made.run("pve1", ["pvesm", "remove", "pbs"])
     key = made.key_file.read_text()
-    process = made.start(playbook="backup.yml")
-    assert process.stdout is not None
-    reached = any(line.startswith(TOGETHER) for line in process.stdout)
-    kill(process.pid)
-    process.communicate()
-    assert reached, f"the run has ended without {TOGETHER}"
+    with made.running(playbook="backup.yml") as running:
+        running.until_task("Configure storages")
     assert "pbs: pbs" not in made.run("pve1", ["cat", "/etc/pve/storage.cfg"])
     assert made.converge(playbook="backup.yml").changed["pve1"] > 0
     assert made.run("pve1", ["cat", f"{KEPT}/pbs.enc"]).strip() == key.strip()

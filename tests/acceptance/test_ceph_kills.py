@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import random
-import subprocess
+from collections.abc import Callable
 
 import pytest
-from ceph_under_test import DISKS, Ceph, cluster, unchanged, wait_for, whole, wishes, write_objects
-from site_under_test import kill
-from watching import until_task
+from ceph_under_test import DISKS, Ceph, cluster, disks_of, osds, unchanged, whole, wishes, write_objects
+from cluster_under_test import extra
 
 POOLS = "Configure CRUSH rules, pools, file systems and OSD flags"
 # A task, and the most seconds from its start to the kill. The tenth run is killed when it has made a pool.
@@ -63,45 +61,73 @@ def converged(fresh: Ceph) -> None:
     unchanged(fresh, "site.yml")
 
 
-def interrupt(process: subprocess.Popen[str]) -> None:
-    assert process.poll() is None, process.communicate()[0]
-    kill(process.pid)
-    process.communicate()
+def smaller(fresh: Ceph) -> tuple[str, str]:
+    """The inventory without the second disk of pve3 and without the erasure-coded pool."""
+    disks = {node: disks_of(fresh, node) for node in fresh.nodes}
+    disks["pve3"].pop()
+    pools = [wish for wish in wishes(fresh, "pve_ceph_pools") if "erasure_coding" not in wish]
+    return extra(
+        {"disks_of_test": disks, "pve_ceph_osds": "{{ disks_of_test[inventory_hostname] }}", "pve_ceph_pools": pools}
+    )
 
 
-def test_ten_runs_that_were_killed(fresh: Ceph):
-    """One machine after another would take hours: the same machines are killed ten times on their way."""
+def has_pool(fresh: Ceph, prefix: str) -> bool:
+    output, code = fresh.command("pve1", ["ceph", "osd", "pool", "ls", "--connect-timeout", "5"])
+    return code == 0 and any(name.startswith(prefix) for name in output.split())
+
+
+def kill_at_work(fresh: Ceph, task: str, begun: Callable[[], bool]) -> None:
+    """Kills a run in this task, as soon as it has begun to change something."""
+    with fresh.site.running(playbook="ceph.yml") as running:
+        running.until_task(task)
+        running.until(begun, f"a change by: {task}", 300, interval=0.2)
+        running.interrupt()
+    assert running.task == task, running.output
+
+
+def test_runs_that_were_killed(fresh: Ceph):
+    """One machine after another would take hours: the same machines are killed twelve times on their way.
+
+    An OSD and a pool are left for the last two runs, which are killed while Ceph holds data.
+    """
+    part = smaller(fresh)
     for task, seconds in KILLS:
-        process = fresh.site.start(playbook="ceph.yml")
-        until_task(process, task)
         moment = round(random.uniform(0, seconds), 1)
         print(f"killed {moment} s after the start of: {task}")
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            process.wait(moment)
-        interrupt(process)
-    process = fresh.site.start(playbook="ceph.yml")
-    until_task(process, POOLS)
-    wait_for(lambda: process.poll() is not None or has_pool(fresh), "the first pool", 300)
-    interrupt(process)
+        with fresh.site.running(*part, playbook="ceph.yml") as running:
+            running.until_task(task)
+            running.ends_within(moment)
+            running.interrupt()
+    replicated, coded = (wish["name"] for wish in wishes(fresh, "pve_ceph_pools"))
+    with fresh.site.running(*part, playbook="ceph.yml") as running:
+        running.until_task(POOLS)
+        running.until(lambda: has_pool(fresh, replicated), "the first pool", 300, interval=1)
+        running.interrupt()
     check = write_objects(fresh)
+
+    def creations() -> int:
+        return fresh.site.writes("pve3").count("POST /nodes/pve3/ceph/osd")
+
+    holding, asked = {row["uuid"] for row in osds(fresh)}, creations()
+    assert len(holding) == 5
+    kill_at_work(fresh, "Create OSDs", lambda: creations() > asked)
+    assert not has_pool(fresh, coded)
+    kill_at_work(fresh, POOLS, lambda: has_pool(fresh, coded))
     converged(fresh)
+    assert holding < {row["uuid"] for row in osds(fresh)}
     fresh.run("pve1", check)
-
-
-def has_pool(fresh: Ceph) -> bool:
-    pool = next(wish["name"] for wish in wishes(fresh, "pve_ceph_pools") if "erasure_coding" not in wish)
-    output, code = fresh.command("pve1", ["ceph", "osd", "pool", "ls", "--connect-timeout", "5"])
-    return code == 0 and pool in output.split()
 
 
 def test_a_node_that_was_cut_while_its_osds_were_made(fresh: Ceph):
     undo(fresh)
-    process = fresh.site.start(playbook="ceph.yml")
-    until_task(process, "Create OSDs")
     begun = ["sh", "-c", 'test -n "$(ls -A /var/lib/ceph/osd 2>/dev/null)"']
-    wait_for(lambda: fresh.site.rack.exec("pve2", begun).returncode == 0, "the first OSD on pve2", 180)
-    fresh.site.rack.cut("pve2")
-    output, _none = process.communicate(timeout=1200)
-    assert process.returncode != 0, output
+    with fresh.site.running(playbook="ceph.yml", timeout=1800) as running:
+        running.until_task("Create OSDs")
+        running.until(
+            lambda: fresh.site.rack.exec("pve2", begun).returncode == 0, "the first OSD on pve2", 180, interval=1
+        )
+        fresh.site.rack.cut("pve2")
+        run = running.result()
+    assert run.code != 0, run.output
     fresh.site.rack.start("pve2")
     converged(fresh)

@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import random
-import subprocess
 
 import pytest
 from ceph_under_test import Ceph, wait_for
 from osd_under_test import EMPTY, NODE, call, device, entries, gone, made, node, rows, start, twelve
 from rack import disks as names
-from site_under_test import kill
+from site_under_test import Running
 
 USED = {12: "ext4", 13: "partition", 14: "LVM", 15: "OSD"}
 ROUNDS = 10
+POOL = "ledger"
 # whatever makes an OSD on the machine, by its command line; our own process is not among them
 KILLER = r"""
 import os, signal
@@ -63,7 +62,9 @@ def test_an_osd_of_an_unknown_cluster_is_never_wiped(ceph: Ceph):
     config = [{"device": device(ceph, 15), "wipe": True}]
     result = call(ceph, config=config, allow_wipe=True)
     assert result["failed"]
-    assert [device(ceph, 15) in text for text in result["problems"]] == [True], result
+    # the second line of its label
+    uuid = ceph.run(NODE, f"head -n 2 {device(ceph, 15)}").splitlines()[1]
+    assert [device(ceph, 15) in text and uuid in text for text in result["problems"]] == [True], result
     assert rows(ceph) == {}
     assert ends(ceph, 15) == before
 
@@ -91,13 +92,9 @@ def test_killed_in_the_middle(ceph: Ceph, index: int):
     how = ("ansible alone", "everything", "plug")[index % 3]
     print(f"{how}, {moment} s after the first request")
     asked = creations(ceph)
-    process = start(ceph, config=config)
-    wait_for(lambda: creations(ceph) > asked, "the first request", 120)
-    with contextlib.suppress(subprocess.TimeoutExpired):
-        process.communicate(timeout=moment)
-    if process.poll() is None:
-        kill(process.pid)
-        process.communicate()
+    with Running(start(ceph, config=config)) as running:
+        running.until(lambda: creations(ceph) > asked, "the first request", 120, interval=1)
+        running.ends_within(moment)
     if how == "everything":
         ceph.site.run(NODE, ["python3", "-c", KILLER])
     elif how == "plug":
@@ -117,10 +114,12 @@ def test_a_dead_disk(ceph: Ceph):
     """What was written is there afterwards; the new disk has another name, in the same bay."""
     config = entries(ceph, EMPTY[:4])
     made(ceph, config=config)
-    ceph.run(NODE, "ceph osd pool create data 8 8 replicated osds; ceph osd pool set data size 3")
+    ceph.run(NODE, f"ceph osd pool create {POOL} 8 8 replicated osds; ceph osd pool set {POOL} size 3")
     ceph.run(NODE, "mkdir -p /root/o; for n in 1 2 3 4 5 6; do head -c 3M /dev/urandom > /root/o/$n; done")
-    ceph.run(NODE, "cd /root/o; sha256sum * > /root/sums; for n in *; do rados -p data put object-$n $n; done")
-    check = "cd /root/o; for n in 1 2 3 4 5 6; do rados -p data get object-$n $n; done; sha256sum -c --quiet /root/sums"
+    ceph.run(NODE, f"cd /root/o; sha256sum * > /root/sums; for n in *; do rados -p {POOL} put object-$n $n; done")
+    check = (
+        f"cd /root/o; for n in 1 2 3 4 5 6; do rados -p {POOL} get object-$n $n; done; sha256sum -c --quiet /root/sums"
+    )
     path = device(ceph, 1)
     number = next(one["id"] for one in made(ceph, state="gathered")["osds"] if one["device"] == path)
     before = rows(ceph)
@@ -150,11 +149,10 @@ def test_one_is_emptied_and_goes(ceph: Ceph):
     ceph.settle()
     # three copies on three OSDs: no further one can go
     refused = call(ceph, config=entries(ceph, [1]), state="absent", drain_timeout=5)
-    assert [text for text in refused["problems"] if "pool data" in text], refused
+    assert [text for text in refused["problems"] if POOL in text], refused
     assert [(row["up"], row["in"]) for row in rows(ceph).values()] == [(1, 1)] * 3
-    ceph.run(
-        NODE, "ceph config set mon mon_allow_pool_delete true; ceph osd pool rm data data --yes-i-really-really-mean-it"
-    )
+    ceph.run(NODE, "ceph config set mon mon_allow_pool_delete true")
+    ceph.run(NODE, f"ceph osd pool rm {POOL} {POOL} --yes-i-really-really-mean-it")
     gone(ceph, EMPTY[:4])
 
 

@@ -187,7 +187,7 @@ def test_what_a_dead_node_left_is_completed(running: Ceph):
 
 def test_removal(running: Ceph):
     for state, config in (("deleted", [{"name": "vm"}]), ("overridden", [])):
-        refused(running, "ceph_pool", "allow_remove: ['vm']", config=config, state=state)
+        refused(running, "ceph_pool", "allow_remove", "vm", config=config, state=state)
     running.run(running.nodes[0], "rbd create vm/vm-100-disk-0 --size 1M")
     refused(running, "ceph_pool", "storage 'vm'", config=[{"name": "vm"}], state="deleted", allow_remove=["vm"])
     assert running.run(running.nodes[0], "rbd ls vm").split() == ["vm-100-disk-0"]

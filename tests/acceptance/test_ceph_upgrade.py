@@ -8,13 +8,12 @@ import json
 import re
 import tempfile
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 import selfsigned
-from ceph_under_test import Ceph, wait_for
-from site_under_test import ROOT, Rack, Run, Site, kill, load_spec
+from ceph_under_test import Ceph
+from site_under_test import ROOT, Rack, Run, Site, load_spec
 from watching import assert_unchanged, returned
 
 VARIABLES = {
@@ -107,15 +106,9 @@ def attempt(made: Ceph, *arguments: str) -> Run:
 
 def kill_at(made: Ceph, kind: str) -> None:
     """Kill a run as soon as the first daemon of this kind has the new release."""
-    process = made.site.start(*to("reef"), playbook="ceph_upgrade.yml")
-    with ThreadPoolExecutor() as pool:
-        output = pool.submit(process.communicate)
-        try:
-            wait_for(lambda: output.done() or any("reef" in row.get(kind, ()) for row in log(made)), kind, 1200)
-            assert not output.done(), output.result()[0]
-        finally:
-            if not output.done():
-                kill(process.pid)
+    with made.site.running(*to("reef"), playbook="ceph_upgrade.yml") as running:
+        running.until(lambda: any("reef" in row.get(kind, ()) for row in log(made)), f"a new {kind}", 1200, interval=1)
+        running.interrupt()
 
 
 def test_refusals_and_check_mode_leave_ceph_alone(made: Ceph):

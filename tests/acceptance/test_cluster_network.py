@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from cluster_under_test import cluster, extra, quorum_log, rollback
 from rack import processes
-from site_under_test import Site, kill
+from site_under_test import Site
 
 CLUSTER, MANAGEMENT = "{{ rack_networks.cluster }}", "{{ rack_networks.management }}"
 RENUMBERED = "{{ rack_networks.cluster | replace('10.98.', '10.96.') }}"
@@ -166,11 +166,8 @@ def test_link_is_removed_and_a_killed_change_of_the_only_one_is_completed(site: 
     with quorum_log(site) as log:
         site.converge(*extra(links(RENUMBERED)), playbook="cluster.yml")
         assert_links(site, "10.96")
-        with site.start(*extra(links(MANAGEMENT)), playbook="cluster.yml") as process:
-            try:
-                processes.wait_until(half_done, 120, "link 0 is removed", "see /etc/pve/corosync.conf")
-            finally:
-                kill(process.pid)
+        with site.running(*extra(links(MANAGEMENT)), playbook="cluster.yml") as running:
+            running.until(half_done, "the removal of link 0", 120)
         site.converge(*extra(links(MANAGEMENT)), playbook="cluster.yml")
     log.assert_quorate(*site.nodes, members=3)
     assert_links(site, "10.99")

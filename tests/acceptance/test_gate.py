@@ -6,13 +6,13 @@ import json
 import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
-from functools import partial
 
 import pytest
-from cluster_under_test import cluster, extra, kill_in, quorum_log
+from cluster_under_test import cluster, extra, quorum_log
 from test_upgrade import OUTDATE, guests
 
 RECORD = "/etc/pve/priv/baremetal-proxmox.json"
+CONFIRM = "Reconnect, test connectivity and confirm the change"
 # inventories/rack has more than this cluster
 PLAIN = extra({"pve_verify_ha_guests": ["vm:110"], "pve_verify_checks": []})
 
@@ -71,8 +71,9 @@ def test_two_upgrades_in_the_same_second(site, attempt):
 
 def kill_at(site, task, condition, *arguments, playbook):
     """As soon as the task has begun, and the record meets the condition."""
-    wait = partial(until, lambda: (found := record(site)) and condition(found))
-    kill_in(site, task, wait, *arguments, playbook=playbook)
+    with site.running(*arguments, playbook=playbook) as running:
+        running.until_task(task)
+        running.until(lambda: (found := record(site)) and condition(found), "the record", 180, interval=0.1)
     assert record(site)["holder"]
 
 
@@ -102,11 +103,11 @@ def test_killed_upgrade_is_completed(site, task, condition):
 @pytest.mark.parametrize(
     ("task", "condition"),
     [
-        ("Change cluster members", lambda found: found["ha"]),
+        ("Change cluster members one at a time", lambda found: found["ha"]),
         ("Apply the network change", bool),
-        ("Reconnect, test connectivity", bool),
-        ("Reconnect, test connectivity", lambda found: "pve3" in found["steps"]),
-        ("Reconnect, test connectivity", lambda found: found["ha"]["arming"]),
+        (CONFIRM, bool),
+        (CONFIRM, lambda found: "pve3" in found["steps"]),
+        (CONFIRM, lambda found: found["ha"]["arming"]),
     ],
 )
 def test_killed_network_change_is_completed(site, task, condition):

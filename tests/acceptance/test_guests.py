@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import json
 import os
-import time
 from collections.abc import Iterator
-from functools import partial
 from typing import Any
 
 import pytest
-from cluster_under_test import kill_in
 from site_under_test import Site, site
 
 KILLS = 10
+# A module outlives its controller, and would finish the guests. It came through standard input, so it has no arguments.
+KILL_MODULE = ["pkill", "-KILL", "--exact", "--full", "/usr/bin/python3"]
 COMMON = {"onboot": False, "running": False, "storage": "guests"}
 TEMPLATE = "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst"
 IMAGE = "local:import/web.qcow2"
@@ -95,6 +94,11 @@ def guests(number: int) -> list[dict[str, Any]]:
     return [{**COMMON, **one} for one in (*containers, source, *clones, imported)]
 
 
+def _existing(made: Site, listed: list[dict[str, Any]]) -> int:
+    files = made.run("pve1", ["sh", "-c", "echo /etc/pve/nodes/*/*/*.conf"])
+    return sum(f"/{one['vmid']}.conf" in files for one in listed)
+
+
 def _variables(wanted: list[dict[str, Any]]) -> str:
     """No pairs of the guests that are not listed now."""
     return json.dumps({"pve_guests": wanted, "pve_guest_pairs": []})
@@ -118,14 +122,24 @@ def test_imported_disks_have_the_same_content(made: Site):
     assert set(made.converge("-e", _variables(wanted), playbook="guest.yml").changed.values()) == {0}
 
 
+def _kill_among(made: Site, wanted: list[dict[str, Any]], new: list[dict[str, Any]], count: int) -> None:
+    """Kills a run and its module as soon as so many of the new guests exist."""
+    with made.running("-e", _variables(wanted), playbook="guest.yml") as running:
+        running.until_task("Configure guests")
+        running.until(lambda: _existing(made, new) >= count, f"{count} new guests", 600)
+    # 1: it has ended by itself
+    assert made.rack.exec("pve1", KILL_MODULE).returncode in (0, 1)
+
+
 def test_ten_runs_that_were_killed(made: Site):
     wanted: list[dict[str, Any]] = []
-    later = []
+    left = []
     for number in range(KILLS):
-        wanted += guests(number)
-        wait = partial(time.sleep, 0.8 + 0.4 * number)
-        later.append(kill_in(made, "Configure guests", wait, "-e", _variables(wanted), playbook="guest.yml"))
-    assert [] in later, f"each run had finished its guests: {later}"
+        new = guests(number)
+        wanted += new
+        _kill_among(made, wanted, new, 1 + number % 8)
+        left.append(_existing(made, new))
+    assert any(0 < count < len(new) for count in left), f"each run had created all its guests: {left}"
 
     made.converge("-e", _variables(wanted), playbook="guest.yml")
     assert set(made.converge("-e", _variables(wanted), playbook="guest.yml").changed.values()) == {0}

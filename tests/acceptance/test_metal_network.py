@@ -7,18 +7,17 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 import sys
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 from cluster_under_test import rollback
+from rack import processes
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import ROOT, Run, Site, difference, kill
+from site_under_test import ROOT, Run, Running, Site, difference
 
 sys.path.insert(0, str(ROOT / "tests/standin"))
 from pvestandin.interfaces import reading as proxmox
@@ -65,21 +64,21 @@ WIRED = [MANAGEMENT, *REST]
 NOBODY = {"gateway": "10.99.0.250"}
 # it waits for two seconds only, armed
 BEGUN = "armed applying applied rolling_back"
-# each with what the reason for its rollback has to name
-CUTS: dict[str, tuple[list[dict[str, Any]], str]] = {
-    "wrong gateway": ([MANAGEMENT | NOBODY], "10.99.0.250"),
+# each with how the result shows the cause of its rollback
+CUTS: dict[str, tuple[list[dict[str, Any]], Callable[[dict[str, Any]], bool]]] = {
+    "wrong gateway": ([MANAGEMENT | NOBODY], lambda result: "10.99.0.250" in result["reason"]),
     # a bridge in VLAN 77; a second VLAN-aware one is what only Proxmox's own ifupdown2 is configured for
-    "wrong VLAN": ([MANAGEMENT | {"bridge_ports": ["ens18.77"]}], "{limit} s"),
+    "wrong VLAN": ([MANAGEMENT | {"bridge_ports": ["ens18.77"]}], lambda result: result["remain"] == 0),
     "no carrier": (
         [
             {"name": "bond9", "slaves": ["ens24"], "bond_mode": "active-backup"},
             MANAGEMENT | {"bridge_ports": ["bond9"]},
         ],
-        "bond9",
+        lambda result: "bond9" in result["without_carrier"],
     ),
     "half-way": (
         [{"name": "vmbr8", "bridge_ports": [], "addresses": ["10.88.0.1/24"], "post_up": ["false"]}, *WIRED],
-        "vmbr8: post-up",
+        lambda result: "vmbr8: post-up" in result["reason"],
     ),
 }
 SEEN = r"""
@@ -122,25 +121,21 @@ class Wires(Site):
     def state(self) -> str:
         return self.transaction().get("state", "none")
 
-    @contextmanager
-    def changing(self, config: list[dict[str, Any]], limit: int) -> Iterator[subprocess.Popen[str]]:
-        """A run that changes pve1. It is killed at the end of the block, unless it has ended."""
+    def changing(self, config: list[dict[str, Any]], limit: int) -> Running:
+        """A run that changes pve1."""
         arguments = self.arguments(config, pve_network_confirm_timeout=limit)
-        with self.start(*arguments, "--limit", "pve1", playbook="network.yml") as process:
-            try:
-                yield process
-            finally:
-                if process.poll() is None:
-                    kill(process.pid)
+        return self.running(*arguments, "--limit", "pve1", playbook="network.yml", timeout=1800)
 
-    def wait_for(self, states: str, seconds: float, process: subprocess.Popen[str] | None = None) -> None:
-        """`process`: the playbook that is to bring it about."""
-        deadline = time.monotonic() + seconds
-        while (found := self.state()) not in states.split():
-            if process and process.poll() is not None:
-                raise AssertionError(f"{states} did not come, it is {found}: {process.communicate()[0]}")
-            assert time.monotonic() < deadline, f"waited {seconds} s for {states}, it is {found}"
-            time.sleep(0.5)
+    def wait_for(self, states: str, seconds: float, running: Running | None = None) -> None:
+        """`running`: the playbook that is to bring it about."""
+
+        def reached() -> bool:
+            return self.state() in states.split()
+
+        if running:
+            running.until(reached, f"the state {states}", seconds, interval=0.5)
+        else:
+            processes.wait_until(reached, seconds, f"the state is {states}", interval=0.5)
 
 
 @pytest.fixture(name="wires", scope="module")
@@ -170,11 +165,6 @@ def fixture_limit(wires: Wires) -> int:
     assert run.code == 0 and run.changed == {"pve1": 1}, run.output
     # ssh takes a minute to give up a connection that has gone silent
     return max(round(1.25 * (time.monotonic() - begin)) + 10, 90)
-
-
-def ended(process: subprocess.Popen[str]) -> Run:
-    output, _none = process.communicate(timeout=300)
-    return Run(process.returncode, output)
 
 
 def test_everything_is_as_it_was_asked_for(wires: Wires) -> None:
@@ -240,16 +230,17 @@ def test_a_cut_in_check_mode_does_nothing(wires: Wires, cut: str) -> None:
 
 @pytest.mark.parametrize("cut", CUTS)
 def test_a_cut_undoes_itself(wires: Wires, limit: int, cut: str) -> None:
-    config, named = CUTS[cut]
+    config, shows_cause = CUTS[cut]
     before = wires.seen()
-    with wires.changing(config, limit) as process:
-        wires.wait_for(BEGUN, 300, process)
+    with wires.changing(config, limit) as running:
+        wires.wait_for(BEGUN, 300, running)
         begin = time.monotonic()
         # 2 s until it begins, and what bringing the old one up takes on an emulated machine
         wires.wait_for("rolled_back", limit + 2 + BACK)
         print(f"{cut}: back after {time.monotonic() - begin:.0f} s, with a limit of {limit} s")
-        run = ended(process)
-    assert named.format(limit=limit) in rollback(run, "pve1"), run.output
+        run = running.result(300)
+    rollback(run, "pve1")
+    assert shows_cause(run.failures[0].result), run.output
     assert "output" in run.failures[0].result, "the time ran out before ifreload had ended"
     assert difference(before, wires.seen()) == {}
     corrected = wires.network([{**MANAGEMENT, "comments": f"after {cut}"}], "--limit", "pve1")
@@ -259,14 +250,14 @@ def test_a_cut_undoes_itself(wires: Wires, limit: int, cut: str) -> None:
 @pytest.mark.parametrize("way", ["reboot", "cut"])
 def test_a_machine_that_goes_down_in_between_comes_up_with_the_old(wires: Wires, way: str) -> None:
     before = wires.seen()
-    with wires.changing(CUTS["wrong VLAN"][0], 600) as process:
-        wires.wait_for("applied", 300, process)
+    with wires.changing(CUTS["wrong VLAN"][0], 600) as running:
+        wires.wait_for("applied", 300, running)
         if way == "reboot":
             wires.rack.reboot("pve1")
         else:
             wires.rack.cut("pve1")
             wires.rack.start("pve1")
-        run = ended(process)
+        run = running.result(300)
     rollback(run, "pve1")
     # the boot has ended the transaction, and not its timer
     assert run.failures[0].result["id"] is None
@@ -279,8 +270,8 @@ def test_a_machine_that_goes_down_in_between_comes_up_with_the_old(wires: Wires,
 def test_a_controller_that_is_killed_leaves_the_old_one(wires: Wires, limit: int) -> None:
     before = wires.seen()
     config = [{**MANAGEMENT, "addresses": [*MANAGEMENT["addresses"], "10.99.0.211/24"]}]
-    with wires.changing(config, limit) as process:
-        wires.wait_for("applying applied", 300, process)
+    with wires.changing(config, limit) as running:
+        wires.wait_for("applying applied", 300, running)
     wires.wait_for("rolled_back", limit + 2 + BACK)
     assert "output" in wires.transaction(), "the time ran out before ifreload had ended"
     assert difference(before, wires.seen()) == {}

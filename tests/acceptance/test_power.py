@@ -12,8 +12,8 @@ import redfish
 from rack import processes
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import ROOT, Site, kill
-from watching import assert_unchanged, returned, until_task
+from site_under_test import ROOT, Site
+from watching import assert_unchanged, returned
 
 NODES = ("pve1", "pve2", "pve3")
 RECORD = "/etc/pve/priv/baremetal-proxmox-shutdown.json"
@@ -113,13 +113,13 @@ def test_stop_and_start_through_bmcs(site, tmp_path):
 
 def test_refusals_and_check_mode_change_nothing(site):
     before = state(site)
-    for arguments, names in (
-        ([], ["pve_power_confirm"]),
-        (["-e", "pve_power_confirm=mistyped"], ["pve_power_confirm", "mistyped"]),
-        ([*confirmation(site), "--limit", "pve1,pve2"], ["--limit", "pve3"]),
+    for arguments, task, names in (
+        ([], "Check the request", ["pve_power_confirm"]),
+        (["-e", "pve_power_confirm=mistyped"], "Check the cluster", ["pve_power_confirm", "mistyped"]),
+        ([*confirmation(site), "--limit", "pve1,pve2"], "Require all nodes", ["--limit", "pve3"]),
     ):
         run = site.play(*arguments, playbook="shutdown.yml")
-        run.assert_refused(*names)
+        run.assert_refused(*names, task=task)
         assert_unchanged(run)
     changes = returned(site.converge("--check", "-v", playbook="shutdown.yml"), "changes")
     predicted = {(one["action"], one.get("item") or one["vmid"]) for one in changes}
@@ -132,23 +132,22 @@ def test_refusals_and_check_mode_change_nothing(site):
 def test_killed_shutdown_is_finished_and_started_by_buttons(site):
     site.run("pve1", ["ceph", "osd", "set", "noscrub"])
     before, confirmed = state(site), confirmation(site)
-    process = site.start(*confirmed, playbook="shutdown.yml")
-    processes.wait_until(lambda: site.rack.read("pve1", RECORD), 120, "the record is written")
-    kill(process.pid)
-    process.communicate()
+    with site.running(*confirmed, playbook="shutdown.yml") as running:
+        running.until(lambda: site.rack.read("pve1", RECORD), "the record", 120)
+        running.interrupt()
     for playbook in ("site.yml", "verify.yml"):
         run = site.play(playbook=playbook)
         run.assert_refused("startup.yml")
         assert_unchanged(run)
     site.converge(*confirmed, playbook="shutdown.yml")
     processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the nodes are off")
-    process = site.start(playbook="startup.yml")
-    until_task(process, BOOTING)
-    assert on(site) == ["pbs1"]
-    with ThreadPoolExecutor() as pool:
-        list(pool.map(site.rack.start, NODES))
-    output = process.communicate(timeout=900)[0]
-    assert process.returncode == 0, output
+    with site.running(playbook="startup.yml") as running:
+        running.until_task(BOOTING)
+        assert on(site) == ["pbs1"]
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(site.rack.start, NODES))
+        run = running.result(900)
+    assert run.code == 0, run.output
     assert state(site) == before
     site.run("pve1", ["ceph", "osd", "unset", "noscrub"])
 
@@ -167,10 +166,10 @@ def test_last_node_goes_off_without_quorum_and_a_bmc_fails(site, tmp_path):
         password = f"{{{{ 'mistyped' if inventory_hostname == 'pve2' else '{redfish.PASSWORD}' }}}}"
         login = {"username": redfish.USER, "password": password, "ca_path": str(bmc.certificate)}
         given = {"pve_power_bmc": {"address": bmc.address, "serial": "{{ inventory_hostname }}", **login}}
-        process = site.start("-e", json.dumps(given), playbook="startup.yml")
-        assert [one.host for one in until_task(process, BOOTING).failures] == ["pve2"]
-        assert "pve2" not in on(site)
-        site.rack.start("pve2")
-        output = process.communicate(timeout=900)[0]
-    assert process.returncode == 0, output
+        with site.running("-e", json.dumps(given), playbook="startup.yml") as running:
+            assert [one.host for one in running.until_task(BOOTING).failures] == ["pve2"]
+            assert "pve2" not in on(site)
+            site.rack.start("pve2")
+            run = running.result(900)
+    assert run.code == 0, run.output
     assert state(site) == before

@@ -23,7 +23,7 @@ import selfsigned
 from rack import processes
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import ROOT, Run, Site, kill
+from site_under_test import ROOT, Run, Site
 from watching import assert_unchanged, returned
 
 sys.path.append(str(ROOT / "tests/unit"))
@@ -33,6 +33,7 @@ NODES = ("pve1", "pve2", "pve3")
 CONTAINERS = {vmid: f"10.99.0.{vmid}" for vmid in range(120, 126)}
 DISK = "/srv/guests/images/130/vm-130-disk-0.raw"
 JOURNAL = "/etc/pve/priv/baremetal-proxmox-restores.json"
+PLAN = "Check backups, keys, VMIDs and storages"
 REPORT = ROOT / "report.html"
 PAGE = list(documentation.commands(ROOT / "docs/backup.md", "ansible", "ansible-playbook"))
 # The module and Proxmox's task, as a crash ends them
@@ -115,9 +116,9 @@ class Demo(Site):
         assert done.returncode == 0, done.stdout + done.stderr
         return Run(done.returncode, done.stdout)
 
-    def refused(self, variables, *names, playbook="restore.yml"):
+    def refused(self, variables, *names, playbook="restore.yml", **where):
         run = self.play("-e", json.dumps(variables), playbook=playbook)
-        run.assert_refused(*names)
+        run.assert_refused(*names, **where)
         return run
 
 
@@ -227,12 +228,14 @@ def test_failures_lose_nothing(site):
     assert [str(one.result.get("item")) for one in site.refused(replace, "123 git").failures] == ["123"]
     site.refused({"pve_restore_guests": [777]}, "777")
     site.refused({"pve_restore_guests": [{"vmid": 123, "new_vmid": 120}]}, "120", "dns1")
-    site.refused({"pve_restore_guests": []}, "pve_restore_guests")
+    site.refused({"pve_restore_guests": []}, "pve_restore_guests", role="pve_restore")
     site.run("pve1", ["sh", "-c", "echo '{\"guests\": 0}' > /etc/pve/standin-space.json"])
-    site.refused(replace, "storage guests", "0 B")
+    (full,) = site.refused(replace, task=PLAN).failures
+    # the storage, and not an item of the option of the same name
+    assert re.search(r"\bguests\b(?!\[)", full.result["msg"]), full
     site.run("pve1", ["rm", "/etc/pve/standin-space.json"])
     site.run("pbs1", ["systemctl", "stop", "proxmox-backup-proxy", "proxmox-backup"])
-    site.refused(replace, "backup_storage", "pbs")
+    site.refused(replace, "backup_storage", "pbs", "pve1", task=PLAN)
     site.run("pbs1", ["systemctl", "start", "proxmox-backup", "proxmox-backup-proxy"])
     assert (site.everything(), site.checksums()) == (before, site.sums)
     site.inside(123, "rm /srv/unique")
@@ -245,27 +248,24 @@ def test_ten_kills(site):
     # a replaced container has other names for its volumes than a restored one
     before = re.sub(r"disk-\d", "disk", repr(site.everything()))
     restore = ("restore.yml", json.dumps({"pve_restore_guests": [{"vmid": 123, "node": node}]}))
+
+    def begun():
+        return '"backup"' in site.rack.exec(node, ["cat", JOURNAL], capture_output=True, text=True).stdout
+
     for number in range(10):
         playbook, variables = ("drill.yml", "pve_drill_guests=git") if number % 2 else restore
         if not number % 2:
             site.destroy(123)
         if crash := number < 4:
             site.rack.fault(node, "delay", "TASK vzrestore", seconds=60)
-        process = site.start("-e", variables, playbook=playbook)
-
-        def begun():
-            return '"backup"' in (site.rack.exec(node, ["cat", JOURNAL], capture_output=True, text=True).stdout)
-
-        processes.wait_until(begun, 60, "the restore begins")
-        if crash:
-            processes.wait_until(
-                lambda: not any(one.get("times") for one in site.rack.faults(node)), 60, "its task waits"
-            )
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            process.wait(dice.uniform(0, 3))
-        assert process.poll() is None
-        kill(process.pid)
-        process.communicate()
+        with site.running("-e", variables, playbook=playbook) as running:
+            running.until(begun, "the start of the restore", 60)
+            if crash:
+                running.until(
+                    lambda: not any(one.get("times") for one in site.rack.faults(node)), "its paused task", 60
+                )
+            running.ends_within(dice.uniform(0, 3))
+            running.interrupt()
         if crash:
             site.run(node, ["python3", "-c", KILL_ON_NODE])
         site.converge("-e", variables, playbook=playbook)

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import random
 import re
-import subprocess
-import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass
 
 import pytest
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import SPEC, Run, Site, difference, kill, site
+from site_under_test import SPEC, Run, Site, difference, site
 
 # Of all racks here: a new one takes the place of the last, and /etc/pve has the name in it
 NAME = "site"
@@ -39,8 +36,6 @@ class Undisturbed:
 def fixture_environment() -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("ANSIBLE_SSH_ARGS", SSH)
-        # the headings of plays tell where a run is
-        patch.setenv("PYTHONUNBUFFERED", "1")
         yield
 
 
@@ -53,19 +48,19 @@ def fixture_first() -> Iterator[Site]:
 @pytest.fixture(name="undisturbed", scope="module")
 def fixture_undisturbed(first: Site) -> Undisturbed:
     """Makes a cluster of the first rack."""
-    lines, plays = [], {}
+    plays = {}
     heading, begin, changed = "", 0.0, False
-    with _running(first) as process:
-        for line in process.stdout:
-            lines.append(line)
+    with first.running() as running:
+        for line in running.lines():
             changed = changed or line.startswith("changed: ")
             if line.startswith("PLAY "):
                 if changed:
                     plays[heading] = time.monotonic() - begin
                 heading, begin, changed = line, time.monotonic(), False
-        assert process.wait() == 0, "".join(lines)
+        run = running.result()
+    assert run.code == 0, run.output
     # at least network, host, cluster, resources and the systems of the guests
-    assert len(plays) >= 5, "".join(lines)
+    assert len(plays) >= 5, run.output
     return Undisturbed(_comparable(first), plays)
 
 
@@ -73,20 +68,6 @@ def fixture_undisturbed(first: Site) -> Undisturbed:
 def fixture_unjoined() -> Iterator[Site]:
     with site(NAME) as fresh:
         yield fresh
-
-
-@contextmanager
-def _running(fresh: Site) -> Iterator[subprocess.Popen[str]]:
-    """site.yml, which does not outlive the block."""
-    with fresh.start() as process:
-        limit = threading.Timer(1200, kill, [process.pid])
-        limit.start()
-        try:
-            yield process
-        finally:
-            limit.cancel()
-            if process.poll() is None:
-                kill(process.pid)
 
 
 def _comparable(fresh: Site) -> dict[str, str]:
@@ -162,8 +143,7 @@ def test_a_member_that_is_down_is_told_and_stops_nobody_else(first: Site):
 
     _wait_for(has_left, 60, "pve3 to leave")
     run = first.play(playbook="verify.yml")
-    run.assert_refused("pve3")
-    assert run.failures[-1].role == "pve_verify"
+    run.assert_refused("pve3", role="pve_verify")
     # each finding begins with its host
     telling = {finding.partition(":")[0] for finding in run.failures[-1].result["msg"] if "pve3" in finding}
     assert telling == {*others, "pve3"}, run.output
@@ -192,24 +172,17 @@ def test_a_member_of_another_cluster_is_refused_by_name(unjoined: Site):
 
 def _kill_in(fresh: Site, heading: str, seconds: float) -> None:
     """Starts a run, and kills it so long after this play has begun, at the latest when the play ends."""
-    lines = []
-    with _running(fresh) as process:
-        for line in process.stdout:
-            lines.append(line)
-            if line == heading:
-                break
-        assert heading in lines, f"the run has ended before {heading}{''.join(lines)}"
-        timer = threading.Timer(seconds, kill, [process.pid])
-        timer.start()
-        for line in process.stdout:
-            lines.append(line)
-            if line.startswith("PLAY "):
-                break
-        timer.cancel()
-        timer.join()
+    with fresh.running() as running:
+        assert heading in running.lines(), f"the run has ended before {heading}{running.output}"
+        end = time.monotonic() + seconds
+
+        def plays_since() -> list[str]:
+            return re.findall(r"^PLAY .*", running.output.partition(heading)[2], re.MULTILINE)
+
+        running.until(lambda: time.monotonic() > end or plays_since(), "the moment of the kill", seconds + 60)
     # other plays follow the last one that changes something, unless the run has failed
-    assert not lines[-1].startswith("PLAY RECAP"), "".join(lines)
-    print(f"killed {seconds:.1f} s into {heading}{''.join(lines[-3:])}")
+    assert not any(line.startswith("PLAY RECAP") for line in plays_since()[:1]), running.output
+    print(f"killed {seconds:.1f} s into {heading}at: {running.task}")
 
 
 @pytest.mark.parametrize("part", range(ROUNDS))
@@ -229,11 +202,10 @@ def test_a_node_that_was_cut_in_its_join_is_joined_by_the_next_run(undisturbed: 
     """The plug is pulled when pvecm add has left the named file behind."""
     there = ["sh", "-c", f'test -e {stage} && test -n "$(ls -A {stage})"']
     with site(NAME) as fresh:
-        with _running(fresh) as process:
-            _wait_for(lambda: process.poll() is not None or fresh.rack.exec("pve2", there).returncode == 0, 600, stage)
-            assert process.poll() is None, process.stdout.read()
+        with fresh.running() as running:
+            running.until(lambda: fresh.rack.exec("pve2", there).returncode == 0, stage, 600)
             fresh.rack.cut("pve2")
-            output, _none = process.communicate(timeout=900)
-        assert process.returncode != 0, output
+            run = running.result(900)
+        assert run.code != 0, run.output
         fresh.rack.start("pve2")
         _assert_completed(fresh, undisturbed)

@@ -16,7 +16,7 @@ import pytest
 from rack import processes
 from rack.errors import RackError
 from site_under_test import ROOT, Rack, Site, load_spec
-from watching import assert_unchanged, until_task
+from watching import assert_unchanged
 
 RULES = json.dumps({"pve_upgrade_guests": {"gpu": "keep", "build": "migrate", "*": "interrupt"}})
 MACHINES = (110, 130, 131, 132, 140)
@@ -270,12 +270,12 @@ def test_nodes_lose_their_power(made: Site, home: dict[int, tuple[str, str, str]
         ("pve2", "Bring the guests back"),
     ):
         outdate(made)
-        process = made.start("-e", RULES, "-e", IMPATIENT, playbook="upgrade.yml")
-        until_task(process, task)
-        time.sleep(random.uniform(0, 5))
-        made.rack.cut(node)
-        process.communicate(timeout=900)
-        print(f"{node} was cut at: {task}; the run ended with {process.returncode}")
+        with made.running("-e", RULES, "-e", IMPATIENT, playbook="upgrade.yml", timeout=1800) as running:
+            running.until_task(task)
+            time.sleep(random.uniform(0, 5))
+            made.rack.cut(node)
+            run = running.result(900)
+        print(f"{node} was cut at: {task}; the run ended with {run.code}")
         revive(made, node, home)
     finish(made, home)
 
