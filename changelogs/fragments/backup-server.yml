@@ -6,8 +6,7 @@ minor_changes:
   - If Proxmox Backup Server does not start, the role ``pbs_server`` shows its journal.
 bugfixes:
   - >-
-    ``pbs_datastore`` refuses to change the maintenance message to one with a comma before it changes anything. The server failed
-    with ``duplicate key``.
+    ``pbs_datastore`` refuses a new maintenance message with a comma, which the server cannot store.
   - >-
     ``pbs_user`` refuses a password for a new user outside the realm ``pbs``. For ``NAME@pam``, it replaced the password of the
     Linux account.

@@ -1,3 +1,3 @@
 bugfixes:
-  - pve_network - A host that belongs to another cluster than ``pve_cluster_name`` now stops the run before the network of any host
-    is changed. Before, ``site.yml`` refused it only afterwards, and ``network.yml`` not at all.
+  - pve_network - a member of a cluster other than ``pve_cluster_name`` stops the run before its network is changed.
+    ``site.yml`` refused it only afterwards, and ``network.yml`` not at all.

@@ -7,5 +7,9 @@ bugfixes:
     cluster_power - also shut down a guest that the HA manager starts or moves just before it releases its resources.
   - >-
     guest_migrate - the migration of an HA guest ends when it runs on its new node, and fails if the HA manager moves it on.
+    If the HA manager has given it up, the module fails after two minutes instead of at its ``timeout``.
+  - >-
+    guest_migrate, vm, container - wait until the HA manager takes requests for a guest that is moving, new to it or frozen. It
+    dropped the shutdown or migration, and a container between two nodes counted as stopped.
   - >-
     guest_restore, vm, container - follow a guest that the HA manager moves to another node while it starts or stops.

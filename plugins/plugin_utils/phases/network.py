@@ -26,6 +26,11 @@ def _any_due(host: Host) -> bool:
     return any(_due(host.run.host(name)) for name in host.run.play)
 
 
+def _any_differs(host: Host) -> bool:
+    """Also in check mode."""
+    return any(host.run.host(name).result(_SURVEY).get("due") for name in host.run.play)
+
+
 def _missing(host: Host) -> list[str]:
     return [] if host.run.check_mode else list(host.result(_SURVEY).get("missing_packages", ()))
 
@@ -83,14 +88,16 @@ def survey(host: Host) -> Work:
 @PHASE.step("node_info", reads=True)
 def read(host: Host) -> Work:
     """Of all hosts, because those that change check whether they can still reach the others."""
-    if _any_due(host):
+    if _any_differs(host):
         yield Call({"gather": ["host", "cluster"]})
 
 
 @PHASE.step(reads=True)
 def check(host: Host) -> Work:
     """The phase host refuses a member of another cluster, too, but the network would be changed by then."""
-    if _any_due(host) and (finding := foreign_member(dict(host.node), host.values["pve_host_cluster_name"])):
+    if _any_differs(host) and (
+        finding := foreign_member(dict(host.node), host.values.get("pve_host_cluster_name", ""))
+    ):
         yield Problem(f"{host.name}: {finding}")
 
 

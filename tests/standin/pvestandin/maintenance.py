@@ -56,6 +56,7 @@ def _changed() -> Iterator[dict[str, Any]]:
         found = notes()
         yield found
         if any(found.values()):
+            paths.pve("ha").mkdir(exist_ok=True)
             pvefiles.write(NOTES, json.dumps(found))
         elif pvefiles.read(NOTES):
             pvefiles.remove(NOTES)

@@ -212,13 +212,24 @@ def blocked(service: str | None, node: str) -> dict[str, dict[str, Any]]:
     return {other: {"blocking-ha-resources": causes} for other, causes in found.items() if causes}
 
 
+def _is_heard(service: str) -> bool:
+    """The manager forgets a request for a service that is about to change its state, or frozen."""
+    from . import ha, ha_power, maintenance  # which need this module
+
+    notes = maintenance.notes()
+    if notes["disarm"] or ha.lrm_status(paths.node_name()).get("mode") == "restart":
+        return False
+    busy = notes["steps"].get(service) in (ha_power.QUEUED, ha_power.STOPPING)
+    return not busy and "target" not in notes["moving"].get(service, {})
+
+
 def ask_ha(service: str, target: str) -> None:
     """`ha-manager migrate` returns as soon as the manager knows of the wish."""
     print(f"Requesting HA migration for {service} to node {target}")
     if target in blocked(service, paths.node_name()):
         raise Failure(f"command 'ha-manager migrate {service} {target}' failed: exit code 2")
     paths.pve("ha").mkdir(exist_ok=True)
-    wishes = "".join(f"migrate {one} {target}\n" for one in [service, *together(service)])
+    wishes = "".join(f"migrate {one} {target}\n" for one in [service, *together(service)] if _is_heard(one))
     pvefiles.write(HA_COMMANDS, pvefiles.read(HA_COMMANDS) + wishes)
 
 

@@ -43,6 +43,7 @@ ARGUMENTS: dict[str, Any] = {
     "restart": {"type": "bool", "default": False},
     "timeout": {"type": "int", "default": 3600},
 }
+_NOT_MOVED = "See 'ha-manager status' and the task log of its node."
 _MOUNT = re.compile(r"rootfs|mp\d+")
 _VOLUME = re.compile(r"rootfs|(?:mp|scsi|virtio|ide|sata|efidisk|tpmstate|unused)\d+")
 _CLONE = re.compile(r"base-\d+-disk-\d+[^/]*/")
@@ -74,6 +75,9 @@ class Move:
         if finished(api, guest, deadline.left):
             guest = self._located(api)
         if guest.row["node"] != self.target:
+            settling.until_receptive(api, guest.path, deadline)
+            guest = self._located(api)
+        if guest.row["node"] != self.target:
             self._request(api, guest, deadline)
         settling.until_settled(api, guest.path, deadline, started=True)
         if (node := self._located(api).row["node"]) != self.target:
@@ -84,16 +88,25 @@ class Move:
 
     def _request(self, api: Api, guest: Named, deadline: Deadline) -> None:
         def arrived() -> tuple[bool, str]:
-            node = str(self._located(api).row["node"])
-            return node == self.target, f"on {node}"
+            nonlocal idle
+            row = self._located(api).row
+            if row.get("hastate") in settling.MOVING:
+                idle = Deadline(settling.SECONDS)
+            elif self.guest.managed and row["node"] != self.target and idle.left <= 0:
+                # it does not try a requested migration again
+                raise ProxmoxError(
+                    f"it is still on {row['node']}, and the HA manager is not moving it.", hint=_NOT_MOVED
+                )
+            return row["node"] == self.target, f"on {row['node']}"
 
         upid = api.client.post(f"{guest.path}/migrate", target=self.target, **self.options)
         api.client.task(upid, deadline.left)
+        idle = Deadline(settling.SECONDS)
         try:
             deadline.until(f"it to arrive on {self.target}", arrived, interval=1)
         except Timeout as error:
             if self.guest.managed:
-                error.hint = "The HA manager has not migrated it. See 'ha-manager status' and the task log of its node."
+                error.hint = f"The HA manager has not migrated it. {_NOT_MOVED}"
             raise
 
     def _located(self, api: Api) -> Named:

@@ -16,7 +16,7 @@ from ...core.findings import Invalid
 from ...core.kinds import parse_property_string
 from ...core.resource import Item
 from ..cluster import Guest
-from . import gathering
+from . import gathering, settling
 from .drained import own_tags
 from .fields import Part
 from .located import offline
@@ -87,9 +87,12 @@ class ExistingGuests(Guest):
             if node not in running:
                 states = api.get(f"/nodes/{node}/{self.type}")
                 running[node] = {str(one["vmid"]) for one in states if one["status"] == "running"}
+            runs = vmid in running[node]
+            if not runs and row.get("hastate") in settling.MOVING:
+                node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
             settings = self._settings(api, vmid, node)
             if settings is not None:
-                settings |= {"vmid": vmid, "location": node, "running": vmid in running[node]}
+                settings |= {"vmid": vmid, "location": node, "running": runs}
                 self.amend(api, settings)
                 yield settings
 

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...api.connection import Api
-from ...core.errors import ApiError, ProxmoxError
+from ...core.errors import ApiError, ProxmoxError, Timeout
 from ...core.wait import Deadline
 from . import located
 
@@ -22,6 +22,7 @@ MOVING = ("migrate", "relocate", "request_start_balance")
 UNSETTLED = (*MOVING, "request_start", "request_stop")
 # for a guest to start or stop, besides its own time limit
 SECONDS = 120
+_QUEUED = "queued"
 
 
 def current(api: Api, path: str) -> tuple[str, Mapping[str, Any]]:
@@ -36,7 +37,9 @@ def current(api: Api, path: str) -> tuple[str, Mapping[str, Any]]:
 
 
 def ha_state(status: Mapping[str, Any]) -> str | None:
-    return (status.get("ha") or {}).get("state")
+    """A new resource has none until the next round."""
+    ha = status.get("ha") or {}
+    return ha.get("state") or (_QUEUED if ha.get("managed") else None)
 
 
 def until_settled(api: Api, path: str, deadline: Deadline, *, started: bool = False) -> str:
@@ -50,6 +53,28 @@ def until_settled(api: Api, path: str, deadline: Deadline, *, started: bool = Fa
 
     deadline.until("the HA manager to finish with the guest", settled, interval=1)
     return path
+
+
+def after_move(api: Api, path: str) -> tuple[str, bool]:
+    """The node of a guest, and whether it runs, once the manager has moved it."""
+    path, status = current(api, until_settled(api, path, Deadline(api.patience), started=True))
+    return path.split("/")[2], status["status"] == "running"
+
+
+def until_receptive(api: Api, path: str, deadline: Deadline) -> str:
+    """Returns the new path. The manager also forgets a request for a resource that is new to it, or frozen."""
+
+    def known() -> tuple[bool, str]:
+        nonlocal path
+        path, status = current(api, path)
+        return ha_state(status) not in (_QUEUED, "freeze"), _shown(status)
+
+    try:
+        Deadline(min(SECONDS, deadline.left)).until("the HA manager to take requests for the guest", known, interval=1)
+    except Timeout as error:
+        error.hint = "It may be disarmed or not running. See 'ha-manager status'."
+        raise
+    return until_settled(api, path, deadline)
 
 
 def until_switched(api: Api, path: str, running: bool, deadline: Deadline, noun: str = "guest") -> str:
@@ -73,6 +98,7 @@ def switch(api: Api, path: str, running: bool, down: int | None = None, noun: st
     if running:
         api.post(f"{path}/status/start")
     else:
+        path = until_receptive(api, path, Deadline(api.patience))
         api.post(f"{path}/status/shutdown", forceStop=True, timeout=down or 60)
     return until_switched(api, path, running, Deadline(SECONDS + (down or 0)), noun)
 

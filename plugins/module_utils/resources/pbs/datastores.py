@@ -220,7 +220,7 @@ class Datastore(BackupServerResource):
         ),
         Field(
             "maintenance-mode",
-            "Maintenance mode: C(type) V(read-only) or V(offline), and optionally a C(message).",
+            "Maintenance mode: C(type) V(read-only) or V(offline), and optionally a C(message) without commas.",
             _MAINTENANCE,
         ),
     )

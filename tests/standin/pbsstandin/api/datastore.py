@@ -132,7 +132,7 @@ def delete_datastore(ctx: Context, params: dict[str, Any]) -> str:
         raise not_found(f"datastore '{name}' does not exist.")
     if not params.get("keep-job-configs"):
         _forget_jobs(ctx, name)
-        # left over from listing the tape jobs
+        # The real server returns the digest of its tape jobs here
         ctx.attributes["digest"] = files.digest("")
 
     def work(worker: tasks.Worker) -> None:

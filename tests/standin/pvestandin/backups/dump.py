@@ -93,7 +93,7 @@ def job(node: str, vmids: list[str], given: dict[str, Any], max_protected: int) 
     section = stores.enabled(name)
     options = {**defaults(), **{key: section[key] for key in ("prune-backups",) if key in section}, **given}
     patterns = given.get("exclude-path", [])
-    patterns = [*defaults().get("exclude-path", []), *(patterns.split() if isinstance(patterns, str) else patterns)]
+    patterns = [*defaults().get("exclude-path", []), *(patterns.split("\0") if isinstance(patterns, str) else patterns)]
     # a trailing slash matches a directory for the backup server's client, and nothing for tar
     options["exclude-path"] = [one.rstrip("/") if section["type"] == "pbs" else one for one in patterns]
     options |= {"storage": name, "max-protected": int(section.get("max-protected-backups", max_protected))}

@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import functools
 import json
+import os
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration, settling
 from ansible_collections.baremetal.proxmox.plugins.modules import guest_migrate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, guests, proxy
@@ -162,24 +163,43 @@ def after(api: StandIn, monkeypatch: Any, path: str, happens: Callable[[], Any])
     monkeypatch.setattr(api, "send", send)
 
 
+def play_rounds(api: StandIn, monkeypatch: Any) -> None:
+    """Each wait of the module is a round of the HA manager."""
+
+    def sleep(_seconds: float) -> None:
+        for node in ("pve1", "pve2"):
+            with monkeypatch.context() as there:
+                there.setenv("PVE_STANDIN_NODE", node)
+                manager.turn(node)
+
+    for module in (migration, settling):
+        monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, sleep=sleep))
+
+
+def manage(api: StandIn, resources: str) -> None:
+    api.write("ha/resources.cfg", resources)
+    (api.root / "run").mkdir(exist_ok=True)
+    (api.root / "run/pve-ha-crm.pid").write_text(str(os.getpid()))
+
+
 def test_the_ha_manager_is_asked_and_waited_for(api: StandIn, monkeypatch: Any) -> None:
-    api.write("ha/resources.cfg", "vm: 110\n")
+    manage(api, "vm: 110\n")
     guest = {"vmid": 110, "node": "pve2"}
     result = migrate(api, guest, timeout=0)
     assert result["msg"].startswith(
         "VM 110 web: waited 0 s for it to arrive on pve2; last seen: on pve1. The HA manager"
     )
     api.write("ha/crm_commands", "")
-    after(api, monkeypatch, "/cluster/resources", lambda: manager.turn("pve1"))
+    play_rounds(api, monkeypatch)
     assert migrate(api, guest)["changed"]
     assert (api.pve / "nodes/pve2/qemu-server/110.conf").exists()
 
 
 def test_the_ha_manager_moves_guests_together(api: StandIn, monkeypatch: Any) -> None:
     api.write("nodes/pve1/qemu-server/112.conf", "name: db\n")
-    api.write("ha/resources.cfg", "vm: 110\n\nvm: 112\n")
+    manage(api, "vm: 110\n\nvm: 112\n")
     api.write("ha/rules.cfg", "resource-affinity: shop\n\taffinity positive\n\tresources vm:110,vm:112\n")
-    after(api, monkeypatch, "/cluster/resources", lambda: manager.turn("pve1"))
+    play_rounds(api, monkeypatch)
     result = migrate(api, {"vmid": 110, "node": "pve2"}, {"vmid": 112, "node": "pve2"})
     assert not result.get("failed"), result
     assert [path for _method, path, _params in api.writes] == ["/nodes/pve1/qemu/110/migrate"]
@@ -187,7 +207,7 @@ def test_the_ha_manager_moves_guests_together(api: StandIn, monkeypatch: Any) ->
 
 def test_a_guest_is_still_on_its_way_with_another(api: StandIn, monkeypatch: Any) -> None:
     api.write("nodes/pve1/qemu-server/112.conf", "name: db\n")
-    api.write("ha/resources.cfg", "vm: 110\n\nvm: 112\n")
+    manage(api, "vm: 110\n\nvm: 112\n")
     config = "/nodes/pve1/qemu/112/config"
 
     def end() -> None:
@@ -197,7 +217,7 @@ def test_a_guest_is_still_on_its_way_with_another(api: StandIn, monkeypatch: Any
     begin = "/nodes/pve1/qemu/110/migrate"
     after(api, monkeypatch, begin, lambda: api.writes and api.call("PUT", config, lock="migrate"))
     after(api, monkeypatch, "/nodes/pve1/tasks", end)
-    after(api, monkeypatch, "/cluster/resources", lambda: manager.turn("pve1"))
+    play_rounds(api, monkeypatch)
     result = migrate(api, {"vmid": 110, "node": "pve2"}, {"vmid": 112, "node": "pve2"})
     assert not result.get("failed"), result
     assert [path for _method, path, _params in api.writes] == [begin]

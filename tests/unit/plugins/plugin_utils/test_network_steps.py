@@ -22,8 +22,9 @@ def problems(member_of, *, due=True, **inventory):
     return task(Run(variables, DataLoader()), "network.check").problems
 
 
-def test_member_of_another_cluster_is_refused():
-    assert problems("lab", pve_cluster_name="prod") == [
+@pytest.mark.parametrize("check", [False, True])
+def test_member_of_another_cluster_is_refused(check):
+    assert problems("lab", pve_cluster_name="prod", ansible_check_mode=check) == [
         "pve1: pve_cluster_name: this node is in the cluster 'lab', not 'prod'"
     ]
 
@@ -34,7 +35,7 @@ def test_own_members_and_new_nodes_pass(member_of):
 
 
 def test_inventory_for_the_network_alone_needs_no_cluster_name():
-    assert problems("lab") == []
+    assert problems("lab") == problems("lab", pve_cluster_name=None) == []
 
 
 def test_hosts_are_not_read_without_a_change():
