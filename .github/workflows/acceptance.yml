@@ -58,5 +58,6 @@ jobs:
           restore-keys: acceptance-${{ matrix.name }}/
       # Also without a new commit, because Debian's packages and Ansible change
       - run: make acceptance AGAIN=1 FILES="$NAME"
+        timeout-minutes: 230
       - if: failure()
         run: cat ".rack/acceptance/$NAME.log"

@@ -14,6 +14,17 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  test:
+    name: make test, without root
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: make --keep-going test
+
   make:
     name: make ${{ matrix.target }}
     runs-on: ubuntu-24.04
@@ -22,7 +33,6 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {target: test, debian: 12}
           - {target: test-long, debian: 12}
           - {target: test-ansible ANSIBLE=2.17, debian: 12}
           # needs Python 3.13
@@ -35,10 +45,10 @@ jobs:
         - /dev:/dev
         - /lib/modules:/lib/modules:ro
     steps:
-      - name: Install git, make and Python
+      - name: Install git and make
         run: |
           apt-get update -q
-          apt-get install -yq --no-install-recommends ca-certificates git kmod make procps python3-venv
+          apt-get install -yq --no-install-recommends ca-certificates git kmod make procps
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:

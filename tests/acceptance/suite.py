@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
+import signal
 import subprocess
 import sys
+import tempfile
 import time
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -27,21 +30,24 @@ class Record:
 
 
 class Suite:
-    """The tests in a directory of a git checkout. Records and logs are files in C(state)."""
+    """The tests in a directory of a git checkout. Records and logs are files in C(state). C(limit): seconds for a file."""
 
-    def __init__(self, directory: Path, state: Path) -> None:
-        self.directory, self.state = directory, state
+    def __init__(self, directory: Path, state: Path, limit: float) -> None:
+        self.directory, self.state, self.limit = directory, state, limit
         self.names = sorted(file.stem.removeprefix("test_") for file in directory.glob("test_*.py"))
 
-    def git(self, *words: str) -> str:
-        done = subprocess.run(["git", *words], cwd=self.directory, stdout=subprocess.PIPE, text=True, check=True)
-        return done.stdout.strip()
+    def git(self, *words: str, **environment: str) -> str:
+        return subprocess.check_output(
+            ["git", *words], cwd=self.directory, env=os.environ | environment, text=True
+        ).strip()
 
     def tree(self) -> str:
         """Identifies the code, with the changes that are not committed."""
-        # The stash needs an author, and nobody sees it
-        stash = self.git("-c", "user.name=suite", "-c", "user.email=suite@localhost", "stash", "create")
-        return self.git("rev-parse", f"{stash or 'HEAD'}^{{tree}}")
+        with tempfile.TemporaryDirectory() as directory:
+            index = f"{directory}/index"
+            self.git("read-tree", "HEAD", GIT_INDEX_FILE=index)
+            self.git("add", "--all", GIT_INDEX_FILE=index)
+            return self.git("write-tree", GIT_INDEX_FILE=index)
 
     def record(self, name: str) -> Record:
         file = self.state / f"{name}.json"
@@ -57,7 +63,7 @@ class Suite:
         record = self.record(name)
         if record.result != "passed":
             return False
-        if since:
+        if since and not record.passed_with_changes:
             later = [self.git("rev-parse", f"{since}^{{commit}}"), *self.git("rev-list", f"{since}..HEAD").split()]
             return record.passed_commit in later
         return record.passed_tree == self.tree()
@@ -74,6 +80,9 @@ class Suite:
         with (self.state / f"{name}.log").open("w") as log:
             process = subprocess.Popen([*command, self.directory / f"test_{name}.py"], stdout=log, stderr=log)
             try:
+                code = process.wait(self.limit)
+            except subprocess.TimeoutExpired:
+                process.send_signal(signal.SIGINT)
                 code = process.wait()
             except KeyboardInterrupt:
                 # pytest has got the signal, too, and takes its rack down
@@ -85,7 +94,7 @@ class Suite:
         record.result = "passed" if code == 0 and counts.get("passed") else "FAILED"
         if record.result == "passed":
             record.passed_commit, record.passed_tree = commit, tree
-            record.passed_with_changes = tree != self.git("rev-parse", f"{commit}^{{tree}}")
+            record.passed_with_changes = {tree, self.tree()} != {self.git("rev-parse", f"{commit}^{{tree}}")}
         self.keep(name, record)
 
     def line(self, name: str) -> str:
@@ -117,9 +126,10 @@ def main(words: list[str], directory: Path = HERE) -> int:
     parser.add_argument("--since", default="", help="leave out the files that passed at this commit or a later one")
     parser.add_argument("--again", action="store_true", help="also run the files that have passed")
     parser.add_argument("--list", action="store_true", help="only print the last results")
+    parser.add_argument("--limit", type=float, default=3 * 3600, help="seconds after which a file is stopped")
     parser.add_argument("names", nargs="*", help="such as backup for test_backup.py; by default all")
     arguments = parser.parse_args(words)
-    suite = Suite(directory, arguments.state)
+    suite = Suite(directory, arguments.state, arguments.limit)
     names = [Path(name).stem.removeprefix("test_") for name in arguments.names] or suite.names
     if unknown := [name for name in names if name not in suite.names]:
         parser.error(f"there is no file for {', '.join(unknown)}. Choose from: {' '.join(suite.names)}")
@@ -143,4 +153,4 @@ if __name__ == "__main__":
     try:
         sys.exit(main(sys.argv[1:]))
     except KeyboardInterrupt:
-        sys.exit("Interrupted. The same command goes on with this file.")
+        sys.exit("Interrupted. `make acceptance` goes on with the files that have not passed.")

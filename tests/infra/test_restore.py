@@ -4,16 +4,18 @@
 
 """The roles pve_restore and pve_drill on a small container. tests/acceptance/test_restore.py restores the whole site."""
 
+import json
+
 from run import ansible, raw
 
 
 def test_a_backup_is_drilled_and_restored(tmp_path) -> None:
     backup = '{"guests": [{"vmid": 123}], "storage": "backup"}'
     ansible("ansible", "pve1", "-m", "baremetal.proxmox.guest_backup", "-a", backup)
-    report = tmp_path / "report.md"
+    report = tmp_path / "report.json"
     ansible("ansible-playbook", "playbooks/drill.yml", "-e", f"pve_drill_guests=git pve_report_files={report}")
-    (line,) = (one for one in report.read_text().splitlines() if one.startswith("| 123 |"))
-    assert "ago, restored in" in line and "not checked" not in line
+    (drill,) = (one["drill"] for one in json.loads(report.read_text())["guests"] if one["vmid"] == 123)
+    assert drill["passed"] and drill["booted"], drill
     ansible(
         "ansible-playbook", "playbooks/restore.yml", "-e", '{"pve_restore_guests": [{"name": "git", "new_vmid": 523}]}'
     )

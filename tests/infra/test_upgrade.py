@@ -54,5 +54,5 @@ def test_guests_leave_and_return() -> None:
     output = upgrade()
     for vmid in running:
         assert f"{NODE}: migrate guest {vmid} " in output
-    assert f"{NODE}: upgrade 1 package" in output
+    raw(NODE, "dpkg --compare-versions $(dpkg-query --show --showformat='${Version}' pve-manager) gt 9")
     assert guests() == before

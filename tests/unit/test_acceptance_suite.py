@@ -12,6 +12,7 @@ class Checkout:
     def __init__(self, directory, capsys):
         self.directory, self.capsys = directory, capsys
         self.git("init", "-q")
+        (directory / ".git/info/exclude").write_text("state\n*.runs\n__pycache__\n")
 
     def git(self, *words):
         command = ["git", "-c", "user.name=a", "-c", "user.email=a@example.test", *words]
@@ -59,8 +60,18 @@ def test_it_goes_on_after_a_failure_and_resumes(checkout):
 def test_changes_that_are_not_committed_are_other_code(checkout):
     commit = checkout.commit(one=COUNTED.format(True))
     checkout.run()
-    (checkout.directory / "test_one.py").write_text(COUNTED.format(1))
+    (checkout.directory / "helper.py").touch()
     assert checkout.run()[1]["one"][2] == f"{commit}+"
+    checkout.run()
+    assert checkout.runs("one") == 2
+    (checkout.directory / "helper.py").unlink()
+    assert checkout.run("--since", commit)[1]["one"][2] == commit
+
+
+def test_a_file_that_hangs_is_stopped(checkout):
+    checkout.commit(one="import time\ndef test_it():\n    time.sleep(600)\n")
+    code, rows = checkout.run("--limit", "1")
+    assert (code, rows["one"][0]) == (1, "FAILED")
 
 
 def test_a_failure_keeps_the_commit_of_the_last_pass(checkout):
