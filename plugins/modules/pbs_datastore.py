@@ -94,7 +94,8 @@ options:
             C(default_verification_workers) and C(default_verification_readers).
         type: dict
       maintenance_mode:
-        description: 'Maintenance mode: C(type) V(read-only) or V(offline), and optionally a C(message).'
+        description: 'Maintenance mode: C(type) V(read-only) or V(offline), and optionally a C(message) without
+          commas.'
         type: dict
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.

@@ -51,6 +51,7 @@ include_patterns = [
     "inventories/*.md",
     "reference/*.rst",
     "roles/*/README.md",
+    "tests/contracts/README.md",
     "tests/standin/README.md",
 ]
 myst_heading_anchors = 3
