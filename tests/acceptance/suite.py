@@ -129,6 +129,8 @@ def main(words: list[str], directory: Path = HERE) -> int:
     parser.add_argument("--limit", type=float, default=3 * 3600, help="seconds after which a file is stopped")
     parser.add_argument("names", nargs="*", help="such as backup for test_backup.py; by default all")
     arguments = parser.parse_args(words)
+    # A job in the background ignores this signal, and pytest would inherit that
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     suite = Suite(directory, arguments.state, arguments.limit)
     names = [Path(name).stem.removeprefix("test_") for name in arguments.names] or suite.names
     if unknown := [name for name in names if name not in suite.names]:

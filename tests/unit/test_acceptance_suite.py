@@ -69,7 +69,7 @@ def test_changes_that_are_not_committed_are_other_code(checkout):
 
 
 def test_a_file_that_hangs_is_stopped(checkout):
-    checkout.commit(one="import time\ndef test_it():\n    time.sleep(600)\n")
+    checkout.commit(one="import time\ndef test_it():\n    time.sleep(30)\n")
     code, rows = checkout.run("--limit", "1")
     assert (code, rows["one"][0]) == (1, "FAILED")
 
