@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import json
-import os
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import ansible
 import pytest
+from contracts_on_rack import assert_contracts
 from rack.metal import qemu
 from rack.rack import Rack
 from rack.spec import load_spec
@@ -177,5 +176,4 @@ def test_the_fakes_of_lvm_and_zfs_agree_with_the_programs(site: Site) -> None:
     """It comes last, because it needs the last two disks."""
     wipe = 'zpool destroy grow; for disk; do wipefs -aq "$disk-part1"; wipefs -aq "$disk"; done; udevadm settle'
     site.run(NODE, ["sh", "-c", wipe, "sh", disk(site, 10), disk(site, 11)])
-    words = [sys.executable, "-m", "pytest", "--real", "tests/contracts/test_lvm.py", "tests/contracts/test_zfs.py"]
-    assert subprocess.run(words, cwd=ROOT, env={**os.environ, "RACK_NAME": site.rack.name}, check=False).returncode == 0
+    assert_contracts(site.rack, "lvm", "zfs")

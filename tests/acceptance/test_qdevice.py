@@ -9,6 +9,7 @@ from pathlib import Path
 
 import plan_lines
 import pytest
+from contracts_on_rack import assert_contracts
 from rack import processes
 from site_under_test import ROOT, Rack, Site, load_spec
 
@@ -42,6 +43,10 @@ def await_votes(made: Site, present: int) -> None:
 def test_the_second_run_changes_nothing(made: Site):
     assert votes(made) == (3, 3, "Yes")
     assert set(made.converge(*QDEVICE).changed.values()) == {0}
+
+
+def test_the_recorded_answers_agree_with_corosync(made: Site):
+    assert_contracts(made.rack, "qdevice")
 
 
 def test_the_plan_for_a_removed_qdevice_is_what_the_run_does(made: Site, tmp_path: Path):

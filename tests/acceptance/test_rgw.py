@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import selfsigned
 from ceph_under_test import Ceph, wait_for
+from contracts_on_rack import assert_contracts
 from site_under_test import ROOT, Rack, Run, Site, load_spec
 
 NAME = "rgw"
@@ -99,6 +100,10 @@ def fixture_made(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Gateways]
         site.nodes = NODES
         site.converge("-e", f"@{variables}", "--tags", "network,host,cluster,ceph")
         yield Gateways(Ceph(site), variables, certificate)
+
+
+def test_the_fake_agrees_with_radosgw_admin(made: Gateways):
+    assert_contracts(made.ceph.site.rack, "rgw")
 
 
 def test_objects_survive_the_loss_of_a_gateway(made: Gateways):

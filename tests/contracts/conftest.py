@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 
 import pytest
 from rack.rack import Rack
 
 from . import recording
-from .programs import Replay, Sandbox
+from .programs import Node, Replay, Sandbox
 
 
 def pytest_addoption(parser):
@@ -36,6 +37,16 @@ def rack():
 @pytest.fixture
 def sandbox(side, request):
     """A sandbox on the rack, or the answers that it gave to this test."""
+    yield from _real_or_recorded(side, request, Sandbox)
+
+
+@pytest.fixture
+def node(side, request):
+    """The first node of the rack, or the answers that it gave to this test."""
+    yield from _real_or_recorded(side, request, lambda rack: contextlib.nullcontext(Node(rack)))
+
+
+def _real_or_recorded(side, request, enter):
     program = request.path.stem.removeprefix("test_")
     case = request.node.originalname.removeprefix("test_")
     if side == "fake":
@@ -43,7 +54,7 @@ def sandbox(side, request):
         yield replay
         assert replay.left == []
         return
-    with Sandbox(request.getfixturevalue("rack")) as real:
+    with enter(request.getfixturevalue("rack")) as real:
         yield real
     if request.config.getoption("record"):
         recording.save(program, case, real.answers)

@@ -6,12 +6,14 @@
 
 from __future__ import annotations
 
+import errno
 import json
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command, Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph import rgw
@@ -39,6 +41,8 @@ class Gateway:
     def __init__(self, monkeypatch: Any, folder: Path) -> None:
         self.users: dict[str, dict[str, Any]] = {}
         self.buckets: dict[str, dict[str, Any]] = {}
+        # All users have the same keys. A new bucket belongs to this one
+        self.newest = ""
         self.calls: list[str] = []
         self.pools = [".mgr", ".rgw.root"]
         self.files = folder
@@ -64,22 +68,30 @@ class Gateway:
         given = dict(word[2:].split("=", 1) for word in rest)
         if verb not in ("list", "info", "stats"):
             self.calls.append(" ".join(argv[3:-1]))
-        return Output(argv, 0, json.dumps(getattr(self, f"{what}_{verb}")(given)))
+        try:
+            return Output(argv, 0, json.dumps(getattr(self, f"{what}_{verb}")(given)))
+        except OSError as refusal:
+            raise CliError(argv, refusal.errno, "", refusal.strerror) from None
 
     def user_list(self, _given: Mapping[str, str]) -> list[str]:
         return list(self.users)
 
     def user_info(self, given: Mapping[str, str]) -> dict[str, Any]:
+        if given["uid"] not in self.users:
+            raise OSError(errno.EINVAL, "could not fetch user info: no user info saved")
         return self.users[given["uid"]]
 
     def user_create(self, given: Mapping[str, str]) -> None:
         quota = {"enabled": False, "max_size": -1}
         self.users[given["uid"]] = {"display_name": given["display-name"], "keys": [KEYS], "user_quota": quota}
+        self.newest = given["uid"]
 
     def user_modify(self, given: Mapping[str, str]) -> None:
         self.users[given["uid"]]["display_name"] = given["display-name"]
 
     def user_rm(self, given: Mapping[str, str]) -> None:
+        if any(bucket["owner"] == given["uid"] for bucket in self.buckets.values()):
+            raise OSError(errno.EEXIST, "must specify purge data to remove user with buckets")
         del self.users[given["uid"]]
 
     def quota_set(self, given: Mapping[str, str]) -> None:
@@ -95,13 +107,15 @@ class Gateway:
         return list(self.buckets.values())
 
     def bucket_rm(self, given: Mapping[str, str]) -> None:
+        if self.buckets[given["bucket"]]["usage"]:
+            raise OSError(errno.ENOTEMPTY, "could not remove non-empty bucket")
         del self.buckets[given["bucket"]]
 
     def put(self, host: str, port: int, bucket: str, keys: Mapping[str, str]) -> str | None:
         self.calls.append(f"PUT {host}:{port}/{bucket} {keys['access_key']}")
         if host in self.dead:
             return "timed out"
-        self.buckets[bucket] = {"bucket": bucket, "owner": "backup", "usage": {}}
+        self.buckets[bucket] = {"bucket": bucket, "owner": self.newest, "usage": {}}
         return None
 
 
