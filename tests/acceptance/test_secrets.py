@@ -55,12 +55,14 @@ OTHERWISE = {
     "cluster": "test_modules_of_a_node and test_a_join",
     "bmc": "test_modules_of_a_node, and tests/acceptance/test_install.py",
 }
+SNIPPET = "/var/lib/vz/snippets/user.yml"
 KEEP = {
     "pve1": {
         "/etc/pve/": "what Proxmox itself keeps: priv/, domains.cfg, user.cfg, datacenter.cfg, status.cfg, the key of the node",
         "/var/lib/pve-cluster/config.db": "all of /etc/pve",
         "/etc/subscription": "the key is what is registered",
         "/etc/apt/auth.conf.d/pve.conf": "the enterprise repository is read with it",
+        SNIPPET: "guest_snippet is told to write it",
     },
     "pbs1": {
         "/etc/proxmox-backup/": "remote.cfg and s3.cfg",
@@ -273,3 +275,4 @@ def test_files_of_both_machines(made: Secrets) -> None:
         assert [name for name in names if not name.startswith(KEEP_OF_PMXCFS)] == []
         # not in vain
         assert any(path.startswith("/etc/p") for path in found), node
+    assert made.run("pve1", ["stat", "--format=%U %a", SNIPPET]).strip() == "root 600"
