@@ -100,14 +100,14 @@ def test_empty_bucket_is_created_and_removed(gateways):
     assert gathered(gateways, S3Bucket) == []
 
 
-def test_objects_keep_their_bucket_and_its_owner(gateways):
+def test_objects_keep_their_bucket_and_its_owner(gateways, monkeypatch):
     converged(gateways, S3User, USER)
     converged(gateways, S3Bucket, BUCKET)
     gateways.put_object()
     assert gateways.run(S3Bucket, BUCKET, state="deleted").get("failed")
     assert gateways.run(S3User, USER, state="deleted").get("failed")
     # as if the object had come after our look at the bucket
-    with pytest.raises(CliError):
-        rgw._ask("bucket", "rm", "--bucket=contract")
+    monkeypatch.setattr(S3Bucket, "held", lambda _self, _row: None)
+    assert gateways.run(S3Bucket, BUCKET, state="deleted").get("failed")
     assert gathered(gateways, S3Bucket) == [BUCKET]
     assert len(gathered(gateways, S3User)) == 1

@@ -224,6 +224,9 @@ class S3Bucket(_OfGateway):
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         _tell(api, "bucket", "rm", f"--bucket={change.key}")
+        # The exit code is 0 also after a refusal
+        if change.key in self.names(api):
+            raise ProxmoxError("radosgw-admin has not removed it. A client may have written to it in the meantime.")
 
 
 def _endpoints(api: Any) -> Iterator[tuple[str, int]]:

@@ -107,9 +107,9 @@ class Gateway:
         return list(self.buckets.values())
 
     def bucket_rm(self, given: Mapping[str, str]) -> None:
-        if self.buckets[given["bucket"]]["usage"]:
-            raise OSError(errno.ENOTEMPTY, "could not remove non-empty bucket")
-        del self.buckets[given["bucket"]]
+        """Its exit code is 0 also when it keeps the bucket."""
+        if not self.buckets[given["bucket"]]["usage"]:
+            del self.buckets[given["bucket"]]
 
     def put(self, host: str, port: int, bucket: str, keys: Mapping[str, str]) -> str | None:
         self.calls.append(f"PUT {host}:{port}/{bucket} {keys['access_key']}")
