@@ -151,7 +151,7 @@ def initialize(params: Mapping[str, Any], now: Configuration, machine: Machine, 
                 hint="Restore it on the node of a monitor: 'ceph -n mon. -k /var/lib/ceph/mon/ceph-NODE/keyring auth get"
                 " client.admin'.",
             )
-        machine.path(ADMIN_KEYRING).unlink()
+        machine.path(ADMIN_KEYRING).unlink(missing_ok=True)
     form = {
         "cluster-network": params["cluster_network"],
         **{name: params[name] for name in ("network", "size", "min_size")},

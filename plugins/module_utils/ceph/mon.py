@@ -241,7 +241,7 @@ class Monitor(Daemon):
         if self.node.machine.lstat(MON_KEYRING) and not all(
             "key" in found.get(one, {}) for one in ("mon.", "client.admin")
         ):
-            self.node.machine.path(MON_KEYRING).unlink()
+            self.node.machine.path(MON_KEYRING).unlink(missing_ok=True)
 
     def _enter(self, now: MonitorState) -> None:
         """Into ceph.conf, as createmon does."""

@@ -63,9 +63,9 @@ class LinkChange:
                 self._step(step)
         except _Declined:
             if self._original.links <= self.conf.links:
-                self._machine.path(ORIGINAL).unlink()
+                self._machine.path(ORIGINAL).unlink(missing_ok=True)
             raise
-        self._machine.path(ORIGINAL).unlink()
+        self._machine.path(ORIGINAL).unlink(missing_ok=True)
 
     def _resume(self) -> None:
         """An interrupted run may have added a link that never came up. It must not count as a replacement."""

@@ -30,4 +30,4 @@ def copy_keys(machine: Machine) -> None:
 
 def remove_copy(machine: Machine) -> None:
     if (machine.read_bytes(SPARE) or b"").startswith(HEADER):
-        machine.path(SPARE).unlink()
+        machine.path(SPARE).unlink(missing_ok=True)

@@ -181,7 +181,7 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
         ceph = _ceph(machine)
         if problem := ceph_keys.obstacle(machine, ceph):
             if record and not recorded:
-                record.unlink()
+                record.unlink(missing_ok=True)
             raise ProxmoxError(problem, hint=ceph_keys.HINT)
         # Proxmox VE comes with Ceph's clients, which are too old for its keys as well
         due = missing if ceph.installed else names
@@ -192,7 +192,8 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
         if params["reload"] and (missing or finished):
             machine.cli.run(SYSTEMCTL, verb="reload", units=params["reload"])
         if record:
-            record.unlink()
+            # The module of a killed run goes on on the node, and may have finished first
+            record.unlink(missing_ok=True)
     result = _with_pins(_result(names, missing, upgraded, finished), pinned)
     if params["bootable"] and not params["background"]:
         secure_boot.require_bootable(machine, changed=result["changed"])

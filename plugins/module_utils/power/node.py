@@ -141,7 +141,7 @@ class Node:
         if self.real:
             shutdown_record.require_closed(self.machine)
         if self.machine.lstat(HOLD) and self._change("resume", "the start of guests at boot"):
-            self.machine.path(HOLD).unlink()
+            self.machine.path(HOLD).unlink(missing_ok=True)
             self._systemctl("daemon-reload")
         if self.real:
             self.machine.path(STOPPED).unlink(missing_ok=True)

@@ -67,7 +67,7 @@ class Start(Cluster):
                 hint="Remove the cause, or add the VMIDs to pve_power_skip. Then run startup.yml again.",
             )
         if self.real:
-            self.machine.path(shutdown_record.PATH).unlink()
+            self.machine.path(shutdown_record.PATH).unlink(missing_ok=True)
         self.changes.append({"action": "remove", "item": "the record of the shutdown"})
 
     def _start_guests(self, record: Shutdown, online: Sequence[str]) -> list[str]:

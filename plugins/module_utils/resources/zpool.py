@@ -51,7 +51,7 @@ class Step:
                 new = self.model.prepare(machine, new, self.disk) if self.model and self.disk else new
                 machine.cli.run(REPLACE, pool=name, old=old, new=new)
                 if self.model:
-                    machine.path(MARK).unlink()
+                    machine.path(MARK).unlink(missing_ok=True)
                 return
             mirror = ["mirror"] if len(self.devices) > 1 and self.option != "cache" else []
             # zpool accepts no mirror beside dRAID without it, whatever its redundancy (check_replication)

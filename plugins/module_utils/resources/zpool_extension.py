@@ -72,7 +72,7 @@ class Attachment:
             new = self.model.prepare(machine, self.device, self.disk) if self.model else self.device
             machine.cli.run(ATTACH, pool=self.pool.name, old=old, new=new, timeout=300)
             if self.model:
-                machine.path(MARK).unlink()
+                machine.path(MARK).unlink(missing_ok=True)
         except ProxmoxError as error:
             error.message = f"config[{self.pool.name}].{self.option}: {error.message}"
             raise

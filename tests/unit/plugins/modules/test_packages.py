@@ -102,6 +102,14 @@ def test_an_installation_in_the_background_is_awaited_by_the_next_call(machine: 
     assert not record.exists()
 
 
+def test_the_module_of_a_killed_run_finishes_first(machine: Machine, monkeypatch: Any) -> None:
+    record = machine.path("/var/lib/baremetal-proxmox/ceph")
+    record.parent.mkdir(parents=True)
+    record.touch()
+    calls = [Call(DPKG, effect=record.unlink), query("ceph", "ceph")]
+    assert run(machine, monkeypatch, *calls, name=["ceph"], record="ceph").get("installed") == []
+
+
 def test_another_installation_that_does_not_end(machine: Machine, monkeypatch: Any) -> None:
     calls = [Call(DPKG, rc=2, stdout=LOCKED)] * 2
     result = run(machine, monkeypatch, *calls, timeout=1)

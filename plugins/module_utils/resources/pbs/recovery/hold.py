@@ -110,7 +110,7 @@ def release(api: Api, machine: Machine, server: str, *, check: bool) -> list[str
         for name in stores & set(record.stores):
             Parking(api, machine, name).restore()
         _restore(api, record, stores)
-    machine.path(FILE).unlink()
+    machine.path(FILE).unlink(missing_ok=True)
     return changes
 
 
