@@ -76,8 +76,8 @@ class Suite:
         self.keep(name, record)
         report, start = self.state / f"{name}.xml", time.monotonic()
         report.unlink(missing_ok=True)
-        command = [sys.executable, "-m", "pytest", "-v", "--instafail", "--durations=0", "--durations-min=5"]
-        command.append(f"--junitxml={report}")
+        command = [sys.executable, "-m", "pytest", "-v", "--durations=0", "--durations-min=5", f"--junitxml={report}"]
+        command += ["-p", "instafail", "--instafail"]
         with (self.state / f"{name}.log").open("w") as log:
             process = subprocess.Popen([*command, self.directory / f"test_{name}.py"], stdout=log, stderr=log)
             try:

@@ -97,3 +97,10 @@ def test_a_mistyped_name_runs_nothing(checkout, words):
         checkout.run(*words)
     assert words[-1] in checkout.capsys.readouterr().err
     assert not (checkout.directory / "state").exists()
+
+
+def test_the_log_has_a_failure_before_the_next_test_begins(checkout):
+    log = checkout.directory / "state/two.log"
+    reader = f"def test_next():\n    assert 'assert ' + '1 == 2' in open({str(log)!r}).read()\n"
+    checkout.commit(two=COUNTED.format("1 == 2") + reader)
+    assert checkout.run()[1]["two"][-4:] == ["1", "passed,", "1", "failed"]
