@@ -167,12 +167,18 @@ def turn(node: str) -> None:
             work(node)
 
 
+def stop_lrm(node: str) -> None:
+    """A node stays in maintenance while it reboots (shutdown_request of PVE/HA/LRM.pm)."""
+    with contextlib.suppress(*_UNREADABLE):
+        _write_lrm(node, "maintenance" if lrm_status(node).get("mode") == "maintenance" else "restart")
+
+
 def lrm(ready: Callable[[], None]) -> None:
-    """The local resource manager, as far as others see it: it writes that it lives, and at its end that it restarts."""
+    """The local resource manager, as far as others see it: it writes that it lives, and that it ends."""
     from . import maintenance  # which needs this module
 
     def end(*_: Any) -> None:
-        _write_lrm(paths.node_name(), "restart")
+        stop_lrm(paths.node_name())
         raise SystemExit(0)
 
     def orders() -> Any:

@@ -6,7 +6,7 @@ import json
 import os
 
 import pytest
-from pvestandin import dispatch, guests, ha, paths, pvefiles, registry, tasks
+from pvestandin import dispatch, guests, ha, maintenance, paths, pvefiles, registry, tasks
 
 NODES = ("pve1", "pve2")
 GUESTS = {"vm:310": "/nodes/pve1/qemu/310", "ct:320": "/nodes/pve1/lxc/320"}
@@ -107,3 +107,17 @@ def test_stop_of_a_moving_service_is_forgotten(rounds):
     rounds("ct:320", 1)
     assert call("POST", "/nodes/pve1/lxc/320/status/stop") == "hastop"
     assert rounds("ct:320", 7)[-1] == ("started", "started", "pve2", "pve2", True)
+
+
+def test_services_freeze_when_their_lrm_stops(rounds):
+    rounds("vm:310", 1)
+    ha.stop_lrm("pve1")
+    assert rounds("vm:310", 0)[0][0] == "freeze"
+
+
+def test_maintenance_outlasts_a_reboot(rounds):
+    """Otherwise, the manager would send the guests back to a node that is going down."""
+    maintenance.ask("enable", "pve2")
+    rounds("vm:310", 1)
+    ha.stop_lrm("pve2")
+    assert ha.manager_status()["node_status"] == {"pve1": "online", "pve2": "maintenance"}
