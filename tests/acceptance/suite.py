@@ -77,7 +77,7 @@ class Suite:
         report, start = self.state / f"{name}.xml", time.monotonic()
         report.unlink(missing_ok=True)
         command = [sys.executable, "-m", "pytest", "-v", "--durations=0", "--durations-min=5", f"--junitxml={report}"]
-        command += ["-p", "instafail", "--instafail"]
+        command += ["-p", "instafail", "--instafail", "-o", "verbosity_assertions=2"]
         with (self.state / f"{name}.log").open("w") as log:
             process = subprocess.Popen([*command, self.directory / f"test_{name}.py"], stdout=log, stderr=log)
             try:
