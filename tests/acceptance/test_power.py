@@ -36,6 +36,10 @@ def site():
                 made.run("pve2", ["pvesh", "create", "/nodes/pve2/qemu", "--vmid", str(vmid), "--onboot", onboot])
         made.run("pve1", ["pvesh", "set", "/cluster/ha/resources/vm:110", "--state", "started"])
         processes.wait_until(lambda: guests(made)[110][1] == "running", 60, "HA starts its guest")
+        # A rule keeps it apart from 111, and HA may enforce that when it takes both over again
+        if guests(made)[110][0] == guests(made)[111][0]:
+            made.run("pve1", ["pvesh", "create", "/nodes/pve1/qemu/110/migrate", "--target", "pve2", "--online", "1"])
+            processes.wait_until(lambda: guests(made).get(110) == ("pve2", "running"), 60, "HA moves its guest")
         if guests(made)[902][1] == "stopped":
             made.run("pve2", ["pvesh", "create", "/nodes/pve2/qemu/902/status/start"])
         yield made
