@@ -118,6 +118,10 @@ def test_a_failed_disk_of_a_mirror_is_replaced(site: Site) -> None:
         config = {"name": "tank", "type": "zfs", "raidlevel": "mirror", "devices": [first, other]}
         return storage(site, config, check=check)
 
+    def online(result: dict[str, Any]) -> dict[str, bool]:
+        (tank,) = (one for one in result["health"]["zfs"] if one["pool"] == "tank")
+        return {one["disk"]: one["state"] == "ONLINE" for one in tank["disks"]}
+
     predicted = mirror(second, check=True)
     created = mirror(second)
     assert created.get("changes") == predicted["changes"] != [], created
@@ -127,13 +131,15 @@ def test_a_failed_disk_of_a_mirror_is_replaced(site: Site) -> None:
     # as if it was pulled out
     site.run(NODE, ["sh", "-c", f"echo 1 > /sys/block/$(basename $(realpath {second}))/device/delete"])
     site.run(NODE, ["sh", "-c", "echo 3 > /proc/sys/vm/drop_caches; touch /tank/more; zpool sync tank"])
-    assert "DEGRADED" in site.run(NODE, ["zpool", "status", "tank"])
     predicted = mirror(new, check=True)
+    # The pool itself may stay ONLINE with a disk that is FAULTED
+    assert online(predicted) == {first: True, second: False}, predicted
     replaced = mirror(new)
     assert replaced.get("changes") == predicted["changes"] != [], replaced
     site.run(NODE, ["zpool", "wait", "-t", "replace,resilver", "tank"])
     assert site.run(NODE, ["zpool", "list", "-H", "-o", "health", "tank"]).strip() == "ONLINE"
-    assert mirror(new).get("changes") == []
+    again = mirror(new)
+    assert (again.get("changes"), online(again)) == ([], {first: True, new: True}), again
     site.run(NODE, ["sh", "-c", "sha256sum < /tank/data | cmp - /root/sum"])
 
 
