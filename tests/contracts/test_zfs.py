@@ -17,6 +17,13 @@ from .spare_disks import spare_disks
 
 POOL = "contract"
 SCAN = " ".join(zpool_import.SCAN.words)
+# udev reads a partition table again when zpool has written it, which can remove the partition just as zpool opens it
+UNWATCHED = """
+mkdir -p /run/udev/rules.d
+printf 'KERNEL=="%s", OPTIONS:="nowatch"\\n' $(basename -a $(realpath {0})) > /run/udev/rules.d/99-contract.rules
+udevadm control --reload
+udevadm trigger --settle {0}
+"""
 
 
 class Fake:
@@ -48,6 +55,7 @@ class Fake:
 class Real:
     def __init__(self, rack, root, monkeypatch):
         self.node, self.devices = Node(rack), spare_disks(rack)
+        self.node.sh(UNWATCHED.format(" ".join(self.devices)))
         self.machine = Machine(root, self.node)
         monkeypatch.setattr(volumes, "_zpool", lambda *words: self.node.answer(["zpool", *words]).text)
 
