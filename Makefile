@@ -187,7 +187,7 @@ endef
 BOTH := $(and $(filter test,$(MAKECMDGOALS)),$(filter test-long,$(MAKECMDGOALS)))
 ifneq ($(BOTH),)
 export UNIT_WORKERS = 1
-export GIVE_WAY = nice -n 19
+export GIVE_WAY = nice -n 5
 endif
 
 .PHONY: test
@@ -201,8 +201,8 @@ test-long: metal $(STATE)/browser-packages ## as root: the Molecule scenarios, t
 # Three lanes run side by side, each one part at a time
 LANES := lane-racks lane-unit lane-rest
 lane-racks: LANE = $(filter molecule-%,$(WANTED))
-lane-unit: LANE = $(filter unit%,$(WANTED))
-lane-rest: LANE = $(filter-out molecule-% unit%,$(WANTED))
+lane-unit: LANE = $(filter unit,$(WANTED))
+lane-rest: LANE = $(filter-out molecule-% unit,$(WANTED))
 lane-rest: NICE = $(GIVE_WAY)
 .PHONY: $(LANES)
 $(LANES):
