@@ -277,8 +277,11 @@ class Site:
             "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
         }
         words = ["ansible", "-i", "inventories/rack", node, "--become", "--diff", "-m", f"baremetal.proxmox.{name}"]
+        # Ansible takes {} for a free-form argument
+        if arguments:
+            words += ["-a", json.dumps(arguments)]
         done = subprocess.run(
-            [*words, "-a", json.dumps(arguments), *(["--check"] if check else [])],
+            [*words, *(["--check"] if check else [])],
             cwd=ROOT,
             env={**os.environ, **settings, "RACK_NAME": self.rack.name},
             stdin=subprocess.DEVNULL,
