@@ -127,7 +127,9 @@ def drills(run):
 
 
 def points_to_restore(run, guest):
-    return re.search(rf'{guest} [^"]*playbooks/restore\.yml', " ".join(run.output.split()))
+    """A plan wraps its notes, and indents their further lines by four."""
+    unwrapped = re.sub(r'",\n *" {4}', " ", run.output)
+    return re.search(rf'{guest} [^"]*playbooks/restore\.yml', " ".join(unwrapped.split()))
 
 
 @pytest.fixture(scope="module", name="site")
