@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from ...module_utils.core.effects import DESTROYS, Change
+from ...module_utils.core.findings import Finding
 from . import ceph_cluster
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import LAST, SEEN, Host
@@ -60,6 +61,11 @@ def others(host: Host) -> Work:
 
 @PHASE.step(once=True)
 def check(host: Host) -> Work:
+    # a prediction has not installed it yet
+    if not (host.run.check_mode or host.run.planning):
+        for name, node in nodes(host).items():
+            if node and name in host.run.play and not node["proxmox"]["installed"]:
+                yield Problem(Finding("", "Proxmox VE is not installed", "Run the playbook site.yml", name))
     yield from map(Problem, plan(host)["findings"])
     yield from map(Note, plan(host)["notes"])
 
