@@ -30,6 +30,8 @@ from .guests import Guest
 
 _UNSETTLED = ("error", "fence", "recovery", *MOVING)
 _FORCE = "add its VMID to pve_power_force to turn it off without a shutdown"
+# Ceph warns for some seconds whenever its autoscaler or balancer moves a placement group
+_MOMENT = 20
 
 
 class Stop(Cluster):
@@ -121,7 +123,7 @@ class Stop(Cluster):
 
     def _ceph(self) -> Iterator[Finding]:
         try:
-            self.until_healthy(Deadline(0))
+            self.until_healthy(Deadline(min(self.params["patience"], _MOMENT)))
         except Timeout as error:
             hint = "Repair it, or add the health checks to pve_power_ceph_accept"
             yield Finding("", f"Ceph is not healthy: {error.last_seen}", hint)

@@ -12,7 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands im
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.shutdown_record import Shutdown
 from ansible_collections.baremetal.proxmox.plugins.module_utils.power import controller, guests, node
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_power, node_power, resources
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_cluster_gate import (  # noqa: F401
     ARM,
     DISARM,
@@ -75,12 +75,12 @@ class Power:
         self.commands.append(line)
         return Output(argv, 0, self.answers.get(line, ""))
 
-    def with_ceph(self, *flags):
+    def with_ceph(self, *flags, health=None):
         self.flags = set(flags)
         self.base.ceph = FakeCeph(
             {
                 "mgr dump": {"active_name": "pve1", "available": True},
-                "health detail=detail": lambda _given: {"checks": self.health},
+                "health detail=detail": health or (lambda _given: {"checks": self.health}),
                 "mon dump": {"mons": [{"name": "pve2"}]},
                 "osd tree": {"nodes": [{"type": "host", "name": "pve1", "children": [0]}]},
                 "osd metadata": [],
@@ -257,10 +257,18 @@ def test_unhealthy_ceph_is_refused(power):
     power.refuses("with the flags noup")
     power.with_ceph()
     power.health = {"OSD_DOWN": {"severity": "HEALTH_WARN", "summary": {"message": "1 osds down"}}}
-    power.refuses("Ceph is not healthy: OSD_DOWN")
+    power.refuses("Ceph is not healthy: OSD_DOWN", patience=0)
     assert not power.stop(accept=["OSD_DOWN"]).get("failed")
     assert "Repair Ceph" in power.start(patience=0)["msg"]
     assert (power.api.writes, power.flags) == ([], {"noout"})
+
+
+def test_placement_groups_that_peer_for_a_moment_are_waited_for(power):
+    summary = {"message": "Reduced data availability: 1 pg inactive, 1 pg peering"}
+    peering = {"PG_AVAILABILITY": {"severity": "HEALTH_WARN", "summary": summary}}
+    power.with_ceph(health=Then({"checks": peering}, {"checks": {}}))
+    assert not power.stop(patience=1).get("failed")
+    assert (power.api.writes, power.flags) == (STOP, {"noout"})
 
 
 def test_node_in_maintenance_is_refused(power):
