@@ -49,11 +49,13 @@ class Stop(Cluster):
             # an interrupted run has turned nodes off, which explains an unhealthy Ceph
             finishing = bool(record and record.stopped and nodes.keys() - {*online, *self.params["offline"]})
             ceph_record.require_finished(self.machine)
+            # first, because guests may start during its wait
+            unhealthy = [] if finishing else list(self._ceph())
             busy = list(self._tasks(online, self.patience() if record else Deadline(0)))
             found = guests.read(self.api, online)
             running = [one for one in found if one.running]
             problems = [*self._nodes(nodes, finishing), *busy, *self._guests(found), *self._ha()]
-            judge(self.module, problems if finishing else [*problems, *self._ceph()])
+            judge(self.module, [*problems, *unhealthy])
             record = record or Shutdown()
             record.guests = sorted({*record.guests, *(one.vmid for one in running)})
             self._release_ha(record)
