@@ -30,6 +30,8 @@ def ssh_options(rack_dir: Path) -> list[str]:
         "GlobalKnownHostsFile=/dev/null",
         "StrictHostKeyChecking=yes",
         "IdentitiesOnly=yes",
+        # The default is safe from quantum computers, and takes several times as long
+        "KexAlgorithms=curve25519-sha256",
         f"ProxyCommand={proxy_command(rack_dir)}",
         "ProxyUseFdpass=yes",
     ]
