@@ -23,7 +23,12 @@ FINGERPRINT = ":".join(f"{byte:02X}" for byte in hashlib.sha256(DER).digest())
 
 
 @pytest.fixture
-def machine(tmp_path: Path) -> Machine:
+def pmxcfs_calls() -> None:
+    """In a child process, as on a node."""
+
+
+@pytest.fixture
+def machine(tmp_path: Path, pmxcfs_calls: None) -> Machine:
     (tmp_path / "proc").mkdir()
     return Machine(tmp_path, FakeCli())
 

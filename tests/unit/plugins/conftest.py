@@ -1,0 +1,19 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node import files, machine
+
+
+class DirectCalls(files.TimedCalls):
+    def call(self, function, path):
+        return function(path)
+
+
+@pytest.fixture(autouse=True)
+def pmxcfs_calls(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A directory cannot hang, and a fork of pytest takes longer than most tests. test_machine.py keeps the fork."""
+    monkeypatch.setattr(machine, "TimedCalls", DirectCalls)
