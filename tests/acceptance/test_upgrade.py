@@ -184,14 +184,20 @@ def test_guests_keep_running(made: Site, home: dict[int, tuple[str, str, str]]):
     assert max(down[str(vmid)] for vmid in CONTAINERS) < 60
 
 
+def is_up(made: Site, node: str) -> bool:
+    """A node that shuts down still answers on ssh, and upgrade.yml refuses it."""
+    with contextlib.suppress(RackError):
+        state = made.rack.exec(node, ["systemctl", "is-system-running"], capture_output=True, text=True).stdout
+        return state.strip() in ("starting", "running", "degraded") and made.rack.ssh_answers(node)
+    return False
+
+
 def test_killed_runs_are_continued(made: Site, home: dict[int, tuple[str, str, str]]):
     outdate(made)
     for moment in [random.uniform(8, 60) for _number in range(KILLS)]:
-        # the last one may have been killed while a node rebooted
-        for node in made.nodes:
-            made.rack.wait_for_ssh(node)
         task = made.kill_after(moment, "-e", RULES, playbook="upgrade.yml")
         print(f"killed after {moment:.1f} s at: {task}")
+        processes.wait_until(lambda: all(is_up(made, node) for node in made.nodes), 300, "a reboot has ended")
         if task is None:
             # it was complete
             outdate(made)
@@ -298,7 +304,12 @@ def test_a_dead_node_with_ceph_is_replaced(made: Site, home: dict[int, tuple[str
     processes.wait_until(lambda: osds_up(made) == len(osds) - 2, 180, "Ceph has noticed that its OSDs are down")
     refused = made.module("pve1", "node_remove", name="pve3")
     assert refused["failed"] and "osd." in refused["msg"], refused
+    refused = made.module("pve1", "node_remove", name="pve3", ceph=True, recover=lost)
+    assert refused["failed"] and "hostpci0" in refused["msg"], refused
     assert json.loads(made.run("pve1", ["ceph", "osd", "ls", "--format", "json"])) == osds
+    # as the refusal advises
+    config = "/etc/pve/nodes/pve3/qemu-server/140.conf"
+    made.run("pve1", ["sh", "-ec", f"cp {config} /root; grep -v ^hostpci0 /root/140.conf > {config}"])
     removed = made.module("pve1", "node_remove", name="pve3", ceph=True, recover=lost)
     assert removed["changed"] and not removed["failed"], removed
     made.rack.replace("pve3")
