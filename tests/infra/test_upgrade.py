@@ -1,4 +1,7 @@
-"""Upgrades, which come last, because they move guests: of the whole rack to the next release, then of one node within it."""
+"""Upgrades, which come last, because they move guests: of one node within its release, then of one to the next release.
+
+tests/acceptance/test_major_upgrade.py takes the whole rack there.
+"""
 
 from __future__ import annotations
 
@@ -23,25 +26,10 @@ def guests() -> dict[int, tuple[str, str, str]]:
     return {row["vmid"]: (row["node"], row["status"], row.get("tags", "")) for row in rows}
 
 
-def upgrade(**variables: Any) -> str:
+def upgrade(*arguments: str, **variables: Any) -> str:
     given = json.dumps({"pve_upgrade_guests": {"*": "interrupt"}, **variables})
-    return ansible("ansible-playbook", "playbooks/upgrade.yml", "-e", given, callback="baremetal.proxmox.phases")
-
-
-def test_the_next_release() -> None:
-    before = guests()
-    raw("pve1", "pvesm add glusterfs old --server 10.99.0.1 --volume old --disable 1")
-    with pytest.raises(AssertionError, match=r"glusterfs.*\bold\b"):
-        upgrade(pve_upgrade_to=9)
-    raw("pve1", "pvesm remove old")
-    # here, the release of Ceph changes with that of Debian, and the last step of that is the administrator's
-    upgrade(pve_upgrade_to=9, pbs_server_upgrade_to=4, pve_ceph_health_accept=["OSD_UPGRADE_FINISHED"])
-    raw("pve1", "ceph osd require-osd-release reef")
-    assert guests() == before
-    versions = raw("pve:pbs", "cat /etc/debian_version")
-    assert re.findall(r"(?m)^(\d+)\.\d+\r?$", versions) == ["13"] * 4
-    recap = ansible("ansible-playbook", "playbooks/site.yml")
-    assert set(re.findall(r"(?m)^\S+ +: ok=\d+ +changed=(\d+) ", recap)) == {"0"}, recap
+    words = ["playbooks/upgrade.yml", "-e", given, *arguments]
+    return ansible("ansible-playbook", *words, callback="baremetal.proxmox.phases")
 
 
 def test_guests_leave_and_return() -> None:
@@ -54,5 +42,18 @@ def test_guests_leave_and_return() -> None:
     output = upgrade()
     for vmid in running:
         assert f"{NODE}: migrate guest {vmid} " in output
-    raw(NODE, "dpkg --compare-versions $(dpkg-query --show --showformat='${Version}' pve-manager) gt 9")
+    raw(NODE, "dpkg --compare-versions $(dpkg-query --show --showformat='${Version}' pve-manager) gt 8")
     assert guests() == before
+
+
+def test_the_first_node_goes_to_the_next_release() -> None:
+    before = guests()
+    raw("pve1", "pvesm add glusterfs old --server 10.99.0.1 --volume old --disable 1")
+    with pytest.raises(AssertionError, match=r"glusterfs.*\bold\b"):
+        upgrade("--limit", "pve1", pve_upgrade_to=9)
+    raw("pve1", "pvesm remove old")
+    upgrade("--limit", "pve1", pve_upgrade_to=9)
+    assert guests() == before
+    versions = raw("pve", "echo $(hostname) $(cat /etc/debian_version) $(pveversion)")
+    found = re.findall(r"(?m)^(pve\d) (\d+)\.\d+ pve-manager/(\d+)\.", versions)
+    assert sorted(found) == [("pve1", "13", "9"), ("pve2", "12", "8"), ("pve3", "12", "8")]
