@@ -10,6 +10,9 @@ bugfixes:
     If the HA manager has given it up, the module fails after two minutes instead of at its ``timeout``.
   - >-
     guest_migrate, vm, container - wait until the HA manager takes requests for a guest that is moving, new to it or frozen. It
-    dropped the shutdown or migration, and a container between two nodes counted as stopped.
+    dropped the shutdown or migration, and a container that was between two nodes or about to start counted as stopped.
+  - >-
+    guest_migrate, node_maintenance, pve_upgrade - fail if the HA manager cannot start a guest that has moved, and warn if it has
+    given up the return of one.
   - >-
     guest_restore, vm, container - follow a guest that the HA manager moves to another node while it starts or stops.

@@ -19,10 +19,7 @@ from ..resources.guests import located
 from ..resources.guests.actions import each
 from .departures import Departures
 from .guests import Guests, Step
-from .ha import ROUNDS, Ha, sid_of
-
-# The HA manager repeats a failed migration forever
-_ATTEMPTS = 3
+from .ha import ATTEMPTS, ROUNDS, Ha, sid_of
 
 
 class Undone(ProxmoxError):
@@ -79,6 +76,7 @@ class Drain:
         self._until_gone(self.kept, timeout)
         if moved := {sid_of(step.guest.row) for step in self.steps if step.managed}:
             self._manager.until_settled(Deadline(timeout), lambda sid, _service: sid in moved)
+            self._manager.require_started(moved)
         places = {int(vmid): row["node"] for vmid, row in located.guests(self._api).items()}
         self.steps = [replace(one, target=places.get(one.guest.vmid)) if one.managed else one for one in self.steps]
 
@@ -98,8 +96,8 @@ class Drain:
             names = listed(sorted(left.values()))
             for sid, attempt in moving.items():
                 attempts.setdefault(sid, set()).add(attempt)
-                if len(attempts[sid]) > _ATTEMPTS:
-                    raise ProxmoxError(f"the HA manager failed {_ATTEMPTS} times to migrate {left[sid]}", hint=hint)
+                if len(attempts[sid]) > ATTEMPTS:
+                    raise ProxmoxError(f"the HA manager failed {ATTEMPTS} times to migrate {left[sid]}", hint=hint)
             seen.update(left)
             if new := seen - gone - left.keys():
                 gone.update(new)
@@ -131,11 +129,11 @@ class Return:
         node = machine.hostname
         self._guests, self._manager = Guests(api, node, {}), Ha(api, machine.cli, node)
         self.ha = ha and bool(self._manager.resources)
-        away = self._manager.away(self._manager.status()) if self.ha else []
+        self._away = self._manager.away(self._manager.status()) if self.ha else []
         self.steps, self.findings = self._guests.returning()
         self._closed = self.ha and node in self._manager.closed()
         self.changed = self._closed or bool(self.steps)
-        self.active = self.changed or bool(away)
+        self.active = self.changed or bool(self._away)
 
     def carry_out(self, timeout: float) -> list[Finding]:
         """Returns warnings."""
@@ -159,6 +157,11 @@ class Return:
     def _from_manager(self, timeout: float) -> list[Finding]:
         """The next drain may take away the partner of a guest, so this one has to run again first."""
         manager = self._manager
-        warnings = self._guests.fetch(manager.until_returned(Deadline(timeout)), timeout)
-        manager.until_settled(Deadline(timeout), lambda _sid, one: manager.node in (one["node"], one.get("target")))
-        return warnings
+        left = manager.until_returned(Deadline(timeout))
+        warnings = self._guests.fetch(left, timeout)
+        manager.until_settled(
+            Deadline(timeout), lambda sid, one: sid in self._away or manager.node in (one["node"], one.get("target"))
+        )
+        manager.require_started(self._away)
+        # the manager forgets a guest's home when it orders the return, and does not try a failed one again
+        return warnings + self._guests.stranded([sid for sid in self._away if sid not in left])

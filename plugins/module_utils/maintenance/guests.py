@@ -120,6 +120,15 @@ class Guests:
             Move(guest, options).carry_out(self.api, seconds)
         return warnings
 
+    def stranded(self, sids: Collection[str]) -> list[Finding]:
+        """Warnings about those that are on another node, although the HA manager should have brought them back."""
+        warnings = []
+        for guest in filter(None, map(self._away, sids)):
+            problem = f"the HA manager has not brought {guest.title} back to {self.node}"
+            hint = f"It stays on {guest.row['node']}. See the task log there"
+            warnings.append(guest.finding("", problem, hint, warning=True))
+        return warnings
+
     def _away(self, sid: str) -> Named | None:
         """A guest of the HA manager, if it is on another node."""
         row = next((one for one in located.guests(self.api).values() if sid_of(one) == sid), None)

@@ -11,14 +11,14 @@ from functools import cached_property
 from typing import Any
 
 from ..api.connection import Api
-from ..core.errors import Timeout
-from ..core.findings import Finding
+from ..core.errors import ProxmoxError, Timeout
+from ..core.findings import Finding, listed
 from ..core.kinds import parse_property_string, read_bool
 from ..core.wait import Deadline
 from ..lease.away import by_ha
 from ..node.commands import Cli, Command
 from ..resources.guests import located
-from ..resources.guests.settling import MOVING, UNSETTLED
+from ..resources.guests.settling import MOVING, RECOVERY, UNSETTLED
 from .ha_forecast import Forecast, Rule
 
 # The API has no such call (PVE/CLI/ha_manager.pm)
@@ -26,6 +26,8 @@ MAINTENANCE = Command(("ha-manager", "crm-command", "node-maintenance"), ("verb"
 
 # The manager looks after its guests every ten seconds
 ROUNDS = 60
+# It repeats a failed migration forever, if maintenance or a rule asks for it
+ATTEMPTS = 3
 
 
 def sid_of(row: Mapping[str, Any]) -> str:
@@ -124,6 +126,13 @@ class Ha:
             error.hint = "See 'ha-manager status' and the task log."
             raise
 
+    def require_started(self, sids: Collection[str]) -> None:
+        """For guests that have moved and settled. The manager gives up on one that does not start (next_state_started)."""
+        services = self.status().get("service_status") or {}
+        failed = [f"{sid} on {one['node']}" for sid, one in services.items() if sid in sids and one["state"] == "error"]
+        if failed:
+            raise ProxmoxError(f"the HA manager has failed to start {listed(sorted(failed))}", hint=RECOVERY)
+
     def until_calm(self, deadline: Deadline) -> None:
         """Before a drain, because a guest on its way counts on two nodes. An earlier drain is resumed as it is."""
         if self.resources and not self.status().get("disarm"):
@@ -157,12 +166,18 @@ class Ha:
         Returns those that the HA manager leaves elsewhere, such as guests that a rule keeps together.
         """
         calm = Deadline(ROUNDS)
+        attempts: dict[str, set[str]] = {}
 
         def returned() -> tuple[bool, Any]:
             nonlocal calm
             status = self.status()
             state, away = status["node_status"].get(self.node), self.away(status)
-            moving = any(status["service_status"][sid]["state"] in MOVING for sid in away)
+            moving = [sid for sid in away if status["service_status"][sid]["state"] in MOVING]
+            for sid in moving:
+                attempts.setdefault(sid, set()).add(str(status["service_status"][sid].get("uid")))
+                if len(attempts[sid]) > ATTEMPTS:
+                    problem = f"the HA manager failed {ATTEMPTS} times to return {sid} to {self.node}"
+                    raise ProxmoxError(problem, hint="See 'ha-manager status' and the task log.")
             if state == "maintenance" or moving or self.departing(status):
                 calm = Deadline(ROUNDS)
                 return False, ", ".join(away) or state

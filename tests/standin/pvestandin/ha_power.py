@@ -13,7 +13,9 @@ from . import configs, guests, ha, pvefiles
 from .errors import Failure
 
 QUEUED, STARTING, RUNNING, STOPPING, STOPPED = "queued", "starting", "running", "request_stop", "stopped"
+ERROR = "error"
 SHOWN: dict[str, dict[str, Any]] = {
+    ERROR: {"state": "error"},
     STARTING: {"state": "started"},
     RUNNING: {"state": "started", "running": 1},
     STOPPING: {"state": "request_stop"},
@@ -32,8 +34,13 @@ def step(notes: dict[str, Any], service: str, section: dict[str, Any]) -> str:
 
 
 def advance(node: str, service: str, reached: str, section: dict[str, Any]) -> str:
-    """The next step of a service on its own node. A start that fails is tried again in each round."""
+    """The next step of a service on its own node.
+
+    A start that fails is an error if the service may not be relocated. Otherwise it is tried again, here on the same node.
+    """
     vmid = service.partition(":")[2]
+    if reached == ERROR:
+        return STOPPED if wanted(section) == "disabled" else ERROR
     if reached in (STOPPING, STOPPED) and guests.running(vmid):
         configs.stop(vmid)
     if reached == STOPPING:
@@ -43,7 +50,9 @@ def advance(node: str, service: str, reached: str, section: dict[str, Any]) -> s
     if reached in (QUEUED, STOPPED):
         return STARTING
     start(node, vmid)
-    return RUNNING if guests.running(vmid) else STARTING
+    if guests.running(vmid):
+        return RUNNING
+    return ERROR if str(section.get("max_relocate")) == "0" else STARTING
 
 
 def start(node: str, vmid: str) -> None:

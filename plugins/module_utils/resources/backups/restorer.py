@@ -98,6 +98,8 @@ class Restorer:
 
     def switch(self, path: str, running: bool, down: int | None = None) -> None:
         path = settling.until_settled(self.api, path, Deadline(self.api.patience))
+        # a guest that is about to start would count as stopped
+        path = settling.until_settled(self.api, path, Deadline(settling.SECONDS), started=not running)
         if self.running(path) is not running:
             settling.switch(self.api, path, running, down)
 

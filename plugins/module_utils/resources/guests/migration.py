@@ -79,7 +79,9 @@ class Move:
             guest = self._located(api)
         if guest.row["node"] != self.target:
             self._request(api, guest, deadline)
-        settling.until_settled(api, guest.path, deadline, started=True)
+        path = settling.until_settled(api, guest.path, deadline, started=True)
+        if settling.ha_state(settling.current(api, path)[1]) == "error":
+            raise ProxmoxError("the HA manager has failed to start it after the migration.", hint=settling.RECOVERY)
         if (node := self._located(api).row["node"]) != self.target:
             hint = "See the HA rules and the task log."
             raise ProxmoxError(

@@ -15,6 +15,7 @@ from ...core.errors import ApiError, ProxmoxError, TaskError
 from ...core.findings import Invalid
 from ...core.kinds import parse_property_string
 from ...core.resource import Item
+from ...core.wait import Deadline
 from ..cluster import Guest
 from . import gathering, settling
 from .drained import own_tags
@@ -82,6 +83,7 @@ class ExistingGuests(Guest):
                 f"{'; '.join(on_offline_node(self, row) for row in away)}. Nothing was changed.",
                 hint="Start the node, or leave its guests out.",
             )
+        starts = Deadline(settling.SECONDS)
         for row in (one for one in found if one not in away):
             vmid, node = str(row["vmid"]), str(row["node"])
             if node not in running:
@@ -90,6 +92,8 @@ class ExistingGuests(Guest):
             runs = vmid in running[node]
             if not runs and row.get("hastate") in settling.MOVING:
                 node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
+            elif not runs and row.get("hastate") in settling.STARTING:
+                node, runs = settling.after_start(api, f"/nodes/{node}/{self.type}/{vmid}", starts)
             settings = self._settings(api, vmid, node)
             if settings is not None:
                 settings |= {"vmid": vmid, "location": node, "running": runs}

@@ -10,6 +10,7 @@ drops requests for it, and a container is off. It may also move a guest before i
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Mapping
 from typing import Any
 
@@ -20,6 +21,9 @@ from . import located
 
 MOVING = ("migrate", "relocate", "request_start_balance")
 UNSETTLED = (*MOVING, "request_start", "request_stop")
+# of a guest that is off: the LRM of its node is about to start it
+STARTING = ("request_start", "started")
+RECOVERY = "See its task log, and 'Error Recovery' in the manual of the HA manager."
 # for a guest to start or stop, besides its own time limit
 SECONDS = 120
 _QUEUED = "queued"
@@ -61,6 +65,14 @@ def after_move(api: Api, path: str) -> tuple[str, bool]:
     return path.split("/")[2], status["status"] == "running"
 
 
+def after_start(api: Api, path: str, deadline: Deadline) -> tuple[str, bool]:
+    """The same for a guest that the manager is starting. If its LRM does not work, it stays off."""
+    with contextlib.suppress(Timeout):
+        path = until_settled(api, path, deadline, started=True)
+    path, status = current(api, path)
+    return path.split("/")[2], status["status"] == "running"
+
+
 def until_receptive(api: Api, path: str, deadline: Deadline) -> str:
     """Returns the new path. The manager also forgets a request for a resource that is new to it, or frozen."""
 
@@ -85,8 +97,8 @@ def until_switched(api: Api, path: str, running: bool, deadline: Deadline, noun:
         path, status = current(api, path)
         reached = (status["status"] == "running") is running
         if not reached and ha_state(status) == "error":
-            hint = "See its task log, and 'Error Recovery' in the manual of the HA manager."
-            raise ProxmoxError(f"the HA manager has failed to {'start' if running else 'stop'} the {noun}.", hint=hint)
+            verb = "start" if running else "stop"
+            raise ProxmoxError(f"the HA manager has failed to {verb} the {noun}.", hint=RECOVERY)
         return reached and ha_state(status) not in UNSETTLED, _shown(status)
 
     deadline.until(f"the {noun} to be {'running' if running else 'stopped'}", switched, interval=1)
@@ -99,6 +111,8 @@ def switch(api: Api, path: str, running: bool, down: int | None = None, noun: st
         api.post(f"{path}/status/start")
     else:
         path = until_receptive(api, path, Deadline(api.patience))
+        # the shutdown of a container that has not started yet is refused before HA hears of it (PVE/API2/LXC/Status.pm)
+        path = until_settled(api, path, Deadline(SECONDS), started=True)
         api.post(f"{path}/status/shutdown", forceStop=True, timeout=down or 60)
     return until_switched(api, path, running, Deadline(SECONDS + (down or 0)), noun)
 

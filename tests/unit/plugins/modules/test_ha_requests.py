@@ -8,17 +8,24 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_drain import (
+    LONG,
     _machine,  # noqa: F401
     fixture_api,  # noqa: F401
     fixture_clock,  # noqa: F401
     manage,
     node_of,
+    prefer,
 )
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import migrate
-from pvestandin import guests, maintenance
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_node_maintenance import run
+from pvestandin import guests, ha_power, maintenance
 from pvestandin.errors import Failure
 
 TO_PVE2 = {"vmid": 110, "node": "pve2"}
+
+
+def fail(*_arguments):
+    raise Failure("aborted")
 
 
 def test_a_moving_vm_is_stopped_on_its_new_node(api):
@@ -30,11 +37,17 @@ def test_a_moving_vm_is_stopped_on_its_new_node(api):
     assert not guests.running("110")
 
 
-def test_a_container_between_two_nodes_counts_as_running(api, clock):
+@pytest.mark.parametrize(
+    ("rounds", "place"),
+    [(0, ("pve1", True)), (1, ("pve2", False)), (2, ("pve2", False))],
+    ids=["leaving", "between two nodes", "arrived"],
+)
+def test_a_moving_container_is_stopped(api, clock, rounds, place):
     manage(api, "ct:120")
     maintenance.announce("ct:120", "pve1", "pve2")
-    clock.sleep(1)
-    assert (node_of(120), guests.running("120")) == ("pve2", False)
+    for _round in range(rounds):
+        clock.sleep(1)
+    assert (node_of(120), guests.running("120")) == place
     result = api.module(Container, config=[{"vmid": 120, "running": False}])
     assert result.get("changed") and not result.get("failed"), result
     for _round in range(4):
@@ -61,11 +74,52 @@ def test_a_frozen_guest_is_not_requested_to_move(api, clock):
 
 
 def test_a_failed_migration_ends_the_wait(api, clock, monkeypatch):
-    def fail(*_arguments):
-        raise Failure("migration aborted")
-
     manage(api, "vm:110")
     monkeypatch.setattr(maintenance, "move", fail)
     result = migrate(api, TO_PVE2)
     assert result["msg"].startswith("VM 110 web: it is still on pve1, and the HA manager is not moving it.")
     assert clock.now < 200
+
+
+def test_a_container_that_never_starts_is_read_as_stopped(api, clock, monkeypatch):
+    manage(api, "ct:120")
+    guests.switch("120", False)
+    monkeypatch.setattr(ha_power, "start", lambda _node, _vmid: None)
+    assert api.module(Container, config=[{"vmid": 120, "running": True}], check=True)["changed"]
+    assert 0 < clock.now < 200
+
+
+def test_a_failed_return_is_told(api, monkeypatch):
+    manage(api, "vm:110")
+    assert not run(api, **LONG).get("failed")
+    monkeypatch.setattr(maintenance, "move", fail)
+    result = run(api, state="absent", **LONG)
+    assert not result.get("failed"), result
+    assert result["warnings"] == [
+        "guests[110]: the HA manager has not brought VM 110 web back to pve1. It stays on pve2. See the task log there."
+    ]
+    assert not run(api, state="absent", check=True)["active"]
+
+
+def test_a_return_that_fails_again_and_again_ends_the_wait(api, clock, monkeypatch):
+    manage(api, "vm:110", prefer("vm:110", "pve1:2,pve3:1"))
+    assert not run(api, **LONG).get("failed")
+    monkeypatch.setattr(maintenance, "move", fail)
+    clock.now = 0
+    assert "failed 3 times to return vm:110 to pve1" in run(api, state="absent", **LONG)["msg"]
+    assert clock.now < 200
+
+
+@pytest.mark.parametrize("move", ["migration", "drain", "return"])
+def test_a_container_that_does_not_start_after_its_move_is_an_error(api, monkeypatch, move):
+    manage(api, "ct:120")
+    api.call("PUT", "/cluster/ha/resources/ct:120", max_relocate=0)
+    if move == "return":
+        assert not run(api, **LONG).get("failed")
+    monkeypatch.setattr(ha_power, "start", lambda _node, _vmid: None)
+    if move == "migration":
+        result = migrate(api, {"vmid": 120, "node": "pve2"}, restart=True)
+    else:
+        result = run(api, state="absent" if move == "return" else "present", **LONG)
+    assert result.get("failed") and "the HA manager has failed to start" in result["msg"], result
+    assert "Error Recovery" in result["msg"]
