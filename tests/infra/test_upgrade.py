@@ -26,9 +26,10 @@ def guests() -> dict[int, tuple[str, str, str]]:
     return {row["vmid"]: (row["node"], row["status"], row.get("tags", "")) for row in rows}
 
 
-def upgrade(*arguments: str, **variables: Any) -> str:
+def upgrade(node: str, **variables: Any) -> str:
+    """Only one, because all nodes have a reboot pending."""
     given = json.dumps({"pve_upgrade_guests": {"*": "interrupt"}, **variables})
-    words = ["playbooks/upgrade.yml", "-e", given, *arguments]
+    words = ["playbooks/upgrade.yml", "-e", given, "--limit", node]
     return ansible("ansible-playbook", *words, callback="baremetal.proxmox.phases")
 
 
@@ -39,7 +40,7 @@ def test_guests_leave_and_return() -> None:
     running = {vmid for vmid, (node, state, _tags) in before.items() if (node, state) == (NODE, "running")}
     assert running
     raw(NODE, OUTDATE)
-    output = upgrade()
+    output = upgrade(NODE)
     for vmid in running:
         assert f"{NODE}: migrate guest {vmid} " in output
     raw(NODE, "dpkg --compare-versions $(dpkg-query --show --showformat='${Version}' pve-manager) gt 8")
@@ -50,9 +51,10 @@ def test_the_first_node_goes_to_the_next_release() -> None:
     before = guests()
     raw("pve1", "pvesm add glusterfs old --server 10.99.0.1 --volume old --disable 1")
     with pytest.raises(AssertionError, match=r"glusterfs.*\bold\b"):
-        upgrade("--limit", "pve1", pve_upgrade_to=9)
+        upgrade("pve1", pve_upgrade_to=9)
     raw("pve1", "pvesm remove old")
-    upgrade("--limit", "pve1", pve_upgrade_to=9)
+    # here, the release of Ceph changes with that of Debian
+    upgrade("pve1", pve_upgrade_to=9, pve_ceph_health_accept=["OSD_UPGRADE_FINISHED"])
     assert guests() == before
     versions = raw("pve", "echo $(hostname) $(cat /etc/debian_version) $(pveversion)")
     found = re.findall(r"(?m)^(pve\d) (\d+)\.\d+ pve-manager/(\d+)\.", versions)
