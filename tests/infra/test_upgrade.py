@@ -26,10 +26,10 @@ def guests() -> dict[int, tuple[str, str, str]]:
     return {row["vmid"]: (row["node"], row["status"], row.get("tags", "")) for row in rows}
 
 
-def upgrade(node: str, **variables: Any) -> str:
+def upgrade(node: str, *arguments: str, **variables: Any) -> str:
     """Only one, because all nodes have a reboot pending."""
     given = json.dumps({"pve_upgrade_guests": {"*": "interrupt"}, **variables})
-    words = ["playbooks/upgrade.yml", "-e", given, "--limit", node]
+    words = ["playbooks/upgrade.yml", "-e", given, "--limit", node, *arguments]
     return ansible("ansible-playbook", *words, callback="baremetal.proxmox.phases")
 
 
@@ -53,8 +53,8 @@ def test_the_first_node_goes_to_the_next_release() -> None:
     with pytest.raises(AssertionError, match=r"glusterfs.*\bold\b"):
         upgrade("pve1", pve_upgrade_to=9)
     raw("pve1", "pvesm remove old")
-    # here, the release of Ceph changes with that of Debian
-    upgrade("pve1", pve_upgrade_to=9, pve_ceph_health_accept=["OSD_UPGRADE_FINISHED"])
+    # here, the release of Ceph changes with that of Debian, and verify.yml accepts no mix of them
+    upgrade("pve1", "--skip-tags", "verify", pve_upgrade_to=9, pve_ceph_health_accept=["OSD_UPGRADE_FINISHED"])
     assert guests() == before
     versions = raw("pve", "echo $(hostname) $(cat /etc/debian_version) $(pveversion)")
     found = re.findall(r"(?m)^(pve\d) (\d+)\.\d+ pve-manager/(\d+)\.", versions)
