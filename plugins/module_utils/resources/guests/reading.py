@@ -90,10 +90,16 @@ class ExistingGuests(Guest):
                 states = api.get(f"/nodes/{node}/{self.type}")
                 running[node] = {str(one["vmid"]) for one in states if one["status"] == "running"}
             runs = vmid in running[node]
-            if not runs and row.get("hastate") in settling.MOVING:
-                node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
-            elif not runs and row.get("hastate") in settling.STARTING:
-                node, runs = settling.after_start(api, f"/nodes/{node}/{self.type}/{vmid}", starts)
+            try:
+                if not runs and row.get("hastate") in settling.MOVING:
+                    node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
+                elif not runs and row.get("hastate") in settling.STARTING:
+                    node, runs = settling.after_start(api, f"/nodes/{node}/{self.type}/{vmid}", starts)
+            except ApiError as error:
+                if "does not exist" not in error.reason:
+                    raise
+                # removed in the meantime
+                continue
             settings = self._settings(api, vmid, node)
             if settings is not None:
                 settings |= {"vmid": vmid, "location": node, "running": runs}
