@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Rehearsals from a directory outside the checkout: the example inventories, a bad change, isolation and Molecule."""
+"""Rehearsals on containers: the example inventories, a bad change, isolation and Molecule."""
 
 from __future__ import annotations
 
@@ -21,10 +21,9 @@ import pytest
 from rack import kernel, processes
 from rack.rack import Rack
 from rehearsal.stages import Options, Rehearsal
+from rehearsal_under_test import EXAMPLES, ON_QEMU, PASSED, assert_example_passes, files, rehearse, results
 from site_under_test import ROOT, SPEC
 
-EXAMPLES = sorted(path.parent.name for path in ROOT.glob("inventories/*/hosts.yml"))
-PASSED = ["create", "plan", "site", "again", "verify", "report"]
 INTERFACES = """
 pve_network_interfaces:
   - {name: eno1, type: eth}
@@ -35,39 +34,9 @@ pve_network_interfaces:
 """
 
 
-def files(directory):
-    return {path: path.read_bytes() for path in directory.rglob("*") if path.is_file()}
-
-
-def rehearse(directory, *options, enter=()):
-    """As a user types it."""
-    environment = {name: value for name, value in os.environ.items() if not name.startswith(("CALLER_", "MAKE"))}
-    done = subprocess.run(
-        [*enter, "make", "-C", ROOT, "rehearse", "OUTPUT=results", *options],
-        cwd=directory,
-        env={**environment, "PWD": str(directory)},
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        check=False,
-    )
-    print(done.stdout)
-    return done
-
-
-def results(directory):
-    return dict(re.findall(r"(?m)^\| ([a-z]+) \| (\w+).* \| \d+ \|$", (directory / "summary.md").read_text()))
-
-
-@pytest.mark.parametrize("name", EXAMPLES)
+@pytest.mark.parametrize("name", [name for name in EXAMPLES if name not in ON_QEMU])
 def test_an_example_passes_unchanged(tmp_path, name):
-    inventory = shutil.copytree(ROOT / "inventories" / name, tmp_path / "my inventory")
-    before, racks = files(inventory), Rack.names()
-    assert rehearse(tmp_path, "INVENTORY=my inventory").returncode == 0
-    assert results(tmp_path / "results") == dict.fromkeys(PASSED, "passed")
-    assert json.loads((tmp_path / "results/plan.json").read_text())
-    assert "<html" in (tmp_path / "results/report.html").read_text()
-    assert (files(inventory), Rack.names()) == (before, racks)
+    assert_example_passes(tmp_path, name)
 
 
 def test_a_change_that_cuts_corosync_fails(tmp_path):
