@@ -16,3 +16,6 @@ bugfixes:
     given up the return of one.
   - >-
     guest_restore, vm, container - follow a guest that the HA manager moves to another node while it starts or stops.
+  - >-
+    vm, container, pve_gather - find a guest that migrates while the guests are read. It was missing from a gathered inventory,
+    and a run failed because its VMID was in use.

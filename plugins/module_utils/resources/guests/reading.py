@@ -20,7 +20,7 @@ from ..cluster import Guest
 from . import gathering, settling
 from .drained import own_tags
 from .fields import Part
-from .located import offline
+from .located import Row, offline
 from .rewriting import understood
 
 
@@ -85,38 +85,42 @@ class ExistingGuests(Guest):
             )
         starts = Deadline(settling.SECONDS)
         for row in (one for one in found if one not in away):
-            vmid, node = str(row["vmid"]), str(row["node"])
-            if node not in running:
-                states = api.get(f"/nodes/{node}/{self.type}")
-                running[node] = {str(one["vmid"]) for one in states if one["status"] == "running"}
-            runs = vmid in running[node]
-            try:
-                if not runs and row.get("hastate") in settling.MOVING:
-                    node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
-                elif not runs and row.get("hastate") in settling.STARTING:
-                    node, runs = settling.after_start(api, f"/nodes/{node}/{self.type}/{vmid}", starts)
-            except ApiError as error:
-                if "does not exist" not in error.reason:
-                    raise
-                # removed in the meantime
-                continue
-            settings = self._settings(api, vmid, node)
+            settings = self._followed(api, row, running, starts)
             if settings is not None:
-                settings |= {"vmid": vmid, "location": node, "running": runs}
                 self.amend(api, settings)
                 yield settings
 
-    def _settings(self, api: Api, vmid: str, node: str) -> Item | None:
-        """The configuration with pending changes. None if the guest has been removed in the meantime."""
-        settings: Item = {}
-        waiting = []
+    def _followed(self, api: Api, row: Row, running: dict[str, set[str]], starts: Deadline) -> Item | None:
+        """A guest that may have migrated since it was listed. None if it has been removed."""
         try:
-            rows = self._created(api, vmid, node)
+            return self._read(api, row, running, starts)
         except ApiError as error:
             if "does not exist" not in error.reason:
                 raise
+        now = next((one for one in self._listed(api) if one["vmid"] == row["vmid"]), None)
+        if now is None or now["node"] == row["node"]:
             return None
-        for row in rows:
+        running.pop(str(now["node"]), None)
+        return self._followed(api, now, running, starts)
+
+    def _read(self, api: Api, row: Row, running: dict[str, set[str]], starts: Deadline) -> Item:
+        """C(running): the VMIDs that run on each of the nodes that have been asked."""
+        vmid, node = str(row["vmid"]), str(row["node"])
+        if node not in running:
+            states = api.get(f"/nodes/{node}/{self.type}")
+            running[node] = {str(one["vmid"]) for one in states if one["status"] == "running"}
+        runs = vmid in running[node]
+        if not runs and row.get("hastate") in settling.MOVING:
+            node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
+        elif not runs and row.get("hastate") in settling.STARTING:
+            node, runs = settling.after_start(api, f"/nodes/{node}/{self.type}/{vmid}", starts)
+        return self._settings(api, vmid, node) | {"vmid": vmid, "location": node, "running": runs}
+
+    def _settings(self, api: Api, vmid: str, node: str) -> Item:
+        """The configuration with pending changes."""
+        settings: Item = {}
+        waiting = []
+        for row in self._created(api, vmid, node):
             if "pending" in row or row.get("delete"):
                 waiting.append(str(row["key"]))
             if not row.get("delete"):
