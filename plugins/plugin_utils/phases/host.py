@@ -196,7 +196,8 @@ def services(host: Host) -> Work:
 @PHASE.step("ansible.builtin.systemd_service", leaf=True)
 def boot(host: Host) -> Work:
     """Those of HA are not started: stopping them is how an administrator disarms it."""
-    of_cluster = ["corosync"] if host.node["cluster"]["member"] else []
+    # Creating or joining a cluster starts corosync, but does not enable it
+    of_cluster = ["corosync"] if host.node["cluster"]["member"] or host.values["pve_host_cluster_name"] else []
     return debian.enabling(
         host, [] if unfinished(host) else [*_required(host), *of_cluster, *(_HA if ha.wanted(host) else ())]
     )
