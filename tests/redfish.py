@@ -137,7 +137,14 @@ def serve(directory: Path, machines: Sequence[Machine], host: str = "127.0.0.1")
     for name in ("sushy_tools", "werkzeug", app.logger.name):
         logging.getLogger(name).setLevel(logging.ERROR)
     plain, hooks = flask.Flask.wsgi_app.__get__(app), app.after_request_funcs
-    app.wsgi_app = emulator.RedfishAuthMiddleware(plain, str(users))
+    guarded, turn = emulator.RedfishAuthMiddleware(plain, str(users)), threading.Lock()
+
+    def in_turn(environment: dict[str, Any], start_response: Any) -> Any:
+        """The emulator makes its databases at the first request, and fails if two do that at once."""
+        with turn:
+            return guarded(environment, start_response)
+
+    app.wsgi_app = in_turn
     server = make_server(host, 0, app, threaded=True, ssl_context=(str(certificate), str(key)))
     bmc = Bmc(f"{host}:{server.port}", certificate)
 
