@@ -60,7 +60,10 @@ class Containers:
             # nsenter keeps our capabilities; a command in the machine shall have no more than the machine has.
             *("setpriv", f"--bounding-set={machine.WITHHELD_SETPRIV}", f"--inh-caps={machine.WITHHELD_SETPRIV}"),
             *("nsenter", f"--target={leader}"),
-            *("--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--root", "--wd", "--"),
+            *("--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--root", "--wd", "--no-fork", "--"),
+            # A shutdown stops all processes for a moment. nsenter would stop with its child and never reap it, so the
+            # machine could not end. timeout, without a limit, only waits.
+            *("/usr/bin/timeout", "--foreground", "0"),
             *CLEAN_ENVIRONMENT,
             *command,
         ]
