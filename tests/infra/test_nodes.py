@@ -6,6 +6,7 @@ import json
 import re
 
 import pytest
+from rack.rack import Rack
 
 testinfra_hosts = ["ansible://pve?ansible_inventory=inventories/rack/hosts.sh"]
 SERVICES = ["pve-cluster", "corosync", "pvedaemon", "pveproxy", "pvestatd"]
@@ -131,3 +132,11 @@ def test_ha_looks_after_the_guests_that_the_first_machine_brought(host):
     places = host.file("/etc/pve/ha/groups.cfg" if eight else "/etc/pve/ha/rules.cfg").content_string
     assert ("group: front" if eight else "node-affinity: front") in places
     assert eight or "resource-affinity: separate\n" in places
+
+
+def test_a_command_that_was_stopped_for_a_moment_ends():
+    """A shutdown does that to all processes, and a node cannot reboot until they have ended."""
+    stopped = (
+        "(until grep -q '^State:.T' /proc/$$/status; do :; done; sleep 0.2; kill -CONT $$) & kill -STOP $$; exit 7"
+    )
+    assert Rack.find().exec("pve1", ["sh", "-c", stopped], timeout=30).returncode == 7
