@@ -57,9 +57,10 @@ class PartOfRun(ActionBase):
 
         run = this_run(kwargs.get("task_vars") or {})
         result = attempt(run)
-        holder = result.get("holder")
-        if result.get("failed") and isinstance(holder, Mapping) and has_ended(holder, run):
-            result = attempt(dataclasses.replace(run, ended=str(holder.get("id"))))
+        # More than once, because the waiting module of another killed run may get the lock first
+        while (ended := _dead_holder(result, run)) and ended != run.ended:
+            run = dataclasses.replace(run, ended=ended)
+            result = attempt(run)
         result.pop("holder", None)
         return result
 
@@ -76,6 +77,14 @@ def this_run(variables: Mapping[str, Any]) -> Run:
     return Run(
         _digest(socket.gethostname(), constants.DEFAULT_LOCAL_TMP), owner, _controller() if process else "", process
     )
+
+
+def _dead_holder(result: Mapping[str, Any], run: Run) -> str | None:
+    """The id of the run for which a module was refused, if that run has ended."""
+    holder = result.get("holder")
+    if result.get("failed") and isinstance(holder, Mapping) and has_ended(holder, run):
+        return str(holder.get("id"))
+    return None
 
 
 def has_ended(holder: Mapping[str, Any], run: Run) -> bool:

@@ -167,21 +167,31 @@ def test_controller_knows_whether_its_runs_are_alive():
     assert not runs.has_ended({**holder, "controller": "another"}, run)
 
 
-@pytest.mark.parametrize(("ended", "attempts"), [(False, [""]), (True, ["", "theirs"])])
-def test_lock_is_only_taken_from_a_run_that_has_ended(monkeypatch, ended, attempts):
+@pytest.mark.parametrize(
+    ("holders", "attempts"),
+    [
+        (["alive"], [""]),
+        (["dead", "dead"], ["", "dead"]),
+        # The module of a run that was killed while it waited gets the lock first
+        (["dead", "dead too", None], ["", "dead", "dead too"]),
+        (["dead", "alive"], ["", "dead"]),
+    ],
+)
+def test_lock_is_only_taken_from_a_run_that_has_ended(monkeypatch, holders, attempts):
     run, sent = runs.this_run({}), []
-    holder = {"id": "theirs", "controller": run.controller, "process": run.process + "0" * ended}
 
-    def refuse(action, **_options):
+    def answer(action, **_options):
         monkeypatch.setenv(VARIABLE, action._task.environment[-1][VARIABLE])
+        name = holders[len(sent)]
         sent.append(Run.current().ended)
-        return {"failed": True, "holder": holder}
+        holder = {"id": name, "controller": run.controller, "process": run.process + "0" * (name != "alive")}
+        return {"failed": True, "holder": holder} if name else {}
 
-    monkeypatch.setattr(runs.ActionBase, "_execute_module", refuse)
+    monkeypatch.setattr(runs.ActionBase, "_execute_module", answer)
     action = node_module.ActionModule.__new__(node_module.ActionModule)
     action._task = SimpleNamespace(action="baremetal.proxmox.cluster_gate", environment=[])
-    runs.PartOfRun._execute_module(action, task_vars={})
-    assert sent == attempts
+    result = runs.PartOfRun._execute_module(action, task_vars={})
+    assert (sent, result) == (attempts, {"failed": True} if holders[-1] else {})
 
 
 def test_owner_stays_text(monkeypatch):
