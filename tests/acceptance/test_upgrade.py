@@ -194,6 +194,11 @@ def is_up(made: Site, node: str) -> bool:
 
 def test_killed_runs_are_continued(made: Site, home: dict[int, tuple[str, str, str]]):
     outdate(made)
+    # The modules of both live on, and the second one waits for the lock, as the next run does
+    for at in ("Move the guests to other nodes", "Lock the cluster"):
+        with made.running("-e", RULES, playbook="upgrade.yml") as running:
+            running.until_task(at)
+            assert not running.ends_within(3)
     for moment in [random.uniform(8, 60) for _number in range(KILLS)]:
         task = made.kill_after(moment, "-e", RULES, playbook="upgrade.yml")
         print(f"killed after {moment:.1f} s at: {task}")
