@@ -25,4 +25,6 @@ def main() -> int:
         print(f"lxc-attach: {given.name}: Failed to get init pid", file=sys.stderr)
         return 1
     environment = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"} if given.clear_env else None
-    programs.become(["nsenter", f"--target={init[0]}", "--all", *given.command], environment or dict(os.environ))
+    # A shutdown stops all processes for a moment, and nsenter would stop with a child of its own for good
+    enter = ["nsenter", f"--target={init[0]}", "--all", "--no-fork", "/usr/bin/timeout", "--foreground", "0"]
+    programs.become([*enter, *given.command], environment or dict(os.environ))
