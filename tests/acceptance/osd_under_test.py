@@ -12,6 +12,7 @@ from typing import Any
 
 from ceph_under_test import CLUSTER_ONLY, NETWORK, Ceph
 from rack import disks as names
+from rack.metal import qemu
 from rack.rack import Rack
 from rack.spec import load_spec
 from site_under_test import ROOT, Site
@@ -19,6 +20,19 @@ from site_under_test import ROOT, Site
 SPEC = ROOT / "tests/rack/specs/osd.yml"
 NODE = "pve1"
 EMPTY = range(12)
+# whatever makes an OSD on the machine, by its command line; our own process is not among them
+KILLER = r"""
+import os, signal
+words = (b"pvestandin.worker", b"--mkfs", b"ceph-volume")
+module = b"/usr/bin/python3\0"  # it came through standard input
+for name in os.listdir("/proc"):
+    try:
+        command = open(f"/proc/{name}/cmdline", "rb").read() if name.isdigit() and int(name) != os.getpid() else b""
+        if command == module or any(word in command for word in words):
+            os.kill(int(name), signal.SIGKILL)
+    except OSError:
+        pass
+"""
 
 
 @contextmanager
@@ -27,16 +41,21 @@ def node(name: str, release: str = "trixie") -> Iterator[Ceph]:
     with Rack.running(load_spec(SPEC, name, release)) as rack:
         ceph = Ceph(Site(rack, skip="ceph"))
         ceph.site.converge(*CLUSTER_ONLY)
-        ceph.run(NODE, "pveceph install --repository no-subscription --version squid", stdin="y\n")
-        ceph.run(NODE, f"pveceph init --network {NETWORK}")
-        ceph.run(NODE, "pveceph mon create")
-        ceph.run(NODE, "ceph osd crush rule create-replicated osds default osd")
-        ceph.run(NODE, "ceph config set mon osd_pool_default_crush_rule 1")
+        first_monitor(ceph)
         yield ceph
 
 
+def first_monitor(ceph: Ceph) -> None:
+    ceph.run(NODE, "pveceph install --repository no-subscription --version squid", stdin="y\n")
+    ceph.run(NODE, f"pveceph init --network {NETWORK}")
+    ceph.run(NODE, "pveceph mon create")
+    ceph.run(NODE, "ceph osd crush rule create-replicated osds default osd")
+    ceph.run(NODE, "ceph config set mon osd_pool_default_crush_rule 1")
+
+
 def device(ceph: Ceph, index: int) -> str:
-    return names.by_id(ceph.site.rack.spec.nodes[0], index)
+    spec = ceph.site.rack.spec
+    return (qemu if spec.backend == "metal" else names).by_id(spec.nodes[0], index)
 
 
 def entries(ceph: Ceph, indices: Sequence[int]) -> list[dict[str, Any]]:

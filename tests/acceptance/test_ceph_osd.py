@@ -7,26 +7,13 @@ import random
 
 import pytest
 from ceph_under_test import Ceph, wait_for
-from osd_under_test import EMPTY, NODE, call, device, entries, gone, made, node, rows, start, twelve
+from osd_under_test import EMPTY, KILLER, NODE, call, device, entries, gone, made, node, rows, start, twelve
 from rack import disks as names
 from site_under_test import Running
 
 USED = {12: "ext4", 13: "partition", 14: "LVM", 15: "OSD"}
 ROUNDS = 10
 POOL = "ledger"
-# whatever makes an OSD on the machine, by its command line; our own process is not among them
-KILLER = r"""
-import os, signal
-words = (b"pvestandin.worker", b"--mkfs", b"ceph-volume")
-module = b"/usr/bin/python3\0"  # it came through standard input
-for name in os.listdir("/proc"):
-    try:
-        command = open(f"/proc/{name}/cmdline", "rb").read() if name.isdigit() and int(name) != os.getpid() else b""
-        if command == module or any(word in command for word in words):
-            os.kill(int(name), signal.SIGKILL)
-    except OSError:
-        pass
-"""
 
 
 @pytest.fixture(name="ceph", scope="module")
