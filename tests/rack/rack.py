@@ -282,18 +282,20 @@ class Rack:
             raise RackError(f"node {node} of rack {self.name} is off; `rack start {node}` switches it on")
         return leader
 
-    def _answers(self, address: str, port: int, question: bytes, answer: bytes) -> bool:
+    def _answers(self, address: str, port: int, question: bytes, answer: bytes, seconds: float = 2) -> bool:
         if not network.is_up(self.directory):
             return False
         try:
             with kernel.connect_in(network.handle(self.directory), address, port, 2) as connection:
+                connection.settimeout(seconds)
                 connection.sendall(question)
                 return connection.recv(64).startswith(answer)
         except OSError:
             return False
 
-    def ssh_answers(self, node: str) -> bool:
-        return self._answers(self.spec.node(node).address, 22, b"", b"SSH-")
+    def ssh_answers(self, node: str, seconds: float = 2) -> bool:
+        """`seconds`: for the greeting, once the connection is accepted."""
+        return self._answers(self.spec.node(node).address, 22, b"", b"SSH-", seconds)
 
     def wait_for_ssh(self, node: str, timeout: float | None = None) -> None:
         timeout = timeout or self.backend.boot_seconds
@@ -303,7 +305,8 @@ class Rack:
             if machine.role(node) not in processes.find(self.directory).values():
                 lines = log.read_text(errors="replace").splitlines()[-3:] if log.exists() else []
                 raise RackError(f"node {node} went off while booting ({' / '.join(lines)}); see {log}")
-            return self.ssh_answers(node)
+            # Each attempt that is given up leaves a busy machine one more process to start
+            return self.ssh_answers(node, timeout / 10)
 
         processes.wait_until(answers, timeout, f"node {node} answers on ssh", f"see {log}")
 

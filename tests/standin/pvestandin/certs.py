@@ -48,7 +48,7 @@ def make_authority() -> bool:
     key, certificate = paths.pve("priv/pve-root-ca.key"), paths.pve("pve-root-ca.pem")
     if key.exists() and certificate.exists():
         return False
-    # Proxmox's has 4096 bits, for which an emulated machine takes longer than pvecm waits
+    # Proxmox's has 4096 bits, for which an emulated machine takes too long
     _key(key, 2048)
     # The unit makes every cluster's CA another one for browsers.
     subject = f"/CN=Proxmox Virtual Environment/OU={uuid.uuid4()}/O=PVE Cluster Manager CA/"

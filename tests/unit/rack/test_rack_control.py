@@ -5,12 +5,13 @@ from __future__ import annotations
 import json
 import os
 import signal
+import socket
 import subprocess
 import sys
 import threading
 
 import pytest
-from rack import cli, faults, network, processes, state
+from rack import cli, faults, kernel, machine, network, processes, state
 from rack.errors import RackError
 from rack.rack import Rack
 from rack.spec import parse_spec
@@ -161,6 +162,20 @@ def test_a_link_to_a_process_that_is_no_switch_of_this_rack_is_not_followed():
         rack.check_network()
     network.pull(rack.directory, SPEC, SPEC.nodes[0])
     assert rack.ssh_answers("pve1") is False
+
+
+def test_slow_greeting_of_ssh_is_awaited_on_one_connection(monkeypatch):
+    rack = make_rack("lab")
+    ours, theirs = socket.socketpair()
+    ours.settimeout(0.01)
+    connections = [ours]
+    monkeypatch.setattr(network, "is_up", lambda _directory: True)
+    monkeypatch.setattr(processes, "find", lambda _directory: {1: machine.role("pve1")})
+    monkeypatch.setattr(kernel, "connect_in", lambda *_arguments: connections.pop())
+    with theirs:
+        threading.Timer(2.2, theirs.sendall, [b"SSH-2.0"]).start()
+        rack.wait_for_ssh("pve1")
+    assert connections == []
 
 
 def test_requests_are_read_from_the_disk_of_a_machine_that_is_off():

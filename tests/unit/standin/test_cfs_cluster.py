@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import re
+import signal
 from pathlib import Path
 from typing import Any
 
 import pytest
 from cfs_samples import THREE
 from pvestandin import cluster, corosyncconf, join, rootssh
+from pvestandin.cli import pvecm
 from pvestandin.errors import ApiError, Failure
 
 
@@ -173,3 +175,18 @@ def test_a_further_node_brings_its_keys_with_the_merge(node: Path) -> None:
     rootssh.merge_keys()
     assert shared.read_text() == "ssh-rsa BBBB root@pve1\nssh-ed25519 AAAA admin\n"
     assert not (node / "root/.ssh/authorized_keys.org").exists()
+
+
+def test_updatecerts_limits_only_the_wait_for_quorum(node, monkeypatch):
+    """A key that is cut off stays empty, and pveproxy never starts."""
+    limited = {}
+    for name in ("make_local_files", "writable", "update_certs"):
+
+        def step(*_arguments, name=name):
+            limited[name] = signal.getitimer(signal.ITIMER_REAL)[0] > 0
+            return True
+
+        monkeypatch.setattr(cluster, name, step)
+    monkeypatch.setattr(cluster, "make_observed_directories", lambda: None)
+    pvecm.updatecerts([])
+    assert limited == {"make_local_files": False, "writable": True, "update_certs": False}

@@ -210,16 +210,18 @@ def updatecerts(arguments: list[str]) -> None:
     def too_late(*_: Any) -> None:
         raise TimeoutError
 
+    cluster.make_local_files()
     signal.signal(signal.SIGALRM, too_late)
     signal.alarm(UPDATE_SECONDS)
     try:
-        cluster.make_local_files()
         said = 0.0
         while not cluster.writable():
             if not silent and time.monotonic() - said >= 5:
                 cluster.say("waiting for pmxcfs mount to appear and get quorate...")
                 said = time.monotonic()
             time.sleep(0.1)
+        # Proxmox's limit includes the keys, for which an emulated machine can take minutes
+        signal.alarm(0)
         cluster.update_certs(params.get("force") == "1", silent, params.get("unmerge-known-hosts") == "1")
         cluster.make_observed_directories()
     except TimeoutError:
