@@ -30,7 +30,7 @@ TOOLS = {
 
 
 class Metal:
-    boot_seconds = 600.0
+    boot_seconds = 1200.0
 
     def __init__(self, rack_dir: Path, spec: Spec) -> None:
         self.rack_dir = rack_dir
@@ -72,6 +72,9 @@ class Metal:
         skeleton = provision.Layer(layer, image / "skeleton")
         provision.lay(skeleton, self.rack_dir, self.spec, node, authorized, password_hash, with_security)
         skeleton.write("etc/rack/authorized_keys", authorized + "\n")
+        if not kvm:
+            # QEMU translates a library again for each address that it is loaded at
+            skeleton.write("etc/sysctl.d/10-rack.conf", "kernel.randomize_va_space = 0\n")
         for path, text in udev.files(self.spec, node).items():
             skeleton.write(path, text)
         for service in node.services:

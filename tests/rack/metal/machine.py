@@ -47,7 +47,11 @@ def run(rack_dir: Path, spec: Spec, node: Node) -> str:
     once = directory / BOOT_ONCE
     image = once.read_text() if once.exists() else None
     once.unlink(missing_ok=True)
-    command = qemu.command(spec, node, directory, CABLES, accelerator.kvm_works(directory), image=image)
+    kvm = accelerator.kvm_works(directory)
+    command = qemu.command(spec, node, directory, CABLES, kvm, image=image)
+    if not kvm:
+        # Otherwise each timer tick of one machine takes the processor, and its caches, from another
+        command = ["chrt", "--batch", "0", *command]
     for name in (qemu.EVENTS, qemu.CONTROL, qemu.OOB):
         (directory / name).unlink(missing_ok=True)
     process = subprocess.Popen(command, cwd=directory, stdin=subprocess.DEVNULL)
