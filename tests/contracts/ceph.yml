@@ -33,6 +33,9 @@ config set:
   arguments: {who: str, name: str, value: str}
   refusals: {EINVAL: {who: osd, name: osd_memory_target, value: much}}
 
+df:
+  answer: {pools: [{name: str, stats: {bytes_used: int}}]}
+
 fs add_data_pool:
   arguments: {fs_name: str, pool: str}
 fs dump:
@@ -51,7 +54,7 @@ fs dump:
 fs fail:
   arguments: {fs_name: str}
 fs ls:
-  answer: [{name: str, metadata_pool: str, data_pools: [str]}]
+  answer: [{name: str, metadata_pool: str, metadata_pool_id: int, data_pools: [str], data_pool_ids: [int]}]
 fs new:
   arguments: {fs_name: str, metadata: str, data: str}
   refusals: {EINVAL: {fs_name: second, metadata: cephfs_metadata, data: cephfs_data}}
@@ -78,10 +81,15 @@ log last:
 
 mds metadata:
   answer: [{name: str, hostname: str, ceph_version: str}]
+mds stat:
+  answer:
+    fsmap:
+      standbys: [{name: str, rank: int, state: str, addr: str}]
+      filesystems: [{mdsmap: {fs_name: str, info: {"*": {name: str, rank: int, state: str}}}}]
 mgr dump:
   answer: {active_name: str, available: bool, standbys: [{name: str}]}
 mgr metadata:
-  answer: [{name: str, hostname: str, ceph_version: str}]
+  answer: [{name: str, hostname: str, ceph_version: str, ceph_version_short: str, addr: str}]
 mgr module disable:
   arguments: {module: str}
 mgr module enable:
@@ -154,6 +162,10 @@ osd erasure-code-profile get:
   example: {name: default}
 osd erasure-code-profile ls:
   answer: [str]
+osd erasure-code-profile set:
+  arguments: {name: str, profile: [str]}
+osd lspools:
+  answer: [{poolname: str}]
 osd metadata:
   answer: [{id: int, hostname: str, devices: str, device_ids: str, ceph_version: str, osd_objectstore: str}]
 osd ok-to-stop:
@@ -161,14 +173,36 @@ osd ok-to-stop:
   answer: {ok_to_stop: bool}
   example: {ids: ["0"]}
   refusals: {EBUSY: {ids: ["0", "1", "2", "3"]}}
+osd pool application enable:
+  arguments: {pool: str, app: str}
+osd pool application get:
+  arguments: {pool: str}
+osd pool autoscale-status: {}
+osd pool create:
+  arguments: {pool: str, pg_num: int}
 # Proxmox's API sends it
 osd pool delete:
   arguments: {pool: str, pool2: str, yes_i_really_really_mean_it: bool}
   refusals:
     EBUSY: {pool: cephfs_data, pool2: cephfs_data, yes_i_really_really_mean_it: true}
     EPERM: {pool: archive-data}
+osd pool get:
+  arguments: {pool: str, var: str}
+  answer:
+    pool_id: int
+    size: int
+    min_size: int
+    pg_num: int
+    pg_autoscale_mode: str
+    erasure_code_profile: str
+    noscrub: bool
+    hashpspool: bool
+  example: {pool: archive-data, var: all}
 osd pool ls:
   answer: [str]
+osd pool set:
+  arguments: {pool: str, var: str, val: str}
+  refusals: {EINVAL: {pool: vms, var: min_size, val: "9"}}
 osd purge-actual:
   arguments: {id: int, yes_i_really_mean_it: bool}
   refusals: {EBUSY: {id: 0, yes_i_really_mean_it: true}}

@@ -1,8 +1,10 @@
-"""The monitors of a Ceph that is not there."""
+"""The monitors of a Ceph that is not there, within what tests/contracts/ceph.yml says of the real one."""
 
 from __future__ import annotations
 
 from typing import Any
+
+from contracts.ceph_table import require_listed
 
 
 class Monitors:
@@ -15,6 +17,7 @@ class Monitors:
     def mon_command(self, prefix: str, **arguments: Any) -> Any:
         self.asked.append((prefix, arguments))
         answer = self.answers.get(prefix)
+        require_listed(prefix, arguments, None if isinstance(answer, Exception) else answer)
         if isinstance(answer, Exception):
             raise answer
         return answer

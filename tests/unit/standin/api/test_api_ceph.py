@@ -145,10 +145,10 @@ def test_the_last_monitor_stays(world: Any) -> None:
 
 def test_what_is_known_of_services(monkeypatch: pytest.MonkeyPatch) -> None:
     told = {"pve1": {"pve1": {"service": True, "direxists": True}}, "pve2": {"pve2": {"direxists": True}}}
-    monkeypatch.setattr(services, "told", lambda key: told if key == "ceph-mon" else {})
-    conf = {"mon.pve1": {"public_addr": "10.98.0.11"}, "mon.old": {"host": "gone"}}
+    monkeypatch.setattr(services, "told", lambda key: told if key == "ceph-mgr" else {})
+    conf = {"mgr.pve1": {"public_addr": "10.98.0.11"}, "mgr.old": {"host": "gone"}}
     metadata = [{"name": "pve1", "hostname": "pve1", "ceph_version_short": "18.2.7", "addr": "other"}]
-    found = services.information("mon", conf, Monitors(mon_metadata=metadata))  # type: ignore[arg-type]
+    found = services.information("mgr", conf, Monitors(mgr_metadata=metadata))  # type: ignore[arg-type]
     assert (found["pve1"]["state"], found["pve1"]["addr"], found["pve1"]["ceph_version_short"]) == (
         "stopped",
         "10.98.0.11",

@@ -74,11 +74,11 @@ def test_numbers_of_a_pool(world: Any) -> None:
 
 
 def test_statistics_of_a_pool(world: Any) -> None:
-    usage = {"pools": [{"name": "p", "stats": {"used": 1}}, {"name": "q", "stats": {"used": 2}}]}
+    usage = {"pools": [{"name": "p", "stats": {"bytes_used": 1}}, {"name": "q", "stats": {"bytes_used": 2}}]}
     monitors: Any = Monitors(osd_pool_get={"pool_id": 1}, df=usage, osd_pool_application_get={}, **{AUTOSCALE: []})
-    assert pools.status(monitors, "p", verbose=True)["statistics"] == {"used": 1}
+    assert pools.status(monitors, "p", verbose=True)["statistics"] == {"bytes_used": 1}
     world.set_release("8.4")
-    assert pools.status(monitors, "p", verbose=True)["statistics"] == {"used": 2}
+    assert pools.status(monitors, "p", verbose=True)["statistics"] == {"bytes_used": 2}
 
 
 def test_what_a_parameter_requires(world: Any) -> None:
