@@ -13,7 +13,9 @@ bugfixes:
     dropped the shutdown or migration, and a container that was between two nodes or about to start counted as stopped.
   - >-
     guest_migrate, node_maintenance, pve_upgrade - fail if the HA manager cannot start a guest that has moved, and warn if it has
-    given up the return of one.
+    given up the return of one. The guests that were shut down for a maintenance start even if the return of an HA guest fails.
+  - >-
+    guest_restore - stop a guest that the HA manager is about to start before it is replaced. Proxmox VE refused the restore.
   - >-
     guest_restore, vm, container - follow a guest that the HA manager moves to another node while it starts or stops.
   - >-

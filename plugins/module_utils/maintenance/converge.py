@@ -83,7 +83,8 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
         _note(record, noted)
         try:
             # a node that was in maintenance before may be half upgraded, or open on a workbench
-            drain.carry_out(params["patience"], params["timeout"], undo=before is None and not drain.active)
+            undo = before is None and not drain.active
+            judge(module, drain.carry_out(params["patience"], params["timeout"], undo=undo))
         except Undone:
             _note(record, None)
             raise

@@ -19,7 +19,7 @@ from ..resources.guests import located
 from ..resources.guests.actions import each
 from .departures import Departures
 from .guests import Guests, Step
-from .ha import ATTEMPTS, ROUNDS, Ha, sid_of
+from .ha import ROUNDS, Attempts, Ha, sid_of
 
 
 class Undone(ProxmoxError):
@@ -42,13 +42,16 @@ class Drain:
         self.active = node in by_manager
         self.changed = bool(self.steps) or (self.ha and not self.active)
 
-    def carry_out(self, patience: float, timeout: float, *, undo: bool = True) -> None:
-        """Raises C(Undone) if it fails. Any other error leaves the node in maintenance, as it does without C(undo)."""
+    def carry_out(self, patience: float, timeout: float, *, undo: bool = True) -> list[Finding]:
+        """Returns warnings.
+
+        Raises C(Undone) if it fails. Any other error leaves the node in maintenance, as it does without C(undo).
+        """
         node = self._machine.hostname
         # a node that was in maintenance before may be half upgraded, and unfit for guests
         undo = undo and not self.active and not self._guests.tagged()
         try:
-            self._empty(patience, timeout)
+            return self._empty(patience, timeout)
         except ProxmoxError as error:
             reason, fields = str(error).rstrip("."), {**error.fields, "changed": True}
             stays = f"{node} stays in maintenance: run again, or end it with node_maintenance and state: absent."
@@ -62,7 +65,7 @@ class Drain:
             hint = f"The drain was undone, and {node} is in service again."
             raise Undone(". ".join([reason, *map(str, warnings)]), hint=hint, **fields) from error
 
-    def _empty(self, patience: float, timeout: float) -> None:
+    def _empty(self, patience: float, timeout: float) -> list[Finding]:
         if self.ha and not self.active:
             self._manager.enable(Deadline(patience))
         own = [step for step in self.steps if not step.managed]
@@ -79,12 +82,13 @@ class Drain:
             self._manager.require_started(moved)
         places = {int(vmid): row["node"] for vmid, row in located.guests(self._api).items()}
         self.steps = [replace(one, target=places.get(one.guest.vmid)) if one.managed else one for one in self.steps]
+        return list(self._manager.forgotten(moved)) if moved else []
 
     def _until_gone(self, staying: Collection[int], timeout: float) -> None:
         """C(timeout) counts for each guest. A container that the HA manager has shut down has not left yet."""
         node, calm, limit = self._machine.hostname, Deadline(ROUNDS), Deadline(timeout)
         what, hint = f"all guests to leave {node}", f"See 'ha-manager status' and the task log of {node}."
-        attempts: dict[str, set[str]] = {}
+        attempts = Attempts(hint)
         seen: set[str] = set()
         gone: set[str] = set()
 
@@ -95,9 +99,7 @@ class Drain:
             left = {sid: sid for sid in moving} | {sid_of(row): located.title(row) for row in rows}
             names = listed(sorted(left.values()))
             for sid, attempt in moving.items():
-                attempts.setdefault(sid, set()).add(attempt)
-                if len(attempts[sid]) > ATTEMPTS:
-                    raise ProxmoxError(f"the HA manager failed {ATTEMPTS} times to migrate {left[sid]}", hint=hint)
+                attempts.count(sid, attempt, f"migrate {left[sid]}")
             seen.update(left)
             if new := seen - gone - left.keys():
                 gone.update(new)
@@ -139,10 +141,24 @@ class Return:
         """Returns warnings."""
         if self._closed:
             self._manager.ask("disable")
-        warnings = self._from_manager(timeout) if self.ha else []
+        try:
+            warnings = self._from_manager(timeout) if self.ha else []
+        except ProxmoxError as error:
+            # The node may be at fault, so the guests that run elsewhere stay there
+            shut_down = [one for one in self.steps if not one.target]
+            try:
+                self._bring(shut_down, timeout)
+            except ProxmoxError as second:
+                error.message = f"{error.message.rstrip('.')}. {second.message}"
+            error.fields["changed"] = self.changed
+            raise
+        self._bring(self.steps, timeout)
+        return warnings
+
+    def _bring(self, steps: list[Step], timeout: float) -> None:
         # as at a boot
         starts = sorted(
-            (one for one in self.steps if not one.live), key=lambda one: (one.guest.startup.order, one.guest.vmid)
+            (one for one in steps if not one.live), key=lambda one: (one.guest.startup.order, one.guest.vmid)
         )
 
         def bring(step: Step) -> None:
@@ -151,8 +167,7 @@ class Return:
             if delays and step.guest.startup.up:
                 time.sleep(step.guest.startup.up)
 
-        each([*starts, *(one for one in self.steps if one.live)], bring)
-        return warnings
+        each([*starts, *(one for one in steps if one.live)], bring)
 
     def _from_manager(self, timeout: float) -> list[Finding]:
         """The next drain may take away the partner of a guest, so this one has to run again first."""

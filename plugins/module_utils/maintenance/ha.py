@@ -40,6 +40,21 @@ def _busy(service: Mapping[str, Any]) -> bool:
     return service["state"] in UNSETTLED or (service["state"] == "started" and not service.get("running"))
 
 
+class Attempts:
+    """Counts the moves that the manager orders for each service. Each has a uid of its own."""
+
+    def __init__(self, hint: str = "See 'ha-manager status' and the task log.") -> None:
+        self._hint = hint
+        self._seen: dict[str, set[str]] = {}
+
+    def count(self, sid: str, uid: object, aim: str) -> None:
+        """Raises ProxmoxError after too many."""
+        seen = self._seen.setdefault(sid, set())
+        seen.add(str(uid))
+        if len(seen) > ATTEMPTS:
+            raise ProxmoxError(f"the HA manager failed {ATTEMPTS} times to {aim}", hint=self._hint)
+
+
 class Ha:
     """Without HA resources, no manager is active that could answer."""
 
@@ -133,6 +148,13 @@ class Ha:
         if failed:
             raise ProxmoxError(f"the HA manager has failed to start {listed(sorted(failed))}", hint=RECOVERY)
 
+    def forgotten(self, sids: Collection[str]) -> Iterator[Finding]:
+        """Warnings about drained guests. The manager forgets the home of one that it moves on, as after a failed start."""
+        for sid, one in sorted((self.status().get("service_status") or {}).items()):
+            if sid in sids and one["state"] == "started" and not one.get("maintenance_node"):
+                problem = f"the HA manager has moved {sid} on to {one['node']}, and may not return it to {self.node}"
+                yield Finding("", problem, "Migrate it back after the maintenance", warning=True)
+
     def until_calm(self, deadline: Deadline) -> None:
         """Before a drain, because a guest on its way counts on two nodes. An earlier drain is resumed as it is."""
         if self.resources and not self.status().get("disarm"):
@@ -165,8 +187,7 @@ class Ha:
 
         Returns those that the HA manager leaves elsewhere, such as guests that a rule keeps together.
         """
-        calm = Deadline(ROUNDS)
-        attempts: dict[str, set[str]] = {}
+        calm, attempts = Deadline(ROUNDS), Attempts()
 
         def returned() -> tuple[bool, Any]:
             nonlocal calm
@@ -174,10 +195,7 @@ class Ha:
             state, away = status["node_status"].get(self.node), self.away(status)
             moving = [sid for sid in away if status["service_status"][sid]["state"] in MOVING]
             for sid in moving:
-                attempts.setdefault(sid, set()).add(str(status["service_status"][sid].get("uid")))
-                if len(attempts[sid]) > ATTEMPTS:
-                    problem = f"the HA manager failed {ATTEMPTS} times to return {sid} to {self.node}"
-                    raise ProxmoxError(problem, hint="See 'ha-manager status' and the task log.")
+                attempts.count(sid, status["service_status"][sid].get("uid"), f"return {sid} to {self.node}")
             if state == "maintenance" or moving or self.departing(status):
                 calm = Deadline(ROUNDS)
                 return False, ", ".join(away) or state

@@ -16,7 +16,7 @@ from ...core import units
 from ...core.effects import DESTROYS, INTERRUPTS, Declared
 from ...core.findings import Finding, Invalid, listed, missing
 from ..cluster import KINDS
-from ..guests import located
+from ..guests import located, settling
 from ..guests.placement import Placement
 from . import choice
 from .catalog import Backup, Catalog
@@ -234,7 +234,7 @@ class Plan:
         twin = vmid != backup.vmid and self._names.get(backup.vmid) == saved.name
         settings = {"unique": True, "onboot": False} if twin else {}
         settings |= {name: item[name] for name in ("unique", "onboot") if item.get(name) is not None}
-        runs = row is not None and self.restorer.running(located.path(row))
+        runs = row is not None and (self.restorer.running(located.path(row)) or settling.will_start(row))
         start = item.get("start")
         if start is None:
             start = runs if row else saved.on("onboot") and not twin

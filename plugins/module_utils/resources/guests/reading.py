@@ -112,7 +112,7 @@ class ExistingGuests(Guest):
         runs = vmid in running[node]
         if not runs and row.get("hastate") in settling.MOVING:
             node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
-        elif not runs and row.get("hastate") in settling.STARTING:
+        elif not runs and settling.will_start(row):
             node, runs = settling.after_start(api, f"/nodes/{node}/{self.type}/{vmid}", starts)
         return self._settings(api, vmid, node) | {"vmid": vmid, "location": node, "running": runs}
 

@@ -21,8 +21,6 @@ from . import located
 
 MOVING = ("migrate", "relocate", "request_start_balance")
 UNSETTLED = (*MOVING, "request_start", "request_stop")
-# of a guest that is off: the LRM of its node is about to start it
-STARTING = ("request_start", "started")
 RECOVERY = "See its task log, and 'Error Recovery' in the manual of the HA manager."
 # for a guest to start or stop, besides its own time limit
 SECONDS = 120
@@ -44,6 +42,14 @@ def ha_state(status: Mapping[str, Any]) -> str | None:
     """A new resource has none until the next round."""
     ha = status.get("ha") or {}
     return ha.get("state") or (_QUEUED if ha.get("managed") else None)
+
+
+def will_start(row: located.Row) -> bool:
+    """Whether HA is about to start a guest that is off.
+
+    Until the manager knows a resource, its row has the configured state, which is null by default (PVE/API2/Cluster.pm).
+    """
+    return "hastate" in row and row["hastate"] in ("request_start", "started", "enabled", None)
 
 
 def until_settled(api: Api, path: str, deadline: Deadline, *, started: bool = False) -> str:
@@ -68,6 +74,7 @@ def after_move(api: Api, path: str) -> tuple[str, bool]:
 def after_start(api: Api, path: str, deadline: Deadline) -> tuple[str, bool]:
     """The same for a guest that the manager is starting. If its LRM does not work, it stays off."""
     with contextlib.suppress(Timeout):
+        path = until_receptive(api, path, deadline)
         path = until_settled(api, path, deadline, started=True)
     path, status = current(api, path)
     return path.split("/")[2], status["status"] == "running"

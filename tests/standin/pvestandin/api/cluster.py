@@ -106,8 +106,8 @@ def _guests(user: str, allowed: Permissions) -> list[dict[str, Any]]:
         if allowed.allowed(user, f"/vms/{vmid}", ["VM.Audit"]):
             pool = allowed.config.pool_of(vmid)
             entry = {**resources.guest(vmid, known), **({"pool": pool} if pool else {})}
-            state = states.get(f"{'vm' if known['type'] == 'qemu' else 'ct'}:{vmid}", {}).get("state")
-            answer.append({**entry, **({"hastate": state} if state else {})})
+            service = states.get(f"{'vm' if known['type'] == 'qemu' else 'ct'}:{vmid}")
+            answer.append({**entry, **({} if service is None else {"hastate": service.get("state")})})
     return answer
 
 
@@ -130,7 +130,7 @@ def _ha_states() -> dict[str, str]:
 
 def _ha_services() -> dict[str, dict[str, Any]]:
     """What the manager made of a resource; before it has seen it, what was asked for."""
-    wanted = {name: {"state": section.get("state", "started")} for name, section in ha.read(ha.RESOURCES).ids.items()}
+    wanted = {name: {"state": section.get("state")} for name, section in ha.read(ha.RESOURCES).ids.items()}
     return {**wanted, **_manager_status().get("service_status", {})}
 
 

@@ -73,6 +73,14 @@ def test_start_follows_a_guest_that_ha_moves(site, monkeypatch, moved_after):
     assert (site.running(), site.journal().restores) == ([120], {})
 
 
+@pytest.mark.parametrize(("state", "actions"), [("started", ["replace", "start"]), ("stopped", ["replace"])])
+def test_guest_that_ha_is_about_to_start_counts_as_running(site, state, actions):
+    site.saved(110)
+    site.write("ha/resources.cfg", f"vm: 110\n\tstate {state}\n")
+    assert site.running() == []
+    assert [one["action"] for one in site.restore(110, check=True, **REPLACE)["changes"]] == actions
+
+
 def test_guest_that_exists_needs_no_backup(site):
     assert [one["vmid"] for one in site.restore(110, {"vmid": 120, "name": "dns"})["kept"]] == [110, 120]
 

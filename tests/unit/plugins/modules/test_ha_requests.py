@@ -123,3 +123,50 @@ def test_a_container_that_does_not_start_after_its_move_is_an_error(api, monkeyp
         result = run(api, state="absent" if move == "return" else "present", **LONG)
     assert result.get("failed") and "the HA manager has failed to start" in result["msg"], result
     assert "Error Recovery" in result["msg"]
+
+
+def test_a_failed_return_starts_what_was_shut_down_and_moves_nothing(api, monkeypatch):
+    manage(api, "ct:120")
+    api.call("PUT", "/cluster/ha/resources/ct:120", max_relocate=0)
+    assert not run(api, **LONG).get("failed")
+    assert not guests.running("111")
+    monkeypatch.setattr(ha_power, "start", lambda _node, _vmid: None)
+    result = run(api, state="absent", **LONG)
+    assert "failed to start ct:120" in result["msg"] and result["changed"]
+    assert guests.running("111") and node_of(110) != "pve1"
+    assert not run(api, state="absent", **LONG).get("failed")
+    assert node_of(110) == "pve1"
+
+
+def relocating(monkeypatch, targets):
+    """A container that arrives on one of these nodes is sent on before it is seen running (next_state_started)."""
+    receive = maintenance._receive
+
+    def send_on(node):
+        if node in targets and maintenance.notes()["moving"].get("ct:120") == {"state": "started", "node": node}:
+            maintenance.announce("ct:120", node, targets[node])
+            maintenance._note("services", "ct:120", None)
+        else:
+            receive(node)
+
+    monkeypatch.setattr(maintenance, "_receive", send_on)
+
+
+@pytest.mark.parametrize("sent_on", [False, True])
+def test_a_drain_tells_of_a_guest_whose_home_the_manager_forgot(api, monkeypatch, sent_on):
+    manage(api, "ct:120")
+    relocating(monkeypatch, {"pve2": "pve3"} if sent_on else {})
+    result = run(api, **LONG)
+    assert not result.get("failed"), result
+    assert node_of(120) == ("pve3" if sent_on else "pve2")
+    assert any("ct:120" in one and "pve1" in one for one in result.get("warnings", ())) is sent_on
+
+
+@pytest.mark.parametrize("state", [{}, {"state": "started"}, {"state": "enabled"}])
+def test_a_new_resource_that_is_still_off_does_not_stay_started(api, clock, state):
+    guests.switch("120", False)
+    api.call("POST", "/cluster/ha/resources", sid="ct:120", **state)
+    assert not api.module(Container, config=[{"vmid": 120, "running": False}]).get("failed")
+    for _round in range(4):
+        clock.sleep(1)
+    assert not guests.running("120")
