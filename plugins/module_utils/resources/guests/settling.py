@@ -74,10 +74,22 @@ def after_move(api: Api, path: str) -> tuple[str, bool]:
 def after_start(api: Api, path: str, deadline: Deadline) -> tuple[str, bool]:
     """The same for a guest that the manager is starting. If its LRM does not work, it stays off."""
     with contextlib.suppress(Timeout):
-        path = until_receptive(api, path, deadline)
+        if _manager_is_armed(api):
+            path = until_receptive(api, path, deadline)
         path = until_settled(api, path, deadline, started=True)
     path, status = current(api, path)
     return path.split("/")[2], status["status"] == "running"
+
+
+def _manager_is_armed(api: Api) -> bool:
+    """Otherwise a new resource stays queued. A token without Sys.Audit cannot tell, and has to wait."""
+    try:
+        status = api.get("/cluster/ha/status/manager_status")["manager_status"]
+    except ApiError as error:
+        if error.status != 403:
+            raise
+        return True
+    return bool(status.get("master_node")) and not status.get("disarm")
 
 
 def until_receptive(api: Api, path: str, deadline: Deadline) -> str:

@@ -170,3 +170,16 @@ def test_a_new_resource_that_is_still_off_does_not_stay_started(api, clock, stat
     for _round in range(4):
         clock.sleep(1)
     assert not guests.running("120")
+
+
+@pytest.mark.parametrize("manager", ["none", "disarmed"])
+def test_a_new_resource_is_not_waited_for_without_an_armed_manager(api, clock, manager):
+    guests.switch("120", False)
+    api.call("POST", "/cluster/ha/resources", sid="ct:120")
+    if manager == "none":
+        (api.root / "run/pve-ha-crm.pid").unlink()
+    else:
+        maintenance.queue("disarm-ha freeze")
+        maintenance.take_requests("pve1")
+    result = api.module(Container, config=[{"vmid": 120, "running": False}])
+    assert (result["failed"], result["changed"], clock.now) == (False, False, 0)
