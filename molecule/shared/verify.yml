@@ -28,6 +28,7 @@
           - tests/contracts/test_ceph.py
           - tests/contracts/test_corosync.py
           - tests/contracts/test_ifupdown2.py
+          - tests/contracts/test_process_group.py
         chdir: "{{ root }}"
       changed_when: false
       when: lookup('ansible.builtin.env', 'RACK_RELEASE') == 'trixie'

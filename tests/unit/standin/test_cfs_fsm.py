@@ -9,18 +9,16 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from process_group import ProcessGroup
 from pvestandin.cfs import fsm as fsm_module
 from pvestandin.cfs.fsm import AWAY, SYNCED, SYNCING, Fsm, leader, missing, pack, unpack
 from pvestandin.cfs.memdb import MemDb
 
 
-class Bus:
-    """A process group: joining and leaving, and messages in total order."""
-
+class Bus(ProcessGroup):
     def __init__(self, directory: Path) -> None:
+        super().__init__()
         self.directory = directory
-        self.members: dict[int, Fsm] = {}
-        self.queue: list[tuple[tuple[int, int], bytes]] = []
         self.pool = ThreadPoolExecutor(4)
 
     def node(self, number: int) -> Fsm:
@@ -30,29 +28,6 @@ class Bus:
         member.own = {"name": f"pve{number}", "kv": {"nodeip": [0, f"10.0.0.{number}"]}}
         member.quorate = True
         return member
-
-    def send(self, number: int, data: bytes) -> None:
-        if number not in self.members:
-            raise OSError("not joined")
-        self.queue.append((self.members[number].me, data))
-
-    def change(self, joined: list[Fsm], left: list[int] = ()) -> None:
-        for number in left:
-            self.members.pop(number).leave()
-        for member in joined:
-            self.members[member.me[0]] = member
-        addresses = sorted(member.me for member in self.members.values())
-        for member in list(self.members.values()):
-            member.change(addresses, sorted(new.me for new in joined))
-
-    def step(self) -> None:
-        sender, data = self.queue.pop(0)
-        for member in list(self.members.values()):
-            member.message(sender, data)
-
-    def pump(self) -> None:
-        while self.queue:
-            self.step()
 
     def write(self, member: Fsm, path: str, text: str) -> int:
         result = self.submit(member, "create", path)
