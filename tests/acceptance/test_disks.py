@@ -182,4 +182,4 @@ def test_the_fakes_of_lvm_and_zfs_agree_with_the_programs(site: Site) -> None:
     """It comes last, because it needs the last two disks."""
     wipe = 'zpool destroy grow; for disk; do wipefs -aq "$disk-part1"; wipefs -aq "$disk"; done; udevadm settle'
     site.run(NODE, ["sh", "-c", wipe, "sh", disk(site, 10), disk(site, 11)])
-    assert_contracts(site.rack, "lvm", "zfs")
+    assert_contracts(site.rack, "disk_listing", "lvm", "zfs")

@@ -2,48 +2,15 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
 import pytest
+from disk_programs import EFI, GIB, DiskPrograms, write
 from pvestandin import disks, hardware, registry
 from pvestandin.dispatch import Call, answer
 
-GIB = 1 << 30
 
-
-def write(path: Path, text: str) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(f"{text}\n")
-
-
-class Machine:
-    """Disks by name; what udev, lsblk, LVM and the others say of them."""
-
-    def __init__(self, root: Path) -> None:
-        self.root = root
-        self.udev: dict[str, str] = {}
-        self.answers: dict[str, str] = {}
-        self.smart: dict[str, str] = {}
-
-    def disk(self, name: str, *parts: str, rotational: str = "0", udev: str = "", gib: int = 10) -> Path:
-        path = self.root / "sys/block" / name
-        write(path / "size", str(gib * GIB // 512))
-        write(path / "queue/rotational", rotational)
-        write(path / "device/vendor", "ACME    ")
-        write(self.root / "dev" / name, "")
-        for part in parts:
-            write(path / part / "size", str(GIB // 512))
-        self.udev[name] = f"E: DEVTYPE=disk\nE: DEVNAME=/dev/{name}\n{udev}"
-        return path
-
-    def run(self, command: list[str]) -> str:
-        if command[0] == "udevadm":
-            return self.udev.get(Path(command[3]).name, "")
-        if command[0] == "smartctl":
-            return self.smart.get(command[-1], "")
-        return self.answers.get(command[0], "")
-
+class Machine(DiskPrograms):
     def listed(self, **params: Any) -> list[dict[str, Any]]:
         registry.load()
         given = {name.replace("_", "-"): value for name, value in params.items()}
@@ -59,7 +26,6 @@ class Machine:
 def machine(node: Any, monkeypatch: pytest.MonkeyPatch) -> Machine:
     made = Machine(node.root)
     monkeypatch.setattr(disks, "run", made.run)
-    write(node.root / "proc/mounts", "/dev/sdz9 / ext4 rw 0 0")
     return made
 
 
@@ -127,13 +93,11 @@ def test_uses(machine: Machine) -> None:
     machine.disk("sdg", "sdg1")
     held = machine.disk("sdh")
     write(held / "holders/dm-0", "")
-    machine.answers["pvs"] = "  /dev/sdb\n  /dev/sde1\n"
-    machine.answers["lsblk"] = (
-        '{"blockdevices": [{"path": "/dev/sdc", "parttype": null, "fstype": "xfs"},'
-        '{"path": "/dev/sdd1", "parttype": "c12a7328-f81f-11d2-ba4b-00a0c93ec93b", "fstype": "vfat"},'
-        '{"path": "/dev/sdf", "parttype": null, "fstype": null}]}'
-    )
-    write(machine.root / "proc/mounts", "/dev/sdf /mnt ext4 rw 0 0")
+    machine.physical_volume("sdb")
+    machine.physical_volume("sde1")
+    machine.format("sdc", "xfs")
+    machine.format("sdd1", "vfat", EFI)
+    machine.mount("sdf")
     assert machine.used() == {
         **{"/dev/sda": None, "/dev/sdb": "LVM", "/dev/sdc": "xfs", "/dev/sdd": "EFI", "/dev/sde": "LVM"},
         **{"/dev/sdf": "mounted", "/dev/sdg": "partitions", "/dev/sdh": "Device Mapper"},
@@ -148,11 +112,12 @@ def test_uses(machine: Machine) -> None:
 def test_ceph(machine: Machine) -> None:
     for name in ("sda", "sdb", "sdc"):
         machine.disk(name)
-    machine.answers["pvs"] = "/dev/sda\n/dev/sdb\n"
-    machine.answers["lvs"] = (
-        "  /dev/sda(0);osd-block-1;ceph.osd_id=3,ceph.encrypted=1\n  /dev/sda(9);osd-block-2;ceph.osd_id=4\n"
-        "  /dev/sdb(0);osd-db-1;ceph.osd_id=3\n  /dev/sdb(5);osd-db-2;ceph.osd_id=4\n"
-    )
+    machine.physical_volume("sda")
+    machine.physical_volume("sdb")
+    machine.logical_volume("sda", "osd-block-1", "ceph.osd_id=3", "ceph.encrypted=1")
+    machine.logical_volume("sda", "osd-block-2", "ceph.osd_id=4")
+    machine.logical_volume("sdb", "osd-db-1", "ceph.osd_id=3")
+    machine.logical_volume("sdb", "osd-db-2", "ceph.osd_id=4")
     block, database, free = machine.listed()
     assert (block["osdid-list"], block["osdid"], block["bluestore"], block["osdencrypted"]) == (["3", "4"], "4", 1, 1)
     assert (database["osdid"], database["db"], database["used"]) == (-1, 2, "LVM")
