@@ -1,3 +1,3 @@
 bugfixes:
   - rehearsal - a twin of several QEMU machines without KVM could fail to start, because SSH or the keys of its certificates took
-    too long.
+    too long. Such a twin also accepts the health check ``SLOW_OPS`` of Ceph.

@@ -25,8 +25,10 @@ def replace(draft: Draft) -> None:
     draft.set("pve_ceph_settings", [*kept, *_SETTINGS], "OSDs get 1 GiB of memory, and heartbeats may take 10 s")
     # These tell of the host that runs the twin
     checks = ["MON_DISK_LOW", *([] if draft.container else ["MON_CLOCK_SKEW"])]
+    # A starved monitor drops out of the quorum, and may keep reporting a request from that time
+    checks += ["SLOW_OPS"] if draft.setting.emulated else []
     accepted = list(dict.fromkeys([*draft.items("pve_ceph_health_accept"), *checks]))
-    draft.set("pve_ceph_health_accept", accepted, f"also accepts {' and '.join(checks)}")
+    draft.set("pve_ceph_health_accept", accepted, f"also accepts {', '.join(checks)}")
     draft.edit("pve_ceph_osds", lambda osd: _plain(osd, _NEED_LVM if draft.container else ("osds_per_device",)))
     if classes := {spelled(rule).get("device_class") for rule in draft.items("pve_ceph_crush_rules")} - {None}:
         draft.edit("pve_ceph_osds", lambda osd: None if osd.get("device_class") else _classified(osd, classes))

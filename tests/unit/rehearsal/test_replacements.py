@@ -60,6 +60,12 @@ def test_emulation_only_lengthens_timeouts():
     assert (found["pve_network_confirm_timeout"], "pve_cluster_timeout" in found) == (900, False)
 
 
+@pytest.mark.parametrize("emulated", [False, True])
+def test_slow_requests_of_ceph_are_only_accepted_under_emulation(emulated):
+    found = run(node(pve_ceph_mons=["pve1"]), backend="metal", emulated=emulated).variables["pve1"]
+    assert ("SLOW_OPS" in found["pve_ceph_health_accept"]) is emulated
+
+
 @pytest.mark.parametrize(
     "given, release",
     [
