@@ -28,3 +28,9 @@ Method = dict[str, Any]
 def paths(product: str, major: int) -> dict[str, dict[str, Method]]:
     """Path → HTTP method → description, for `pve` 8 and 9 and `pbs` 4."""
     return json.loads(gzip.decompress((HERE / f"{product}-{major}.json.gz").read_bytes()))
+
+
+@cache
+def added(release: str) -> dict[str, dict[str, Any]]:
+    """Call → parameters that a later release adds. They were read in Proxmox's source, not taken from a running node."""
+    return json.loads((HERE / f"{release}.json").read_text())

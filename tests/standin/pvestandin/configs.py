@@ -282,7 +282,7 @@ def check_storages(sort: Sort, settings: Config, node: str) -> None:
         section = storage.get(sections, new[1])
         if not storage.on_node(section, node) or truth(section.get("disable")):
             raise Failure(f"storage '{new[1]}' is not available on node '{node}'")
-        if sort.content[0] not in section["content"]:
+        if not {sort.content[0], {"images": "vm-vol", "rootdir": "ct-vol"}[sort.content[0]]} & section["content"]:
             raise bad_parameters({"storage": f"storage '{new[1]}' does not support {sort.content[1]}"})
 
 

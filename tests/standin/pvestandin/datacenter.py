@@ -31,7 +31,15 @@ FORMATS: dict[str, dict[str, Any]] = {
     },
     "migration": {"type": {"type": "string", "default_key": 1}, **_words("network")},
     "replication": {"type": {"type": "string", "default_key": 1, "optional": 1}, **_words("network")},
-    "next-id": _words("lower", "upper"),
+    "next-id": _words("lower", "upper", "unique", "enforce"),
+    "token-policy": _words(
+        "require-expiry",
+        "max-lifetime",
+        "default-to-max-lifetime",
+        "disallow-expiry-extension",
+        "allow-extension-on-regenerate",
+        "require-privilege-separation",
+    ),
     "ha": _words("shutdown_policy"),
     "notify": _words(
         "fencing", "package-updates", "replication", "target-fencing", "target-package-updates", "target-replication"

@@ -90,6 +90,14 @@ def _dir_override(value: str) -> bool:
 
 IPV4_MASKS = {str(ipaddress.ip_network(f"0.0.0.0/{bits}").netmask): bits for bits in range(33)}
 CONTENT_TYPES = ("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "none", "import")
+# From Proxmox VE 9.3 on, with the content type that includes them
+VOLUME_TYPES = {"vm-vol": "images", "vm-state": "images", "ct-vol": "rootdir"}
+
+
+def _is_content(value: str) -> bool:
+    return value in CONTENT_TYPES or (value in VOLUME_TYPES and paths.release() >= (9, 3))
+
+
 _PATH = _re(r"/[^;()]+.*", re.DOTALL)
 _NODE = _re(_LABEL)
 _ADDRESS: Check = lambda value: is_ip(value) or _re(DNS_NAME)(value)  # noqa: E731
@@ -146,7 +154,7 @@ FORMATS: dict[str, tuple[Check, str]] = {
         "lvm name '{v}' contains illegal characters",
     ),
     "pve-storage-portal-dns": (_host_and_port, "value does not look like a valid portal address"),
-    "pve-storage-content": (lambda value: value in CONTENT_TYPES, "invalid content type '{v}'"),
+    "pve-storage-content": (_is_content, "invalid content type '{v}'"),
     "pve-storage-format": (_re(r"raw|qcow2|vmdk|subvol"), "invalid format '{v}'"),
     "pve-storage-options": (_re(r"\S+"), "invalid options '{v}'"),
     "pve-storage-zfs-blocksize": (_re(r"\d+(?:[kKmMgG])?"), "value does not look like a valid blocksize"),

@@ -11,7 +11,7 @@ import re
 import time
 from dataclasses import dataclass, field
 
-from . import containers, devices, paths, pvefiles
+from . import containers, devices, identities, paths, pvefiles
 from .devices import Config, mac_address
 from .errors import Failure
 from .text import decode_text, digest, encode_text
@@ -85,6 +85,8 @@ def write(node: str, vmid: int | str, guest: Guest, kind: str = "qemu") -> None:
     if (smp := guest.current.pop("smp", None)) and not guest.current.get("sockets"):
         guest.current["sockets"] = smp
         guest.current.pop("cores", None)
+    if paths.release() >= (9, 3):
+        guest.current["meta"] = identities.kept(file(node, vmid, kind), guest.current.get("meta"))
     parts = [text(guest.current)]
     if guest.pending:
         parts.append(f"[{_PENDING[kind]}]\n{text(guest.pending)}")

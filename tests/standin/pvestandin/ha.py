@@ -89,7 +89,10 @@ def table(name: str) -> SectionConfig:
         return _resources()
     if name == GROUPS:
         return SectionConfig(_GROUP, _properties("groups"))
-    return SectionConfig(_RULE, _properties("rules"), decode=_decode, encode=_encode)
+    kinds = dict(_RULE)
+    if paths.release() >= (9, 3):
+        kinds["node-affinity"] = {**_RULE["node-affinity"], "affinity": OPTIONAL}
+    return SectionConfig(kinds, _properties("rules"), decode=_decode, encode=_encode)
 
 
 def read(name: str) -> Sections:
@@ -316,6 +319,11 @@ def rules(sections: Sections) -> dict[str, Rule]:
             node, _colon, priority = word.partition(":")
             nodes[node] = int(priority or 0)
         affinity, strict = str(section.get("affinity") or ""), truth(section.get("strict"))
+        if section["type"] == "node-affinity":
+            if affinity == "negative":
+                # invert_negative_node_affinity_rules
+                nodes = {node: 0 for node in manager_status().get("node_status") or {} if node not in nodes}
+            affinity = ""
         found[name] = Rule(frozenset(split_list(section["resources"])), nodes, affinity, strict)
     return found
 
@@ -352,6 +360,11 @@ def problems(sections: Sections) -> dict[str, list[str]]:
         for resource in sorted(one.resources):
             if sum(resource in other.resources for other in located.values()) > 1:
                 say(f"resource '{resource}' is already used in another node affinity rule", name)
+        if sections.ids.get(name, {}).get("affinity") == "negative":
+            if not one.nodes:
+                say("negative node affinity rule must not specify all cluster nodes", name)
+            if ":" in sections.ids[name]["nodes"]:
+                say("negative node affinity rule must not specify node priorities", name)
     for name, one in {**positive, **negative}.items():
         if len(one.resources) < 2:
             say("rule is ineffective as there are less than two resources", name)

@@ -17,7 +17,7 @@ _OPTIONS = {
     "sendmail": ("", f"from-address {_MAIL}"),
     "smtp": ("server from-address", f"mode port username {_MAIL}"),
     "webhook": ("url method", "header body secret comment disable"),
-    "matcher": ("", "match-field match-severity match-calendar target mode invert-match comment disable"),
+    "matcher": ("", "match-field match-severity match-calendar target mode invert-match expression comment disable"),
 }
 _SECRETS = {"gotify": "token", "sendmail": "", "smtp": "password", "webhook": "secret", "matcher": ""}
 BUILT_IN: dict[str, Section] = {

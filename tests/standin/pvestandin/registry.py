@@ -31,6 +31,7 @@ MODULES = (
     "realm_sync",
     "pools",
     "storage",
+    "multipath",
     "nodes",
     "node_storage",
     "images",

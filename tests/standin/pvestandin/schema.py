@@ -23,6 +23,8 @@ def description(method: str, path: str) -> apidoc.Method:
     if path == "/":
         return {"params": {}, "permissions": {"user": "all"}}  # the only path that Proxmox does not describe
     found = apidoc.paths("pve", paths.release()[0]).get(path, {}).get(method, {})
+    if paths.release() >= (9, 3) and (added := apidoc.added("pve-9.3").get(f"{method} {path}")) is not None:
+        found = {**found, "params": {**found.get("params", {}), **added}}
     # their schemas do not forbid other parameters, which apidoc/ does not record
     return {**found, "additional": True} if found and path.startswith("/cluster/sdn/fabrics/") else found
 

@@ -36,7 +36,7 @@ class UserConfig:
     groups: dict[str, Entry] = field(default_factory=dict)
     """groupid → users (a set), comment"""
     pools: dict[str, Entry] = field(default_factory=dict)
-    """poolid → vms (a set), storage (a set), comment"""
+    """poolid → vms (a set), storage (a set), network (a set), comment"""
     roles: dict[str, set[str]] = field(default_factory=dict)
     acl: dict[str, Acl] = field(default_factory=dict)
 
@@ -69,7 +69,7 @@ class UserConfig:
 
 
 def new_pool() -> Entry:
-    return {"vms": set(), "storage": set()}
+    return {"vms": set(), "storage": set(), "network": set()}
 
 
 def normalize_path(path: str | None) -> str | None:
@@ -186,6 +186,7 @@ def _read_pool(config: UserConfig, data: list[str]) -> None:
     _texts(entry, comment=comment)
     entry["vms"].update(vmid for vmid in split_list(guests) if config.pool_of(vmid) is None)
     entry["storage"].update(split_list(storages))
+    entry["network"].update(split_list(data[4]) if data[4:] else ())
 
 
 def _read_role(config: UserConfig, data: list[str]) -> None:
@@ -242,7 +243,7 @@ def dump(config: UserConfig) -> str:
     parts.append(
         "".join(
             f"pool:{name}:{_text(pool, 'comment')}:{','.join(sorted(pool['vms']))}"
-            f":{','.join(sorted(pool['storage']))}:\n"
+            f":{','.join(sorted(pool['storage']))}:{','.join(sorted(pool['network'])) + ':' if pool['network'] else ''}\n"
             for name, pool in sorted(config.pools.items())
         )
     )

@@ -20,6 +20,8 @@ def _rows(sections: Sections) -> list[dict[str, Any]]:
     for number, (name, section) in enumerate({**sections.ids, **ha.of_groups()}.items(), 1):
         row = {key: value for key, value in section.items() if value is not None}
         row |= {"rule": name, "digest": sections.digest, "order": number}
+        if row["type"] == "node-affinity" and paths.release() >= (9, 3):
+            row.setdefault("affinity", "positive")
         if name in problems:
             row["errors"] = {"resources": problems[name]}
         rows.append(row)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import configs, containers, devices, guests, paths, pvefiles, tasks, usercfg
+from .. import configs, containers, devices, guests, paths, pvefiles, tasks, usercfg, vmids
 from ..configs import CONTAINER
 from ..errors import ApiError, Failure, forbidden
 from ..permissions import Permissions
@@ -18,6 +18,7 @@ _CREATION = ("ostemplate", "storage", "password", "ssh-public-keys", "start", "r
 
 @endpoint("POST", "/nodes/{node}/lxc")
 def create(ctx: Context, params: dict[str, Any]) -> str:
+    vmids.take(str(params["vmid"]))
     if truth(params.get("restore")):
         return restore.container(ctx, params)
     vmid = str(params["vmid"])

@@ -15,6 +15,9 @@ _SEVERITIES = {"info", "notice", "warning", "error", "unknown"}
 
 
 def _check(config: notifications.Config, section: dict[str, Any]) -> None:
+    flat = {"match-field", "match-severity", "match-calendar", "mode", "invert-match"} & section.keys()
+    if "expression" in section and flat:
+        raise ApiError(400, f"expression excludes {', '.join(sorted(flat))}")
     for target in section.get("target", ()):
         found = config.sections.ids.get(target)
         if found is None or found["type"] == "matcher":

@@ -8,6 +8,7 @@ from .. import paths
 from ..backups import stores
 from ..ceph import images
 from ..errors import bad_parameters
+from ..formats import VOLUME_TYPES
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import Sections
@@ -98,7 +99,8 @@ def content(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     found = [volume for one in ([kind] if kind else files.LISTED) for volume in files.listed(name, section, one)]
     if section["type"] == "rbd" and kind in (None, "images", "rootdir"):
         found += [{**image, "content": "images"} for image in images.listed(name, section)]
-    if wanted := section["content"] & {"images", "rootdir"} & ({kind} if kind else section["content"]):
+    allowed_types = {VOLUME_TYPES.get(one, one) for one in section["content"]}
+    if wanted := allowed_types & {"images", "rootdir"} & ({kind} if kind else allowed_types):
         # list_volumes of PVE/Storage/Plugin.pm: without a container of its VMID, a volume counts as an image
         for image in volumes.listed(name, section):
             own = "rootdir" if any(paths.at("/etc/pve/nodes").glob(f"*/lxc/{image['vmid']}.conf")) else "images"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import paths, pvefiles, resources, usercfg
+from .. import paths, pvefiles, resources, sdn, usercfg
 from ..errors import Failure
 from ..permissions import Permissions
 from ..registry import Context, endpoint
@@ -50,6 +50,8 @@ def _describe(config: usercfg.UserConfig, name: str, kind: str | None) -> dict[s
             here = paths.node_name()
             node = here if storage.on_node(section, here) else sorted(section["nodes"])[0]
             members.append(resources.storage(name_, section, node))
+    for key in sorted(pool["network"]) if kind is None else ():
+        members.append({"type": "network", "network-type": "vnet", "id": f"network/{key}", "network": key})
     return {"members": members, "poolid": name, **_comment(pool)}
 
 
@@ -90,6 +92,22 @@ def update(ctx: Context, params: dict[str, Any]) -> None:
             if remove == (name not in pool["storage"]):
                 raise Failure(f"Storage '{name}' is {'not' if remove else 'already'} a pool member")
             pool["storage"] ^= {name}
+        for key in split_list(params.get("network")):
+            if not remove:
+                _check_vnet(*key.split("/")[1:])
+            if remove == (key not in pool["network"]):
+                raise Failure(f"Network resource '{key}' is {'not' if remove else 'already'} a pool member")
+            pool["network"] ^= {key}
+
+
+def _check_vnet(zone: str, name: str, tag: str | None = None) -> None:
+    vnet = sdn.running("vnets").get(name)
+    if vnet is None:
+        raise Failure(f"VNet '{name}' does not exist or is not applied")
+    if vnet["zone"] != zone:
+        raise Failure(f"VNet '{name}' does not belong to zone '{zone}'")
+    if tag and not truth(vnet.get("vlanaware")):
+        raise Failure(f"VNet '{name}' is not VLAN-aware")
 
 
 def _add_guest(
@@ -115,6 +133,7 @@ def delete(ctx: Context, params: dict[str, Any]) -> None:
         members = [f"pool '{sub}'" for sub in config.subpools(name)]
         members += [f"VM {vmid}" for vmid in sorted(pool["vms"]) if vmid in guests]
         members += [f"storage '{storage_}'" for storage_ in sorted(pool["storage"]) if storage_ in storages]
+        members += [f"network resource '{key}'" for key in sorted(pool["network"])]
         if members:
             raise Failure(f"pool '{name}' is not empty (contains {members[0]})")
         del config.pools[name]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import configs, guests, pvefiles, tasks, usercfg
+from .. import configs, guests, pvefiles, tasks, usercfg, vmids
 from ..configs import MACHINE
 from ..errors import Failure, forbidden
 from ..permissions import Permissions
@@ -19,6 +19,7 @@ _CREATION = ("start", "pool", "storage", "bwlimit", "import-working-storage")
 
 @endpoint("POST", "/nodes/{node}/qemu")
 def create(ctx: Context, params: dict[str, Any]) -> str:
+    vmids.take(str(params["vmid"]))
     if params.get("archive"):
         return restore.machine(ctx, params)
     vmid = str(params["vmid"])

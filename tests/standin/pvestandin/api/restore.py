@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from .. import configs, devices, guests, paths, tasks
+from .. import configs, devices, guests, paths, pvefiles, tasks
 from ..backups import restore_ct, restore_vm, restoring, stores
 from ..backups.directory import Directory
 from ..errors import Failure, bad_parameters, forbidden, not_implemented
@@ -16,7 +16,7 @@ from ..text import truth
 
 _OPTIONS = re.compile(
     r"node|vmid|archive|ostemplate|restore|force|storage|pool|unique|start|bwlimit|unprivileged|password|ssh-public-keys"
-    r"|ignore-unpack-errors|import-working-storage|live-restore|ha-managed"
+    r"|ignore-unpack-errors|import-working-storage|live-restore|ha-managed|allow-identity-mismatch"
 )
 
 
@@ -26,6 +26,7 @@ def _split(ctx: Context, kind: str, params: dict[str, Any]) -> tuple[dict[str, A
         raise not_implemented("POST", f"/nodes/{ctx.node}/{kind} with live-restore or ha-managed")
     options = {key: value for key, value in params.items() if _OPTIONS.fullmatch(key)}
     options["exists"] = paths.pve(guests.file(ctx.node, params["vmid"], kind)).exists()
+    options["before"] = pvefiles.read(guests.file(ctx.node, params["vmid"], kind))
     return options, {key: value for key, value in params.items() if key not in options}
 
 
@@ -87,7 +88,7 @@ def _check_mounts(ctx: Context, settings: dict[str, Any], default: str) -> None:
             raise forbidden("mount point type bind is only allowed for root@pam")
     for name in sorted(used):
         section = stores.enabled(name)
-        if "rootdir" not in section["content"]:
+        if not {"rootdir", "ct-vol"} & section["content"]:
             raise bad_parameters({"storage": f"storage '{name}' does not support container directories"})
         Permissions().check(ctx.user, f"/storage/{name}", ["Datastore.AllocateSpace"])
         probe.activate(name, section)

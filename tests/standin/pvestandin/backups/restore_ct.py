@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from .. import configs, containers, copies, devices, faults, guests, pvefiles, tasks, usercfg
+from .. import configs, containers, copies, devices, faults, guests, identities, pvefiles, tasks, usercfg
 from ..devices import Config
 from ..errors import ApiError, Failure
 from ..permissions import Permissions
@@ -33,6 +33,8 @@ def work(node: str, vmid: str, user: str, options: dict[str, Any], settings: Con
             backup = store.open(name)
             if backup.kind != "lxc":
                 raise Failure(f"'{name}' is no backup of a container")
+            allowed = truth(options.get("allow-identity-mismatch"))
+            uid = identities.to_adopt(f"CT {vmid}", options["before"], backup.config, allow_mismatch=allowed)
             saved = guests.parse("lxc", backup.config)
             current = devices.written("lxc", vmid, _only(settings, mounts=False), set())
             if truth(options.get("unprivileged", saved.get("unprivileged"))):
@@ -51,6 +53,7 @@ def work(node: str, vmid: str, user: str, options: dict[str, Any], settings: Con
                 restoring.write_firewall(vmid, backup.firewall)
             defaults = {"hostname": f"CT{vmid}", "memory": 512, "swap": 512}
             guests.write(node, vmid, guests.Guest({**defaults, **current}), "lxc")
+            identities.adopt(guests.file(node, vmid, "lxc"), None if truth(options.get("unique")) else uid)
             if truth(saved.get("template")):
                 print("Convert restored container to template...")
                 copies.template("lxc", node, vmid)

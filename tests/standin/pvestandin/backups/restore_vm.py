@@ -10,7 +10,7 @@ import re
 from dataclasses import dataclass
 from typing import Any
 
-from .. import configs, copies, devices, faults, guests, pvefiles, usercfg
+from .. import configs, copies, devices, faults, guests, identities, paths, pvefiles, usercfg
 from ..devices import Config
 from ..errors import ApiError, Failure
 from ..permissions import Permissions
@@ -65,11 +65,17 @@ def _restore(node: str, vmid: str, user: str, old: guests.Guest, options: dict[s
     if backup.kind != "qemu":
         raise Failure(f"'{name}' is no backup of a virtual machine")
     _check_devices(user, {**guests.parse("qemu", backup.config), **settings})
+    allowed = truth(options.get("allow-identity-mismatch"))
+    uid = identities.to_adopt(f"VM {vmid}", options["before"], backup.config, allow_mismatch=allowed)
     if backup.firewall is not None:
         restoring.write_firewall(vmid, backup.firewall)
     disks = _disks(backup, user, options.get("storage"))
     # Only a restore from a backup server keeps the lock.
-    pvefiles.write(guests.file(node, vmid), "memory: 128\n" + ("" if isinstance(backup, File) else "lock: create"))
+    stub = "memory: 128\n" + ("" if isinstance(backup, File) else "lock: create")
+    if paths.release() >= (9, 3):
+        stub = f"meta: {identities.kept(guests.file(node, vmid), None)}\n{stub}"
+        stub += f"\n[PENDING]\nmeta: uid={uid}\n" if uid else ""
+    pvefiles.write(guests.file(node, vmid), stub)
     kept = configs.owned("qemu", vmid, old)
     for slot in disks.keys() & old.current.keys():
         volid = devices.parse(str(old.current[slot]))[0]
@@ -84,6 +90,7 @@ def _restore(node: str, vmid: str, user: str, old: guests.Guest, options: dict[s
     for volid in sorted(one for one in kept - used if f"vm-{vmid}-state-" not in one):
         configs.keep_unused(current, volid)
     guests.write(node, vmid, guests.Guest(current))
+    identities.adopt(guests.file(node, vmid), None if truth(options.get("unique")) else uid)
     if options.get("pool"):
         usercfg.join_pool(vmid, options["pool"])
     if truth(current.get("template")):
@@ -111,7 +118,7 @@ def _disks(backup: Opened, user: str, target: str | None) -> dict[str, _Disk]:
         elif drive := re.match(r"((?:ide|sata|scsi)\d+):\s*([^:,]+):[^,]*vm-\d+-cloudinit(?:\.(\w+))?", line):
             found[drive[1]] = _Disk(target or drive[2], drive[3] or "raw", None)
     for disk in found.values():
-        if "images" not in storage.get(storage.read(), disk.storage)["content"]:
+        if not {"images", "vm-vol"} & storage.get(storage.read(), disk.storage)["content"]:
             raise Failure(f"Content type 'images' is not available on storage '{disk.storage}'")
         Permissions().check(user, f"/storage/{disk.storage}", ["Datastore.AllocateSpace"])
     return found

@@ -7,6 +7,7 @@ from typing import Any
 
 from .. import paths, pvefiles, schema
 from ..errors import Failure
+from ..formats import VOLUME_TYPES
 from ..section import Section, SectionConfig, Sections
 from ..text import hash_order, split_list, truth
 from .types import storage_types
@@ -31,7 +32,7 @@ def _decode(kind: str, key: str, value: Any) -> Any:
 
 
 def _supported(kind: str, content: str) -> bool:
-    if content in storage_types()[kind].content:
+    if VOLUME_TYPES.get(content, content) in storage_types()[kind].content:
         return True
     print(f"storage does not support content type '{content}'", file=sys.stderr)
     return False

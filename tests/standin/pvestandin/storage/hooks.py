@@ -155,5 +155,5 @@ def _check_base(volume: str) -> None:
     known = config.read().ids.get(base)
     if known is None:
         raise Failure(f"base storage ID '{base}' does not exist")
-    if known["type"] != "iscsi":
+    if known["type"] not in ("iscsi", "nvmeof"):
         raise Failure(f"unsupported base type '{known['type']}'")

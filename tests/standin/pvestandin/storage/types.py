@@ -65,6 +65,7 @@ _TYPES: dict[str, tuple[str, str, str, str, str]] = {
     "iscsidirect": ("portal target", "", "bwlimit", "images none", "images"),
     "lvm": ("vgname", "", "bwlimit saferemove saferemove_throughput shared tagged_only", "images rootdir", "images"),
     "lvmthin": ("thinpool vgname", "", "bwlimit", "images rootdir", "images rootdir"),
+    "nvmeof": ("subsysnqn", "portals", "bwlimit fast-io-fail-tmo", "images none", "images"),
     "nfs": ("path server export", "", f"{_FILES} bwlimit content-dirs options", _ALL_CONTENT, "images"),
     "pbs": (
         "server datastore",
@@ -96,27 +97,29 @@ _SECRETS = {
     "rbd": ("keyring",),
     "pbs": ("encryption-key", "master-pubkey", "password"),
 }
-_SHARED = {"iscsi", "nfs", "cifs", "rbd", "cephfs", "iscsidirect", "zfs", "pbs", "glusterfs"}
+_SHARED = {"iscsi", "nfs", "cifs", "rbd", "cephfs", "iscsidirect", "zfs", "pbs", "glusterfs", "nvmeof"}
 _OWN_PATH = {"nfs", "cifs", "cephfs", "glusterfs"}
 _PRUNED_8 = ("dir", "btrfs", "nfs", "cifs", "cephfs", "glusterfs", "pbs")
 
 
 def storage_types() -> dict[str, StorageType]:
     """The types of the node's release."""
-    return _storage_types(paths.release()[0])
+    return _storage_types(*paths.release())
 
 
-@lru_cache(maxsize=2)
-def _storage_types(major: int) -> dict[str, StorageType]:
+@lru_cache(maxsize=4)
+def _storage_types(major: int, minor: int) -> dict[str, StorageType]:
     types: dict[str, StorageType] = {}
     for name, (fixed, required, optional, content, default) in _TYPES.items():
-        if name == "glusterfs" and major >= 9:
+        if (name == "glusterfs" and major >= 9) or (name == "nvmeof" and (major, minor) < (9, 3)):
             continue
         options = {
             **dict.fromkeys(fixed.split(), FIXED),
             **dict.fromkeys(required.split(), REQUIRED),
             **dict.fromkeys(f"{_ALWAYS} {optional}".split(), OPTIONAL),
         }
+        if name == "iscsi" and (major, minor) >= (9, 3):
+            options["managed-multipath"] = OPTIONAL
         if name == "lvm":
             options["base"] = FIXED_OPTIONAL
         options |= _new_in_9(name) if major >= 9 else _only_in_8(name)

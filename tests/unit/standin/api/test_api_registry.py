@@ -56,6 +56,7 @@ def test_every_endpoint_is_one_of_proxmox() -> None:
     known = {
         (method, path) for major in (8, 9) for path, methods in apidoc.paths("pve", major).items() for method in methods
     }
+    known |= {tuple(call.split()) for call in apidoc.added("pve-9.3")}
     assert {(endpoint.method, endpoint.path) for endpoint in registry.endpoints()} - known == {("GET", "/")}
 
 
