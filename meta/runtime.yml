@@ -32,6 +32,7 @@ action_groups:
     - hardware_mapping
     - inventory_info
     - metric_server
+    - multipath_lun
     - node_dns
     - node_options
     - notification_matcher
@@ -181,6 +182,8 @@ plugin_routing:
     kernel_command_line:
       action_plugin: baremetal.proxmox.node_module
     metric_server:
+      action_plugin: baremetal.proxmox.node_module
+    multipath_lun:
       action_plugin: baremetal.proxmox.node_module
     node_dns:
       action_plugin: baremetal.proxmox.node_module

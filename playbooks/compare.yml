@@ -33,6 +33,14 @@
           ansible.builtin.debug:
             msg: "{{ inventory_hostname }} cannot be compared, so no step is skipped."
 
+    - name: Go on without the hosts that are off
+      baremetal.proxmox.step: {name: compare.postpone}
+      register: __pve_postponed
+
+    - name: Warn of a newer Proxmox VE
+      baremetal.proxmox.step: {name: compare.release}
+      run_once: true
+
     - name: Skip the comparison if a host is new or cannot be read
       ansible.builtin.meta: end_play
       when: not lookup('baremetal.proxmox.due', 'compare.useful')

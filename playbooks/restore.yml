@@ -128,3 +128,8 @@
   ansible.builtin.import_playbook: report.yml
   vars: *site
   when: *builds
+
+- name: Result
+  ansible.builtin.import_playbook: result.yml
+  vars: *site
+  when: *builds

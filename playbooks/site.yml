@@ -55,7 +55,7 @@
   ansible.builtin.import_playbook: verify.yml
   vars: *site
 
-# Last, because a play in which all guests fail ends the run
+# Late, because a play in which all guests fail ends the run
 - name: Systems of the guests
   ansible.builtin.import_playbook: guest_system.yml
   vars: *site
@@ -67,4 +67,8 @@
 # Only if pve_report_files names a file
 - name: Report
   ansible.builtin.import_playbook: report.yml
+  vars: *site
+
+- name: Result
+  ansible.builtin.import_playbook: result.yml
   vars: *site

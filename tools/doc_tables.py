@@ -22,7 +22,7 @@ AREAS = {
     "Certificates": "acme_* certificate",
     "Ceph": "ceph_*",
     "S3 storage": "ceph_rgw*",
-    "Storage": "storage* node_storage replication_job",
+    "Storage": "storage* multipath_lun node_storage replication_job",
     "Guests": "container guest_* vm",
     "Access control": "acl group pool realm* role token user",
     "Firewall": "firewall_*",

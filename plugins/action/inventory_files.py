@@ -44,12 +44,13 @@ class ActionModule(ActionBase):
         if not arguments["directory"]:
             raise AnsibleActionFail("pve_gather_directory: empty. Name the directory for the inventory.")
         directory = Path(arguments["directory"])
+        lost = _lost(task_vars or {})
         if arguments["new"]:
             groups, refused = {}, []
             made = self._new(hostvars, arguments)
         else:
             groups = {
-                str(group): [_machine(str(name), hostvars[name], arguments) for name in names]
+                str(group): [_machine(str(name), hostvars[name], arguments) for name in names if name not in lost]
                 for group, names in arguments["groups"].items()
             }
             draft = inventory.Draft(groups)
@@ -67,6 +68,11 @@ class ActionModule(ActionBase):
                 f"pve_gather_directory: {directory} already has another inventory ({', '.join(existing)}). Nothing was written."
                 f" Choose another directory{'' if arguments['new'] else ', or set pve_gather_overwrite'}."
             )
+        if existing and lost:
+            raise AnsibleActionFail(
+                f"pve_gather_directory: the inventory in {directory} would lose {', '.join(lost)}, which cannot be read."
+                " Nothing was written. Choose another directory."
+            )
         if not self._task.check_mode:
             for name in changed:
                 _write(directory / name, made[name])
@@ -80,7 +86,7 @@ class ActionModule(ActionBase):
             "changed": bool(changed),
             "files": changed,
             "others": others,
-            "notes": [*notes, *refused],
+            "notes": [*(f"{name}: not in the inventory, because it cannot be read" for name in lost), *notes, *refused],
             "diff": [
                 {
                     "before_header": str(directory / name),
@@ -106,6 +112,12 @@ class ActionModule(ActionBase):
             return new_inventory.files(machines)
         except new_inventory.Unusable as error:
             raise AnsibleActionFail(str(error)) from error
+
+
+def _lost(variables: dict[str, Any]) -> list[str]:
+    """The hosts that the play has lost."""
+    left = variables.get("ansible_play_hosts", ())
+    return [str(name) for name in variables.get("ansible_play_hosts_all", ()) if name not in left]
 
 
 def _known(variables: Any, names: Any = inventory.CONNECTION) -> dict[str, Any]:

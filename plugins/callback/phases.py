@@ -154,6 +154,13 @@ def _result(result: Any) -> Any:
     return result.result if hasattr(result, "result") else result._result
 
 
+def _only_asked(result: Any) -> bool:
+    """Whether a host has not answered a step that does without it. If that matters, a later task says so."""
+    task = _task(result)
+    asks = task.action == STEP and str(task.args.get("name")).endswith(("compare.read", ".others"))
+    return bool(asks and _result(result).get("unreachable"))
+
+
 class CallbackModule(Default):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
@@ -303,13 +310,13 @@ class CallbackModule(Default):
     def v2_runner_item_on_failed(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_item_on_failed(result)
-        else:
+        elif not _only_asked(result):
             self._failed(result, "failed")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_on_unreachable(result)
-        else:
+        elif not _only_asked(result):
             self._failed(result, "unreachable")
 
     def v2_runner_retry(self, result: Any) -> None:

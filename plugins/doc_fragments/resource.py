@@ -15,6 +15,8 @@ options:
       - V(overridden) also removes items that are not listed, except built-in ones.
       - V(deleted) removes the listed items.
       - V(gathered) changes nothing and returns the existing items, or only the listed ones, in the format of the options.
+      - What a newer release of Proxmox has added to an item is kept. V(overridden) does not remove such an item, and V(gathered)
+        leaves it out with a warning.
     type: str
     choices: [merged, replaced, overridden, deleted, gathered]
     default: merged

@@ -23,7 +23,9 @@ options:
     type: bool
     default: true
   spare_vmid:
-    description: Temporary copies get the first VMID from this one on that has no guest and no volume.
+    description:
+      - Temporary copies get the first VMID from this one on that has no guest and no volume.
+      - If the datacenter option C(next-id) enforces a range without this VMID, they get the last free VMID of that range.
     type: int
     default: 9000000
 notes:

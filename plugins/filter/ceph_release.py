@@ -36,7 +36,7 @@ _value:
   type: dict
   contains:
     name:
-      description: Name of the release.
+      description: Name of the release. Empty if the installed one is newer than those that this collection knows.
       type: str
     certain:
       description: False if the inventory contradicts it, or if an unread member or an update of Proxmox VE may change it.

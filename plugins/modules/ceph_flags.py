@@ -21,7 +21,7 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - While a flag is set, Ceph reports the health warning C(OSDMAP_FLAGS).
+  - While a flag other than V(noautoscale) is set, Ceph reports the health warning C(OSDMAP_FLAGS).
 options:
   config:
     description: List of Ceph flags. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
@@ -30,7 +30,8 @@ options:
     suboptions:
       name:
         description: Name of the flag, one of V(nobackfill), V(nodeep-scrub), V(nodown), V(noin), V(noout), V(norebalance),
-          V(norecover), V(noscrub), V(notieragent), V(noup), V(pause). V(pause) stops all reads and writes.
+          V(norecover), V(noscrub), V(notieragent), V(noup), V(pause), V(noautoscale). V(pause) stops all reads and writes.
+          V(noautoscale) requires Proxmox VE 9.3.
         type: str
         required: true
       value:

@@ -128,6 +128,10 @@ options:
     description: Time limit in seconds for OSDs to come up and in, and for other tasks on the disks of the node to finish.
     type: int
     default: 300
+  start_failed:
+    description: Start an OSD whose unit has failed, and wait for it. Otherwise, it only gets a warning.
+    type: bool
+    default: true
   drain_timeout:
     description:
       - Time limit in seconds until Ceph calls each of the removed OSDs safe to destroy, and all placement groups are clean.

@@ -46,6 +46,17 @@ options:
       - In check mode, they replace the current ones, which another task may still change.
     type: list
     elements: str
+  account:
+    description:
+      - ACME account that the node's options must name if O(state=acme). Otherwise the module fails.
+      - In check mode, it replaces the current one, which another task may still change. That predicts a new certificate.
+    type: str
+  previous_account:
+    description:
+      - ACME account that the node's options named before a task changed it. Proxmox does not record the account of a certificate.
+      - With O(state=acme), a new certificate is ordered if it differs from the current one. If the order fails, the node's
+        options get this account back.
+    type: str
   min_days:
     description:
       - Minimum remaining validity in days. With O(state=acme), the certificate is renewed below this limit; with O(state=own),

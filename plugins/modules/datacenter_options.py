@@ -23,8 +23,8 @@ notes:
   - There is only one, so O(config) is a dict. O(state=deleted) unsets everything and needs no O(config).
 options:
   config:
-    description: The datacenter options. Use V(null) to unset a setting. O(state=merged) leaves omitted settings
-      alone.
+    description: The datacenter options. Use V(null) to unset a setting. O(state=merged) leaves omitted
+      settings alone.
     type: dict
     suboptions:
       bwlimit:
@@ -68,13 +68,13 @@ options:
       keyboard:
         description: Default keyboard layout for VNC.
         type: str
-        choices: [de, de-ch, da, en-gb, en-us, es, fi, fr, fr-be, fr-ca, fr-ch, hu, is, it, ja, lt, mk, nl, 'no',
-          pl, pt, pt-br, sv, sl, tr]
+        choices: [de, de-ch, da, en-gb, en-us, es, fi, fr, fr-be, fr-ca, fr-ch, hu, is, it, ja, lt, mk,
+          nl, 'no', pl, pt, pt-br, sv, sl, tr]
       language:
         description: Default language of the web interface.
         type: str
-        choices: [ar, ca, da, de, en, es, eu, fa, fr, hr, he, it, ja, ka, kr, nb, nl, nn, pl, pt_BR, ru, sl, sv,
-          tr, ukr, zh_CN, zh_TW]
+        choices: [ar, ca, da, de, en, es, eu, fa, fr, hr, he, it, ja, ka, kr, nb, nl, nn, pl, pt_BR, ru,
+          sl, sv, tr, ukr, zh_CN, zh_TW]
       location:
         description:
           - Geographical location.
@@ -96,8 +96,9 @@ options:
         type: dict
       next_id:
         description:
-          - Range from which new guests get their VMID.
-          - Keys are C(lower) and C(upper).
+          - Range from which new guests get their VMID. In Proxmox VE 9.3, C(unique) skips VMIDs that were
+            used before, and C(enforce) refuses those that would not be offered.
+          - Keys are C(lower), C(upper), C(unique) and C(enforce).
         type: dict
       notify:
         description:
@@ -119,6 +120,15 @@ options:
         description:
           - Appearance of tags. C(color_map) is a list of C(TAG:RRGGBB) or C(TAG:RRGGBB:RRGGBB).
           - Keys are C(shape), C(color_map), C(ordering) and C(case_sensitive).
+        type: dict
+      token_policy:
+        description:
+          - Limits for new and changed API tokens. C(max_lifetime) is in seconds. The switches are C(require_expiry),
+            C(default_to_max_lifetime), C(disallow_expiry_extension), C(allow_extension_on_regenerate) and
+            C(require_privilege_separation).
+          - Keys are C(max_lifetime), C(require_expiry), C(default_to_max_lifetime), C(disallow_expiry_extension),
+            C(allow_extension_on_regenerate) and C(require_privilege_separation).
+          - Requires Proxmox VE 9.2.31 or later.
         type: dict
       u2f:
         description:

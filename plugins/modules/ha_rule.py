@@ -54,13 +54,15 @@ options:
         elements: str
       strict:
         description:
-          - Only run the HA resources on these nodes. They stop if none is available.
+          - Only run the HA resources where the rule says. They stop if no such node is available.
           - Only for type V(node-affinity). Proxmox defaults to V(false).
         type: bool
       affinity:
         description:
-          - V(positive) keeps the HA resources on the same node, V(negative) on different nodes.
-          - Only for type V(resource-affinity). Required.
+          - For V(resource-affinity), V(positive) keeps the HA resources on the same node, V(negative) on different nodes.
+          - For V(node-affinity), V(negative) keeps them off O(config[].nodes), which then have no priorities. That requires
+            Proxmox VE 9.2.6 or later on all nodes.
+          - Required for type V(resource-affinity).
         type: str
         choices: [positive, negative]
       disable:

@@ -171,6 +171,10 @@ node:
     shutdown:
       description: True from C(shutdown.yml) until C(startup.yml) has finished, otherwise missing. With V(cluster).
       type: bool
+    maintenance:
+      description: The nodes that M(baremetal.proxmox.node_maintenance) has emptied, or missing. With V(cluster).
+      type: list
+      elements: str
     dpkg_unfinished:
       description: Whether an interrupted dpkg left packages half installed. With V(packages).
       type: bool
@@ -384,6 +388,7 @@ from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-
 # isort: split
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
+from ..module_utils.lease.record import Record
 from ..module_utils.node import ceph_keys, secure_boot, shutdown_record
 from ..module_utils.node.hardware import firmware, nics
 from ..module_utils.node.machine import SERVICES, Machine, require_root
@@ -405,6 +410,15 @@ PARTS = [
 # Proxmox's own, of VMs and containers
 DEFAULT_MEMORY = 512
 CALLS = {"storage", "disks", "ha", "sdn", "replication", "guest_keys", "api"}
+
+
+def _maintenance(machine: Machine) -> dict[str, list[str]]:
+    try:
+        nodes = sorted(Record(machine).read().nodes)
+    except errors.ProxmoxError:
+        # the gate reports a record that cannot be read
+        return {}
+    return {"maintenance": nodes} if nodes else {}
 
 
 def _memory(machine: Machine, guests: Iterable[str]) -> dict[str, int]:
@@ -441,6 +455,7 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         if "cluster" in asked:
             node["cluster"] = cluster_info(local, *corosync_status(machine))
             node |= {"shutdown": True} if shutdown_record.is_open(machine) else {}
+            node |= _maintenance(machine)
     if "packages" in asked:
         node["packages"] = machine.packages(module.params["packages"])
         node["dpkg_unfinished"] = machine.dpkg_unfinished()

@@ -113,6 +113,12 @@ options:
       bridge_fd:
         description: Forwarding delay in seconds. The default is 0 without O(config[].bridge_stp).
         type: int
+      hwaddress:
+        description:
+          - MAC address of a bridge, for providers and switches that accept only that of a certain NIC. By default, a bridge
+            takes that of one of its ports.
+          - With O(state=merged), an existing one is kept if this is not set.
+        type: str
       vlan_raw_device:
         description: Device below a VLAN. Required unless the name starts with it.
         type: str

@@ -30,7 +30,8 @@ options:
       fqdn:
         description:
           - Host name, with the domain if there is one. The part before the first dot is the name of the Proxmox VE node.
-          - C(/etc/hosts) maps it to O(config.address) instead of a loopback address, and cloud-init no longer changes it.
+          - C(/etc/hosts) maps it to O(config.address) instead of a loopback or former address, and cloud-init no longer
+            changes it.
         type: str
       address:
         description: IP address of the node, required for O(config.fqdn).

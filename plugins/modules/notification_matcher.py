@@ -58,6 +58,15 @@ options:
           - Invert the result.
           - Proxmox defaults to V(false).
         type: bool
+      expression:
+        description:
+          - Nested conditions, in place of the C(match_) options, O(config[].mode) and O(config[].invert_match).
+          - 'An expression has one key: C(all_of), C(any_of) or C(one_of) with a list of expressions, C(not) with one, C(constant)
+            with a boolean, or C(match) with a condition.'
+          - 'A condition has a C(type): V(severity) with C(severities), V(calendar) with a C(schedule), or V(field) with
+            a C(field) and either C(values) or a C(regex).'
+          - Requires Proxmox VE 9.2.26 or later.
+        type: dict
       comment:
         description: Comment.
         type: str
@@ -75,6 +84,18 @@ EXAMPLES = r"""
       - name: trouble
         match_severity: ['error,warning']
         target: [chat]
+  run_once: true
+
+- name: Call at night for errors, except for those of backups
+  baremetal.proxmox.notification_matcher:
+    config:
+      - name: night
+        expression:
+          all_of:
+            - match: {type: severity, severities: [error]}
+            - not: {match: {type: calendar, schedule: 8-18}}
+            - not: {match: {type: field, field: type, values: [vzdump]}}
+        target: [phone]
   run_once: true
 """
 

@@ -12,14 +12,14 @@ module: pool
 short_description: Manage resource pools
 version_added: 0.1.0
 description:
-  - Creates, changes and removes resource pools, which group guests and storages for permissions.
+  - Creates, changes and removes resource pools, which group guests, storages and VNets for permissions.
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - Removing a pool also removes its ACL entries, but not its guests and storages.
+  - Removing a pool also removes its ACL entries, but not its members.
   - A guest can only be in one pool. To move it, list it in the new pool and leave it out of the old one.
   - For Ceph pools, see M(baremetal.proxmox.ceph_pool).
 options:
@@ -43,6 +43,13 @@ options:
         elements: int
       storage:
         description: Storages in the pool.
+        type: list
+        elements: str
+      network:
+        description:
+          - VNets in the pool, as V(vnet/ZONE/VNET). For a VLAN-aware VNet, append V(/TAG) to allow one VLAN tag, or V(/*)
+            for all.
+          - Requires Proxmox VE 9.2.34 or later.
         type: list
         elements: str
       allow_move:

@@ -41,13 +41,15 @@ options:
       type:
         description: Storage type. Required to create a storage.
         type: str
-        choices: [btrfs, cephfs, cifs, dir, esxi, glusterfs, iscsi, iscsidirect, lvm, lvmthin, nfs, pbs, rbd, zfs, zfspool]
+        choices: [btrfs, cephfs, cifs, dir, esxi, glusterfs, iscsi, iscsidirect, lvm, lvmthin, nfs, nvmeof, pbs, rbd, zfs,
+          zfspool]
       content:
         description: 'Content types that can be stored: V(images) (VM disks), V(rootdir) (container volumes), V(vztmpl)
-          (container templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all.'
+          (container templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all. Proxmox VE 9.3
+          also has V(vm-vol) and V(vm-state), which are the parts of V(images), and V(ct-vol) for container volumes.'
         type: list
         elements: str
-        choices: [images, rootdir, vztmpl, iso, backup, snippets, import, none]
+        choices: [images, rootdir, vztmpl, iso, backup, snippets, import, none, vm-vol, vm-state, ct-vol]
       nodes:
         description: Nodes that can use the storage. All nodes if unset or empty.
         type: list
@@ -141,6 +143,27 @@ options:
           - iSCSI target.
           - Only for types V(iscsi), V(iscsidirect) and V(zfs). Required. Cannot be changed after creation.
         type: str
+      managed_multipath:
+        description:
+          - Let Proxmox VE configure multipath for all LUNs of the target, on all nodes.
+          - Only for type V(iscsi). Proxmox defaults to V(false). Requires Proxmox VE 9.2.34 or later.
+        type: bool
+      subsysnqn:
+        description:
+          - NQN of the NVMe subsystem.
+          - Only for type V(nvmeof). Required. Cannot be changed after creation. Requires Proxmox VE 9.2.38 or later.
+        type: str
+      portals:
+        description:
+          - 'TCP portals of the NVMe subsystem: IPv4 addresses, or IPv6 addresses in brackets, with an optional port.'
+          - Only for type V(nvmeof). Required. Requires Proxmox VE 9.2.38 or later.
+        type: list
+        elements: str
+      fast_io_fail_tmo:
+        description:
+          - Seconds until I/O fails on a path that is reconnecting. V(-1) waits forever.
+          - Only for type V(nvmeof). Proxmox defaults to V(120). Requires Proxmox VE 9.2.38 or later.
+        type: int
       vgname:
         description:
           - LVM volume group.
@@ -153,8 +176,8 @@ options:
         type: str
       base:
         description:
-          - Volume (C(STORAGE:VOLUME)) on an iSCSI storage that holds the volume group. If the volume group does not exist
-            yet, Proxmox creates it, which destroys all data on the volume.
+          - Volume (C(STORAGE:VOLUME)) on an iSCSI or NVMe storage that holds the volume group. If the volume group does
+            not exist yet, Proxmox creates it, which destroys all data on the volume.
           - Only for type V(lvm). Cannot be changed after creation.
         type: str
       saferemove:

@@ -25,6 +25,7 @@ notes:
   - Files below C(/etc/pve/priv) are available on all nodes of the cluster.
   - The token in O(api_token_id) cannot be removed.
   - O(state=overridden) keeps the tokens of users that a realm sync job can remove.
+  - If the token policy of the datacenter demands an expiration date, an omitted O(config[].expire) is never reset.
 options:
   config:
     description: List of API tokens. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

@@ -442,6 +442,16 @@ options:
     type: list
     elements: str
     default: []
+  offline:
+    description: Whether a guest on a node that is offline fails the module, or is skipped with a warning.
+    type: str
+    choices: [fail, skip]
+    default: fail
+  missing:
+    description: Whether a listed guest that does not exist is created, or skipped with a warning.
+    type: str
+    choices: [create, skip]
+    default: create
   protect_backups:
     description: If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise, backups
       of the empty guest push it out of the retention.

@@ -135,15 +135,28 @@ def test_ordered(node: rig.Rig, tmp_path: Path) -> None:
     assert "changed=0" in recap(output)
 
 
+def test_another_account(node: rig.Rig, tmp_path: Path) -> None:
+    (account,) = LISTS["pve_certificate_accounts"]
+    lists = {**LISTS, "pve_certificate_accounts": [{**account, "name": "other"}], "pve_certificate_account": "other"}
+    before = shows(node)
+    play(node, tmp_path, **lists)
+    assert shows(node) != before
+    assert "changed=0" in recap(play(node, tmp_path, **lists)[0])
+
+
 def test_nothing_is_left(node: rig.Rig, tmp_path: Path) -> None:
     end = {
         **NOTHING,
         "pve_certificate_state": "overridden",
         "pve_certificate_absent": True,
-        "pve_certificate_allow_remove": ["default"],
+        "pve_certificate_allow_remove": ["default", "other"],
     }
     play(node, tmp_path, **end)
     assert shows(node) == (node.pve / "nodes/pve1/pve-ssl.pem").read_text()
     assert "acme" not in (node.pve / "nodes/pve1/config").read_text()
     assert "cloudflare" not in (node.pve / "priv/acme/plugins.cfg").read_text()
-    assert sorted(path.name for path in (node.pve / "priv/acme").iterdir()) == ["_deactivated_default_0", "plugins.cfg"]
+    assert sorted(path.name for path in (node.pve / "priv/acme").iterdir()) == [
+        "_deactivated_default_0",
+        "_deactivated_other_0",
+        "plugins.cfg",
+    ]

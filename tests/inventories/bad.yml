@@ -799,7 +799,7 @@
     - >-
       pve1, pve2, pve3: pve_network_interfaces[vmbr1].bridge_ports: eno1 is already used by vmbr0
 - name: a bridge over a bond that is not listed
-  set: {pve.pve_network_interfaces.6.bridge_ports: [bond7]}
+  set: {pve.pve_network_interfaces.6.bridge_ports: [bond7], pve.pve_network_state: overridden}
   errors:
     - >-
       pve1, pve2, pve3: pve_network_interfaces[vmbr0].bridge_ports: no interface `bond7` (did you mean `bond0`?)
@@ -860,7 +860,7 @@
       pve1, pve2, pve3: pve_network_interfaces[bond0].bond_mode: expected one of balance-rr, active-backup, balance-xor,
       broadcast, 802.3ad, balance-tlb, balance-alb, found 'lacp'. 802.3ad is LACP
 - name: a port of an OVS bridge that is not there
-  set: {pve.pve_network_interfaces.7: {name: vmbr9, type: OVSBridge, ovs_ports: [bond9]}}
+  set: {pve.pve_network_interfaces.7: {name: vmbr9, type: OVSBridge, ovs_ports: [bond9]}, pve.pve_network_state: overridden}
   errors:
     - >-
       pve1, pve2, pve3: pve_network_interfaces[vmbr9].ovs_ports: no interface `bond9` (did you mean `bond0`?)
@@ -1032,16 +1032,6 @@
 
 # ---- Ceph
 
-- name: two monitors
-  set: {pve.pve_ceph_mons: [pve1, pve2]}
-  errors:
-    - >-
-      pve1, pve2, pve3: pve_ceph_mons: 2 monitors. Use an odd number, at least 3
-- name: one monitor
-  set: {pve.pve_ceph_mons: [pve1]}
-  errors:
-    - >-
-      pve1, pve2, pve3: pve_ceph_mons: 1 monitor. Use an odd number, at least 3
 - name: a monitor that is not in the group
   set: {pve.pve_ceph_mons: [pve1, pve2, pve4]}
   errors:
@@ -1245,7 +1235,7 @@
   errors:
     - >-
       pve1, pve2, pve3: pve_ceph_flags.nowhere: unknown flag. Valid flags: nobackfill, nodeep-scrub, nodown, noin,
-      noout, norebalance, norecover, noscrub, notieragent, noup, pause
+      noout, norebalance, norecover, noscrub, notieragent, noup, pause, noautoscale
 - name: a pool that is to go and to be there
   set: {pve.pve_ceph_pools: [{name: vms}], pve.pve_ceph_pools_remove: [vms]}
   errors:
@@ -1303,7 +1293,7 @@
   set: {pve.pve_ceph_release: nautilus}
   errors:
     - >-
-      pve1, pve2, pve3: pve_ceph_release: expected one of quincy, reef, squid, tentacle, found 'nautilus'
+      pve1, pve2, pve3: pve_ceph_release: expected one of quincy, reef, squid, tentacle, umbrella, found 'nautilus'
 - name: a health check in small letters
   set: {pve.pve_ceph_health_accept: [OSDMAP_FLAGS, noout]}
   errors:
@@ -1336,7 +1326,7 @@
   errors:
     - >-
       pve1, pve2, pve3: pve_storage_definitions[nas].type: expected one of btrfs, cephfs, cifs, dir, esxi, glusterfs, iscsi,
-      iscsidirect, lvm, lvmthin, nfs, pbs, rbd, zfs, zfspool, found 'nfs4'
+      iscsidirect, lvm, lvmthin, nfs, nvmeof, pbs, rbd, zfs, zfspool, found 'nfs4'
 - name: a storage twice
   set: {pve.pve_storage_definitions.1.storage: nas}
   errors:
@@ -1347,13 +1337,13 @@
   errors:
     - >-
       pve1, pve2, pve3: pve_storage_definitions[nas].content[0]: expected one of images, rootdir, vztmpl, iso, backup,
-      snippets, import, none, found 'isos'
+      snippets, import, none, vm-vol, vm-state, ct-vol, found 'isos'
 - name: content that another type takes
   set: {pve.pve_storage_definitions.2: {storage: fast, type: lvmthin, vgname: pve, thinpool: data, content: [iso]}}
   errors:
     - >-
-      pve1, pve2, pve3: pve_storage_definitions[fast].content: expected one of images, rootdir for type lvmthin, found
-      'iso'
+      pve1, pve2, pve3: pve_storage_definitions[fast].content: expected one of images, rootdir, vm-vol, vm-state, ct-vol for
+      type lvmthin, found 'iso'
 - name: a server that is none
   set: {pve.pve_storage_definitions.0.server: "nas 1"}
   errors:
@@ -1721,7 +1711,7 @@
     pve.pve_ha_placement: [{name: strange, how: beside, guests: ['vm:110']}]
   errors:
     - >-
-      pve1, pve2, pve3: pve_ha_placement[0].how: expected one of pin, prefer, together, apart, found 'beside'
+      pve1, pve2, pve3: pve_ha_placement[0].how: expected one of pin, prefer, exclude, avoid, together, apart, found 'beside'
 - name: places of HA that do not exist together
   set:
     pve.pve_ha_guests: [{sid: 'vm:110'}, {sid: 'vm:111'}, {sid: 'vm:112'}, {sid: 'ct:120'}]
@@ -2541,13 +2531,13 @@
       - {domain: PVE1.example.org, plugin: cloudflare}
       - {domain: "*.example.org"}
     pve2.pve_certificate_domains:
-      - {domain: a1}
-      - {domain: a2}
-      - {domain: a3}
-      - {domain: a4}
-      - {domain: a5}
-      - {domain: a6}
-      - {domain: a7}
+      - {domain: a1.example.org}
+      - {domain: a2.example.org}
+      - {domain: a3.example.org}
+      - {domain: a4.example.org}
+      - {domain: a5.example.org}
+      - {domain: a6.example.org}
+      - {domain: a7.example.org}
   errors:
     - >-
       pve1, pve2, pve3: pve_certificate_accounts[default].contact: expected a mail address, found 'nobody'
@@ -2566,7 +2556,8 @@
     - >-
       pve1: pve_certificate_domains[PVE1.example.org].domain: `PVE1.example.org` is listed twice
     - >-
-      pve1: pve_certificate_domains[*.example.org].plugin: required for a wildcard domain. Name a plugin of type dns
+      pve1: pve_certificate_domains[*.example.org].domain: Proxmox VE does not order wildcard certificates. Name each
+      domain, or upload the certificate
     - >-
       pve1, pve2: pve_certificate_account: no ACME account `internals` (did you mean `internal`?)
     - >-

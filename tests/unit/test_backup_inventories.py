@@ -111,6 +111,11 @@ def test_empty_datastore_is_not_synced_over_its_copy(direction, found, removes, 
     assert [one.split(": ")[:2] for one in problems] == [[owner, "pbs_server_sync_jobs[copy].remove_vanished"]] * stops
     assert all("would be new and empty, and the job would remove the backups on" in one for one in problems)
 
+    off = {"__pve_postponed": {"hosts": ["pbs2"]}}
+    assert [call.key for call in backup_server.copies(host("pbs1", None, off, **servers))] == keys[:1]
+    unknown = list(backup_server.vanishing(host("pbs1", None, results | off, **servers)))
+    assert bool(unknown) is (removes and "pbs1" not in found)
+
 
 @pytest.fixture
 def verdict(tmp_path):

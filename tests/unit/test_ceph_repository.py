@@ -45,3 +45,10 @@ def test_members_and_joining_nodes_get_the_installed_release(name, mirror, relea
         play |= SPECS.referable
     [call] = task(Run(hosts[name] | play, DataLoader()), "ceph.repository").calls
     assert call.arguments["config"][0]["uri"].endswith(f"/ceph-{release}")
+
+
+def test_repository_of_an_unknown_release_stays():
+    read = {"node": {"debian": {"release": "trixie"}, "ceph": {"version": "22.2.0", "initialized": True}}}
+    hosts = Hosts(member={"pve_ceph_members": ["member"], "__pve_read": read})
+    play = {"inventory_hostname": "member", "hostvars": hosts, "ansible_play_hosts": ["member"]}
+    assert task(Run(hosts["member"] | play, DataLoader()), "ceph.repository").calls == []

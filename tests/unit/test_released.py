@@ -41,7 +41,13 @@ def test_released_inventories_validate(release, play):
     run = play(release / "tests/inventories/good/templates.yml", *options.pop("templates.yml"), playbook="validate.yml")
     assert run.code == 0, run.output
     inventories += [release / "tests/inventories/good" / name for name in options if not options[name]]
-    assert {one.name: errors for one in inventories if (errors := judge(one).errors)} == {}
+    # Proxmox VE has never taken this entry of the inventory
+    wildcard = (
+        "pve1, pve2: pve_certificate_domains[*.example.org].domain: Proxmox VE does not order wildcard certificates."
+        " Name each domain, or upload the certificate"
+    )
+    found = {one.name: errors for one in inventories if (errors := judge(one).errors)}
+    assert found == {one.name: [wildcard] for one in inventories if one.name == "certificate.yml"}
 
 
 def test_released_defaults_can_be_referred_to(release, tmp_path):

@@ -46,6 +46,8 @@ class Api:
         self.results: dict[str, Any] = {}
         # in check mode, what earlier modules of the same run would create or change: resource and identifier
         self.planned: list[tuple[type, str]] = []
+        # what earlier modules of the same run have not created, although it is listed: resource and identifier
+        self.skipped: set[tuple[type, str]] = set()
         self.on_ceph = on_ceph
 
     @property

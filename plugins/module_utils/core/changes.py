@@ -10,10 +10,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from . import unknown
 from .errors import Refused
-from .findings import Finding, Invalid
+from .findings import Finding, Invalid, listed
 from .identifiers import has_dot_segment
-from .kinds import option_name
+from .kinds import Repeated, option_name
 from .resource import Field, Item, Resource
 
 HIDDEN = "(secret)"
@@ -39,12 +40,24 @@ class Wanted:
 
 @dataclass(frozen=True)
 class Present:
-    """One item that exists. C(values) is the canonical form, in the order of the fields; C(raw) the API's answer."""
+    """One item that exists. C(values) is the canonical form, in the order of the fields; C(raw) the API's answer.
+
+    C(unknown) names what the definition does not know of it, by the option that has it, or else under the empty text.
+    """
 
     key: str
     label: str | None
     values: Item
     raw: Mapping[str, Any]
+    unknown: Mapping[str, Sequence[str]] = field(default_factory=dict)
+
+    @property
+    def unknown_names(self) -> str:
+        return listed([name for names in self.unknown.values() for name in names])
+
+    def opaque(self, resource: Resource) -> bool:
+        """Whether what is unknown of it may change the meaning of the rest."""
+        return bool(self.unknown) and not resource.separable
 
     def known(self, resource: Resource) -> bool:
         """Whether the definition can describe it; a third party's storage plugin, say, it cannot."""
@@ -94,6 +107,10 @@ class Change:
     def finding(self, option: str, problem: str, hint: str = "", **more: Any) -> Finding:
         return Finding(option, problem, hint, **more).inside(self.where)
 
+    def text(self, one: Field, value: Any) -> str | Repeated:
+        """A value as it is written. It keeps the unknown keys that the setting has."""
+        return unknown.written(one.kind, value, self.present.raw.get(one.name) if self.present else None)
+
     def summary(self) -> dict[str, Any]:
         return {
             "action": self.action,
@@ -111,16 +128,21 @@ def read_present(resource: Resource, rows: Iterable[Mapping[str, Any]]) -> dict[
         scopes = [row[one.name] for one in resource.scope]
         key = resource.identity(label, str(row.get(resource.key.name)), scopes)
         variant = resource.variants.get(label)
+        if variant is None:
+            present[key] = Present(key, label, {}, row)
+            continue
         values: Item = {}
-        for name in variant.names if variant else ():
-            one = resource.field(name)
+        strange: dict[str, list[str]] = {}
+        for one in map(resource.field, variant.names):
             # such as the address of a user that has none but a comment
-            if one.secret or row.get(name) in (None, ""):
+            if one.secret or row.get(one.name) in (None, ""):
                 continue
-            value = lenient(one, row[name])
+            value, strange[one.option] = unknown.read(one, variant, row[one.name])
             if value is not None:
                 values[one.option] = value
-        present[key] = Present(key, label, values, row)
+        for option, name in resource.unknown(row, variant):
+            strange.setdefault(option, []).append(name)
+        present[key] = Present(key, label, values, row, {option: names for option, names in strange.items() if names})
     return present
 
 

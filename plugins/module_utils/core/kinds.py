@@ -15,7 +15,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import calendar
@@ -40,6 +40,9 @@ class Kind:
 
     C(option) is its part of an Ansible argument spec, C(keys) are those that a dict may have. C(typed) converts what
     people type and the type in C(option) would refuse. C(unit) is that of a bare number.
+
+    Of a property string, C(knows) tells whether it has a key with this value, and C(short) is the key that may be left out. Of
+    an array of them, C(entry) is their kind, and C(order) gives the place of one. See unknown.py.
     """
 
     name: str
@@ -49,6 +52,10 @@ class Kind:
     keys: Sequence[str] = ()
     typed: Callable[[object], object] | None = None
     unit: str = ""
+    knows: Callable[[str, Any], bool] | None = None
+    short: str | None = None
+    entry: Kind | None = None
+    order: Callable[[Any], Any] = repr
 
 
 def option_name(name: str) -> str:
@@ -127,7 +134,7 @@ def _read_count(value: Any) -> int:
     return number
 
 
-def _plain(value: Any) -> str:
+def plain_text(value: Any) -> str:
     if isinstance(value, list):
         return ";".join(map(str, value))
     return ("1" if value else "0") if isinstance(value, bool) else str(value)
@@ -197,10 +204,17 @@ def properties(
 
     def write(values: Mapping[str, Any]) -> str:
         return ",".join(
-            f"{proper_names[key] if keys is not None else key}={_plain(values[key])}" for key in sorted(values)
+            f"{proper_names[key] if keys is not None else key}={plain_text(values[key])}" for key in sorted(values)
         )
 
-    return Kind(name, read, write, {"type": "dict"}, tuple(proper_names))
+    def knows(key: str, raw: Any) -> bool:
+        try:
+            (value if keys is None else keys[proper_names[option_name(key)]])(raw)
+        except (KeyError, Invalid):
+            return False
+        return True
+
+    return Kind(name, read, write, {"type": "dict"}, tuple(proper_names), knows=knows, short=short)
 
 
 def each(rows: Iterable[Any], read: Callable[[Any], Any]) -> Iterator[Any]:
@@ -222,7 +236,7 @@ def array(name: str, entry: Kind, order: Callable[[Any], Any]) -> Kind:
     def write(rows: list[dict[str, Any]]) -> Repeated:
         return Repeated(str(entry.write(row)) for row in rows)
 
-    return Kind(name, read, write, {"type": "list", "elements": "dict"}, entry.keys)
+    return Kind(name, read, write, {"type": "list", "elements": "dict"}, entry.keys, entry=entry, order=order)
 
 
 def texts(name: str, entry: Callable[[Any], str] = _read_str) -> Kind:
@@ -288,7 +302,7 @@ STR = Kind("text", _read_str, str)
 TEXT = Kind("text of several lines", _read_text, str)
 # Ansible makes a dictionary of what looks like JSON; this type makes JSON of it again
 JSON = Kind("JSON or text", _read_text, str, {"type": "jsonarg"})
-BOOL = Kind("boolean", read_bool, _plain, {"type": "bool"})
+BOOL = Kind("boolean", read_bool, plain_text, {"type": "bool"})
 NUMBER = Kind("number", _read_number, str, {"type": "float"})
 INT = Kind("whole number", read_int, str, {"type": "int"})
 MEBIBYTES = Kind("size in MiB", read_mebibytes, str, {"type": "int"}, typed=read_mebibytes, unit="MiB")
@@ -311,4 +325,5 @@ PRUNE = properties("retention", {"keep-all": read_bool, **dict.fromkeys(_COUNTS,
 BWLIMIT = properties(
     "bandwidth limits", dict.fromkeys(("clone", "default", "migration", "move", "restore"), _read_number)
 )
-DIRECTORIES = properties("directories", None)
+_CONTENT = ("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import")
+DIRECTORIES = replace(properties("directories", None), knows=lambda key, _value: key in _CONTENT)

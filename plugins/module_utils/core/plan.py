@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from . import unknown
 from .changes import Change, Present, Wanted, lenient, refuse
 from .errors import Refused
 from .findings import Finding, Invalid, did_you_mean, expected, listed, show
@@ -55,7 +56,10 @@ class Planner:
                 one, what = present[key], f"{self.resource.name} '{key}'"
                 if not one.known(self.resource) or self._stays(one):
                     continue
-                if reason := self.resource.precious(one.raw) or self._unallowed(one):
+                if one.opaque(self.resource):
+                    problem = f"not listed, but kept, because {_unsupported(one.unknown_names)}"
+                    self.warnings.append(Finding(what, problem, "To remove it, use state deleted", warning=True))
+                elif reason := self.resource.precious(one.raw) or self._unallowed(one):
                     findings.append(Finding(what, f"not listed and would be removed, but {reason}"))
                 else:
                     changes.append(Change("delete", key, present=one, unlisted=what))
@@ -107,7 +111,10 @@ class Planner:
                 continue
             current = present.values.get(one.option)
             default = self.resource.default(variant, one)
-            if (value is None and current in (None, default)) or value == (default if current is None else current):
+            if value and (kept := unknown.words(one, variant, current)):
+                value = one.kind.read([*value, *kept])
+            absent = current in (None, default) and one.option not in present.unknown
+            if absent if value is None else value == (default if current is None else current):
                 continue
             if one.name in variant.fixed.split():
                 fixed.append(f"{one.option} from {_shown(current)} to {_shown(value)}")
@@ -187,12 +194,15 @@ class Planner:
         return str(expected(f"one of {listed(allowed or ())} for {what}", ", ".join(wrong))) if wrong else None
 
     def _unmentioned(self, item: Wanted, present: Present, variant: Variant) -> Iterable[Field]:
-        """What C(replaced) has to reset. Required settings and what Proxmox filled in stay."""
+        """What C(replaced) has to reset. Required settings, what Proxmox filled in, and what is not understood stay."""
         for name in variant.optional.split():
             one = self.resource.field(name)
             if one.option in item.values or one.generated or one.option not in present.values:
                 continue
-            if present.values[one.option] != self.resource.default(variant, one):
+            if names := present.unknown.get(one.option):
+                problem = f"not reset, because {_unsupported(listed(names))}"
+                self.warnings.append(item.finding(one.option, problem, "To reset it, set it to null", warning=True))
+            elif present.values[one.option] != self.resource.default(variant, one):
                 yield one
 
     def _secret(
@@ -239,20 +249,23 @@ class Planner:
             raise _refused(item, "", f"{what} in place", "Set recreate: true to delete and create it again")
         if item.key in self.resource.protected:
             raise _refused(item, "", f"{what}: it is built in and cannot be recreated")
+        if present.unknown:
+            problem = f"{_unsupported(present.unknown_names)}, which would be lost"
+            raise _refused(item, "recreate", problem, "Remove the item with state deleted first")
         if reason := self.resource.precious(present.raw):
             lost = {one.option for one in self.resource.fields if one.marker and present.raw.get(one.name)}
             if lost - {option for option, value in item.values.items() if value not in (None, "autogen")}:
                 raise _refused(item, "recreate", reason)
         label = item.label or present.label
         variant = self.resource.variants[label]
-        unknown = [
+        hidden = [
             one.option
             for one in (self.resource.field(name) for name in variant.names)
             if one.secret and not one.marker and one.option not in item.values
         ]
-        if unknown:
+        if hidden:
             hint = "Give it again, or null for none"
-            raise Refused([item.finding(one, "lost when the item is recreated", hint) for one in unknown])
+            raise Refused([item.finding(one, "lost when the item is recreated", hint) for one in hidden])
         values = dict(item.values)
         if self.state == "merged" and label == present.label:
             kept = {k: v for k, v in present.values.items() if not self.resource.field(k).generated}
@@ -356,6 +369,10 @@ class Planner:
 
 def _refused(item: Wanted, option: str, problem: str, hint: str = "") -> Refused:
     return Refused([item.finding(option, problem, hint)])
+
+
+def _unsupported(names: str) -> str:
+    return f"this collection does not support {names}"
 
 
 def _unread(one: Field, value: object) -> bool:

@@ -238,6 +238,9 @@ class Resource:
     workers       types of the tasks that writing starts: after a lost answer their end is awaited
     patience      how many seconds such a task may take
     optional      Proxmox accepts the name of one that does not exist yet: only a warning for whatever refers to it
+    reported      keys of its rows that are no settings: what Proxmox derives, or what C(rows) adds
+    harmless      settings without a field, without which an item still means the same
+    separable     each setting means the same without the others, so that an unknown one does not hide the whole item
     options       further options of the module, with their C(description); C(api.options) has their values
 
     Where it belongs:
@@ -270,6 +273,9 @@ class Resource:
     workers: ClassVar[frozenset[str]] = frozenset()
     patience: ClassVar[float] = 600
     optional: ClassVar[bool] = False
+    reported: ClassVar[Collection[str]] = ()
+    harmless: ClassVar[Collection[str]] = ()
+    separable: ClassVar[bool] = False
     options: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
 
     module: ClassVar[str] = ""
@@ -430,6 +436,16 @@ class Resource:
         """Items that C(rows) leaves out because nobody can tell their settings now, each with the reason."""
         return ()
 
+    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
+        """What a row has besides the settings of its type: the option that holds it, if any, and a name without secrets."""
+        heads = [one.name for one in (self.key, self.discriminator, *self.scope) if one]
+        known = {*heads, *variant.names, *variant.implied, *self.reported, *self.harmless, "digest"}
+        return [("", name) for name in sorted(row) if name not in known and row[name] not in (None, "", [], {})]
+
+    def gathered(self, present: Any) -> Item:
+        """An existing item without the settings that are not understood as a whole."""
+        return {name: value for name, value in present.config(self).items() if name not in present.unknown}
+
     def not_adopted(self, row: Mapping[str, Any]) -> str | None:
         """Why a gathered inventory must not have an existing item."""
         return None
@@ -469,6 +485,10 @@ class Resource:
             if present is not None:
                 values[one.option] = None
         return values
+
+    def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
+        """The identities of the items that this run leaves alone, each with the reason."""
+        return {}
 
     def ignored(self, api: Any, items: Sequence[Any]) -> Iterable[Finding]:
         """Warnings about what C(settle) takes away from the items."""
@@ -605,7 +625,7 @@ class Resource:
             if one.name in form or one.name in change.to_unset:
                 continue
             if (one.resend or one.name in along) and one.option in change.present.values:
-                form[one.name] = one.kind.write(change.present.values[one.option])
+                form[one.name] = change.text(one, change.present.values[one.option])
             elif one.transient and not one.fixed and change.goal.values.get(one.option) is not None:
                 form[one.name] = one.kind.write(change.goal.values[one.option])
         api.put(self.address(change.key), **form, **self.unset(change.to_unset), **change.digest)
@@ -627,6 +647,7 @@ class Settings(Resource):
     """What there is exactly one of: C(config) is a dict; GET and PUT on the path. C(state=deleted) unsets everything."""
 
     single = True
+    separable = True
     key = Field("name", "There is only one.")
 
     def identity(self, label: str | None, key: str, scopes: Sequence[Any] = ()) -> str:

@@ -9,18 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..api.connection import Api
-from ..core.changes import Present
 from ..core.errors import ApiError
-from ..core.findings import listed
-from ..core.resource import Resource
 
-# In answers, but no settings
-_STATE = frozenset({"digest", "held", "tokens", "token-name", "ugid_type", "totp-locked", "tfa-locked-until"})
-_CONSEQUENCES = {
-    "active-encryption-key": "On a rebuilt server, the job would push backups without encrypting them",
-    "associated-key": "On a rebuilt server, the job could not decrypt what was pushed with those keys",
-    "backing-device": "On a rebuilt server, the datastore would not be removable",
-}
 _SECTIONS = {
     "/config/encryption-keys": "encryption keys for sync jobs",
     "/config/access/ldap": "LDAP realms",
@@ -38,16 +28,6 @@ _SECTIONS = {
     "/config/tape-backup-job": "tape backup jobs",
     "/config/tape-encryption-keys": "tape encryption keys",
 }
-
-
-def unknown_settings(resource: Resource, item: Present) -> str | None:
-    """Without their values, which may be secrets."""
-    known = {one.name for one in (resource.key, *resource.scope, *resource.fields)} | _STATE
-    names = sorted(name for name, value in item.raw.items() if name not in known and value not in (None, "", []))
-    if not names:
-        return None
-    more = "".join(f". {_CONSEQUENCES[name]}" for name in names if name in _CONSEQUENCES)
-    return f"has {listed(names)}, which this collection does not support{more}"
 
 
 def unmanaged(api: Api) -> Iterator[str]:

@@ -12,7 +12,7 @@ from ..ceph import info, mgr_modules
 from ..ceph.connection import Ceph
 from ..ceph.osd.disk_safety import DiskSafety
 from ..ceph.osd.disks import Disks
-from ..ceph.osd.run import gathered
+from ..ceph.osd.gathering import gathered
 from ..ceph.osd_map import OsdMap
 from ..node.machine import Machine
 from . import resources
@@ -23,7 +23,9 @@ _MODULES = frozenset({"iostat", "nfs", "restful"})
 
 
 def osds(machine: Machine, ceph: Ceph, found: Found) -> None:
-    found.add("pve_ceph_osds", gathered(DiskSafety(machine, Disks(machine), OsdMap.read(ceph))))
+    entries, notes = gathered(DiskSafety(machine, Disks(machine), OsdMap.read(ceph)))
+    found.add("pve_ceph_osds", entries)
+    found.notes += [f"pve_ceph_osds: {note}" for note in notes]
 
 
 def cluster(machine: Machine, api: Any, ceph: Ceph, found: Found) -> None:

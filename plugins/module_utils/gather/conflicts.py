@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from ..core.resource import Item, Resource
 from ..resources.access.realms import Realm, RealmSyncJob
+from ..resources.content_types import takes
 from ..resources.guests.container import Container
 from ..resources.guests.images import GuestImage
 from ..resources.guests.vm import VirtualMachine
@@ -20,6 +21,8 @@ from ..resources.sdn.objects import TABLES
 from ..resources.storage import Storage
 
 Lists = dict[str, list[Item]]
+
+GROUPS_LEFT_OUT = "pve_ha_placement as a whole: guests of the groups that are left out would lose them"
 
 
 def resolve(variables: Lists) -> list[str]:
@@ -48,7 +51,7 @@ def _contents(variables: Lists) -> Iterator[str]:
     """Proxmox lets a storage lose a content type that is in use."""
     storages = {one["storage"]: one for one in variables.get(Storage.variable, ())}
     for name, content, user in _stored(variables):
-        if content not in storages.get(name, {}).get("content", [content]):
+        if not takes(storages.get(name, {}).get("content", [content]), content):
             del storages[name]["content"]
             yield f"{Storage.variable}: storage '{name}': content: lacks {content}, which {user} needs"
 
@@ -92,7 +95,7 @@ def placeable(
     faults = dict(_misplaced(entries, guests, nodes))
     notes = [f"pve_ha_placement: '{name}': {problem}" for name, problem in faults.items()]
     if faults and groups:
-        return [], [*notes, "pve_ha_placement as a whole: guests of the groups that are left out would lose them"]
+        return [], [*notes, GROUPS_LEFT_OUT]
     return [one for one in entries if one["name"] not in faults], notes
 
 

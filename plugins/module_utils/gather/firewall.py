@@ -20,26 +20,24 @@ from ..core.resource import Item, Resource
 from ..resources.firewall import existing, members, reachability, rules
 from ..resources.firewall.guest import GuestFirewall
 from ..resources.firewall.guest_lists import read_alias
-from ..resources.firewall.lockout import FirewallResource
+from ..resources.firewall.lockout import FirewallResource, rules_of
 from ..resources.firewall.objects import NAMELESS, SecurityGroup
 
 Row = Mapping[str, Any]
 PARTS = (FirewallResource, GuestFirewall)
-# Keys of a row that are no settings
-_RECORDS = {"digest", "ipversion", "answers"}
 
 
 def expressible(resource: Resource, item: Item, row: Row) -> tuple[Item, list[str]]:
     """The item as the validation accepts it, or an empty one, and a note for each difference. C(row): as it was read."""
     item, answers = dict(item), row.get("answers", {})
     of_guest = isinstance(resource, GuestFirewall)
-    unknown = row.keys() - _RECORDS - {one.name for one in (resource.key, *resource.fields)}
-    notes = [f"option {name}: the API cannot set it" for name in sorted(unknown)]
+    notes: list[str] = []
     if "rules" in item:
         place = {"of_guest": of_guest, "inside_group": isinstance(resource, SecurityGroup)}
         faults = [existing.fault(one, **place) for one in answers["rules"]]
         notes += _of_rules(answers["rules"], faults)
-        item["rules"] = [rule for rule, fault in zip(item["rules"], faults, strict=True) if not fault]
+        sound = [one for one, fault in zip(answers["rules"], faults, strict=True) if not fault]
+        item["rules"] = existing.understood(rules_of(sound)).get("rules", [])
     notes += _of_members(answers.get("members", ()), of_guest)
     for one in answers.get("ipsets", ()):
         notes += [f"IP set {one['name']}: {note}" for note in _of_members(one["members"], of_guest)]
@@ -58,7 +56,7 @@ def expressible(resource: Resource, item: Item, row: Row) -> tuple[Item, list[st
 
 def _of_rules(rows: Sequence[Row], faults: Sequence[str | None]) -> Iterator[str]:
     for number, (row, fault) in enumerate(zip(rows, faults, strict=True)):
-        what = f"rule {number} ({rules.shown(rules.read_rule(row))})"
+        what = f"rule {number} ({rules.shown(rules.read_row(row))})"
         yield from [f"{what}: {fault}"] if fault else _dangling(what, row)
 
 
@@ -86,7 +84,7 @@ def of_vnets(api: Api, vnets: Iterable[Row]) -> Iterator[str]:
     for name in (one["vnet"] for one in vnets):
         path = f"/cluster/sdn/vnets/{name}/firewall"
         with contextlib.suppress(ApiError):
-            if api.get(f"{path}/options").keys() - _RECORDS or api.get(f"{path}/rules"):
+            if api.get(f"{path}/options").keys() - {"digest"} or api.get(f"{path}/rules"):
                 yield f"pve_sdn_vnets: the firewall of VNet '{name}': this collection does not manage it"
 
 

@@ -10,6 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..resources.ha.placement import ON_NODES
+
 _AFFINITY = {"positive": "together", "negative": "apart"}
 
 
@@ -50,7 +52,8 @@ def _rule(rule: Mapping[str, Any], result: Described) -> None:
 def _how(rule: Mapping[str, Any]) -> str:
     if rule["type"] == "resource-affinity":
         return _AFFINITY[rule["affinity"]]
-    return "pin" if rule.get("strict") else "prefer"
+    meaning = bool(rule.get("strict")), rule.get("affinity") == "negative"
+    return next(how for how, one in ON_NODES.items() if one == meaning)
 
 
 def _group(group: Mapping[str, Any], resources: Sequence[Mapping[str, Any]], result: Described) -> None:

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -15,8 +14,8 @@ from ..core.resource import Item, Resource
 from ..resources.all import RESOURCES
 from ..resources.cluster import Node
 from ..resources.ha.objects import HaGroup, HaResource, HaRule
-from . import backup_server, conflicts, firewall, ha
-from .screening import Screen
+from . import conflicts, firewall, ha
+from .screening import Screen, unsupported
 
 # Guests and firewalls have rules of their own for what Proxmox has accepted
 _UNSCREENED = ("pve_guest_", "pve_firewall_")
@@ -64,15 +63,13 @@ def _items(api: Any, resource: Resource, found: Found, screen: Screen) -> list[I
             continue
         if resource.built_in(one.raw) or resource.foreign(one.raw):
             continue
-        if not one.known(resource):
-            found.notes.append(f"{what} has type {one.label}, which this collection does not support")
+        found.notes += unsupported(resource.variable, resource, one)
+        if not one.known(resource) or one.opaque(resource):
             continue
         if _only_secret(resource, one):
             found.notes.append(f"{what} looks like a secret, so it is not shown")
             continue
         item = _without_defaults(resource, one)
-        if resource.part == "backup_server" and (note := backup_server.unknown_settings(resource, one)):
-            found.notes.append(f"{what} {note}")
         if isinstance(resource, firewall.PARTS):
             item, notes = firewall.expressible(resource, item, one.raw)
             found.notes += [f"{resource.variable if resource.single else what}: {note}" for note in notes]
@@ -108,12 +105,9 @@ def _only_secret(resource: Resource, one: Present) -> bool:
 
 def _without_defaults(resource: Resource, one: Present) -> Item:
     variant = resource.variants[one.label]
-    defaults = {resource.field(name).option: resource.default(variant, resource.field(name)) for name in variant.names}
-    needed = {resource.field(name).option for name in variant.needed}
-    values = {
-        name: value for name, value in one.values.items() if name in needed or value != defaults[name] or value is None
-    }
-    return {**resource.head(one.key, one.label), **values}
+    optional = [resource.field(name) for name in variant.names if name not in variant.needed]
+    defaults = {field.option: resource.default(variant, field) for field in optional}
+    return {name: value for name, value in resource.gathered(one).items() if value != defaults.get(name)}
 
 
 def _secret(resource: Resource, one: Present, option: str, index: int) -> dict[str, Any]:
@@ -139,18 +133,29 @@ def cluster(api: Any, found: Found) -> Found:
     found.add("pve_ha_shutdown_policy", policy)
     if not options:
         found.variables.pop("pve_datacenter_options", None)
-    described = ha.described(*(_plain(api, one()) for one in (HaResource, HaRule, HaGroup)))
+    guests, _complete = _of_ha(api, HaResource(), found)
+    rules, _complete = _of_ha(api, HaRule(), found)
+    homes, complete = _of_ha(api, HaGroup(), found)
+    described = ha.described(guests, rules, homes)
     found.add("pve_ha_guests", described.guests)
     nodes = Node().names(api) if described.placement else ()
     groups = HaGroup.known_in(api.client.version)
     placement, notes = conflicts.placeable(described.placement, described.guests, nodes, groups=groups)
+    if placement and not complete:
+        placement, notes = [], [*notes, conflicts.GROUPS_LEFT_OUT]
     found.add("pve_ha_placement", placement)
     found.notes += [*described.notes, *notes]
     return found
 
 
-def _plain(api: Any, resource: Resource) -> Iterable[Item]:
+def _of_ha(api: Any, resource: Resource, found: Found) -> tuple[list[Item], bool]:
+    """The items that are understood, and whether these are all."""
     if not resource.known_in(api.client.version):
-        return []
+        return [], True
     present = read_present(resource, resource.rows(api))
-    return [present[key].config(resource) for key in sorted(present) if present[key].known(resource)]
+    items = []
+    for one in (present[key] for key in sorted(present)):
+        found.notes += unsupported(resource.variable or "pve_ha_placement", resource, one)
+        if one.known(resource) and not one.opaque(resource):
+            items.append(one.config(resource))
+    return items, len(items) == len(present)

@@ -24,12 +24,20 @@ from ..core.resource import Item, Resource
 from ..resources.access.users import Role
 from ..resources.cluster import Node
 
-# Keys in answers that are no settings: what Proxmox derives, keeps for itself, or shows under a second name
-_REPORTED = frozenset({
-    "allowed-tags", "cidr", "digest", "directory", "guest", "half-moved", "held", "id", "in-cron", "jobnum", "last-run", "mask",
-    "members", "migration_unsecure", "network", "next-run", "origin", "plugin", "protocol", "realm-type", "secure",
-    "shared", "source", "special", "synced", "tfa-locked-until", "tokens", "totp-locked", "type", "users", "zone",
-})  # fmt: skip
+_UNSUPPORTED = "not supported by this collection"
+
+
+def unsupported(variable: str, resource: Resource, present: Present) -> Iterator[str]:
+    """Notes on what the definition does not know of an item."""
+    what = variable if resource.single else f"{variable}: {resource.name} '{present.key}'"
+    if not present.known(resource):
+        yield f"{what} has type {present.label}, which this collection does not support"
+    elif present.opaque(resource):
+        yield f"{what} as a whole: {present.unknown_names}: {_UNSUPPORTED}"
+    else:
+        if harmless := [name for name in sorted(resource.harmless) if present.raw.get(name) not in (None, "", [])]:
+            yield f"{what}: {listed(harmless)}: {_UNSUPPORTED}"
+        yield from (f"{what}: {listed(names)}: {_UNSUPPORTED}" for names in present.unknown.values())
 
 
 class Screen:
@@ -49,8 +57,6 @@ class Screen:
         head = resource.head(present.key, present.label)
         needed = {*head, *map(option_name, resource.variants[present.label].needed)}
         notes = []
-        if unknown := _unknown(resource, present):
-            notes.append(f"{what}{listed(unknown)}: not supported by this collection")
         item = dict(item)
         while fault := next(self._faults(resource, present, item), None):
             option = fault.path.partition("[")[0].partition(".")[0]
@@ -102,9 +108,3 @@ def _planned(resource: Resource, present: Present, wanted: Wanted) -> Iterator[F
     if change and change.action == "update" and not resource.outstanding(wanted.values, present.raw):
         for name in (*change.to_set, *change.to_unset):
             yield Finding(option_name(name), "a run would write it differently")
-
-
-def _unknown(resource: Resource, present: Present) -> list[str]:
-    variant = resource.variants[present.label]
-    known = {*variant.names, *variant.implied, resource.key.name, *(one.name for one in resource.scope), *_REPORTED}
-    return sorted(name for name, value in present.raw.items() if name not in known and value not in (None, "", [], {}))

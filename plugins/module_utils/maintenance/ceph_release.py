@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
 ARGUMENTS: dict[str, Any] = {
-    "release": {"type": "str", "required": True, "choices": releases.CHOICES},
+    "release": {"type": "str", "required": True, "choices": releases.UPGRADES},
     "step": {
         "type": "str",
         "default": "check",

@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 from ..core.findings import Finding, listed
+from ..resources.guests import identity
 from ..resources.guests.actions import Named
 from ..resources.guests.migration import Cluster
 from .guests import INTERRUPT, KEEP, Guests, Step
@@ -101,6 +102,10 @@ class Departures:
             return [guest.finding("", f"{target} is in maintenance")], {}
         if (missing := (_need(guest.row) - self._free[target]) / (1 << 30)) > 0:
             return [guest.finding("", f"{target} lacks {missing:.1f} GiB of memory for {guest.title}")], {}
+        # the tag of the maintenance is a change, with which the guest gets an identity
+        gets_one = not guest.managed and self._guests.api.client.version >= identity.SINCE
+        if gets_one and (old := self._cluster.too_old(guest)):
+            return old, {}
         wrong, options = self._cluster.ask(guest, harmless)
         return [one for one in wrong if not one.warning], options
 

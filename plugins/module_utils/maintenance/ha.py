@@ -105,7 +105,8 @@ class Ha:
             members = ",".join(sid for sid, row in self.resources.items() if row.get("group") == name)
             yield Rule.read(f"the HA group {name}", {**group, "resources": members, "strict": group.get("restricted")})
         for row in self.api.get("/cluster/ha/rules") if not self.groups and self.api.client.version[0] >= 9 else ():
-            if not row.get("errors") and not read_bool(row.get("disable", 0)):
+            known = row["type"] in ("node-affinity", "resource-affinity")
+            if known and not row.get("errors") and not read_bool(row.get("disable", 0)):
                 yield Rule.read(f"the HA rule {row['rule']}", row)
 
     @cached_property

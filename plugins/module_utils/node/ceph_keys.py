@@ -4,7 +4,7 @@
 
 """Whether the storage library of Proxmox VE can read the keys of the Ceph that a node gets.
 
-Since 19.2.6 and 20.2.4, Ceph creates longer keys, which end in one C(=). Up to at least 9.1.7, PVE/CephConfig.pm accepts only
+Since 19.2.6 and 20.2.4, Ceph creates longer keys, which end in one C(=). Before 9.1.9, PVE/CephConfig.pm accepts only
 keys that end in two. Ceph is then healthy, but none of its storages can be used.
 """
 
@@ -38,7 +38,7 @@ class Versions:
 
 def outdated(library: str | None) -> bool:
     """Whether this version of the library is known to reject long keys."""
-    return (9,) <= _numbers(library or "") <= (9, 1, 7)
+    return (9,) <= _numbers(library or "") < (9, 1, 9)
 
 
 def explain(reason: str) -> str | None:

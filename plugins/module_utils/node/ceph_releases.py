@@ -8,10 +8,23 @@ from __future__ import annotations
 
 import re
 
-NUMBERS = {"nautilus": 14, "octopus": 15, "pacific": 16, "quincy": 17, "reef": 18, "squid": 19, "tentacle": 20}
-CHOICES = ["quincy", "reef", "squid", "tentacle"]
+NUMBERS = {
+    "nautilus": 14,
+    "octopus": 15,
+    "pacific": 16,
+    "quincy": 17,
+    "reef": 18,
+    "squid": 19,
+    "tentacle": 20,
+    "umbrella": 21,
+}
+# The targets of ceph_upgrade. The way to Umbrella needs steps of its own, because managers may drop out.
+UPGRADES = ["quincy", "reef", "squid", "tentacle"]
+CHOICES = [*UPGRADES, "umbrella"]
 # This pve-manager made Tentacle the default. Before, it was a preview at best.
 _TENTACLE_SINCE = (9, 1, 13)
+# It is optional
+_UMBRELLA_SINCE = (9, 2, 35)
 
 
 def offered(proxmox: str) -> tuple[str, ...]:
@@ -19,7 +32,14 @@ def offered(proxmox: str) -> tuple[str, ...]:
     version = tuple(map(int, re.findall(r"\d+", proxmox)[:3]))
     if version < (9,):
         return ("quincy", "reef", "squid")
-    return ("squid",) if version < _TENTACLE_SINCE else ("squid", "tentacle")
+    if version < _TENTACLE_SINCE:
+        return ("squid",)
+    return ("squid", "tentacle") if version < _UMBRELLA_SINCE else ("squid", "tentacle", "umbrella")
+
+
+def default(proxmox: str) -> str:
+    """Return the release for a new cluster."""
+    return [one for one in offered(proxmox) if one != "umbrella"][-1]
 
 
 def number(version: str | None) -> int:

@@ -9,6 +9,7 @@ Containers share the kernel of their host, so only files are written there.
 
 from __future__ import annotations
 
+import ipaddress
 import re
 import socket
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -56,7 +57,7 @@ def host_name(fqdn: str, address: str, on: Context) -> Iterable[Setting]:
     name, old = fqdn.partition(".")[0], on.machine.hostname
     files: dict[str, str | Symlink | None] = {
         "/etc/hostname": f"{name}\n",
-        HOSTS: _hosts(on.machine.read(HOSTS) or "", fqdn, address, {name, old} - {"localhost"}),
+        HOSTS: _hosts(_without_former(on.machine, fqdn, address), fqdn, address, {name, old} - {"localhost"}),
     }
     if on.machine.path(CLOUD).is_dir():
         files[f"{CLOUD}/99-baremetal-proxmox.cfg"] = HEADER + "manage_etc_hosts: false\npreserve_hostname: true\n"
@@ -86,6 +87,30 @@ def _require_address(name: str, address: str) -> None:
             f"{name} resolves to {', '.join(found) or 'nothing'} instead of {address}",
             hint=f"Check {HOSTS} and the DNS.",
         )
+
+
+def _ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
+    try:
+        return ipaddress.ip_address(text)
+    except ValueError:
+        return None
+
+
+def _without_former(machine: Machine, fqdn: str, address: str) -> str:
+    """/etc/hosts without the node's names at addresses that it no longer has, of the same IP version as C(address)."""
+    name, own, lines = fqdn.partition(".")[0], _ip(address), []
+    for line in (machine.read(HOSTS) or "").splitlines():
+        entry, sign, comment = line.partition("#")
+        first, *names = entry.split() or [""]
+        other = _ip(first)
+        elsewhere = own and other and other != own and other.version == own.version and not other.is_loopback
+        if elsewhere and {name, fqdn} & set(names) and other not in map(_ip, machine.addresses()):
+            rest = [one for one in names if one.partition(".")[0] != name]
+            if not rest:
+                continue
+            line = " ".join([first, *rest, sign + comment]).rstrip()
+        lines.append(line)
+    return "".join(f"{line}\n" for line in lines)
 
 
 def _hosts(text: str, fqdn: str, address: str, names: set[str]) -> str:

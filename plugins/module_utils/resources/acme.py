@@ -21,6 +21,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..core.changes import read_present
 from ..core.errors import ApiError
 from ..core.findings import Finding, Invalid, expected
 from ..core.kinds import BOOL, INT, SET, Kind
@@ -50,11 +51,11 @@ class Configured:
 
 def configured(options: Mapping[str, Any]) -> Configured:
     """From GET /nodes/NODE/config (PVE/NodeConfig.pm, get_acme_conf)."""
-    acme = NodeOptions.field("acme").kind.read(options.get("acme") or "account=default") or {}
+    (present,) = read_present(NodeOptions(), [options]).values()
+    acme = present.values.get("acme", {})
     domains = {str(name).lower(): "standalone" for name in acme.get("domains") or ()}
     for slot in ACME_DOMAINS:
-        if options.get(slot):
-            entry = NodeOptions.field(slot).kind.read(options[slot]) or {}
+        if entry := present.values.get(slot):
             domains[str(entry["domain"]).lower()] = str(entry.get("plugin", "standalone"))
     return Configured(str(acme.get("account", "default")), domains)
 
@@ -210,6 +211,7 @@ class AcmePlugin(Resource):
 """
 
     path = "/cluster/acme/plugins"
+    reported = ("plugin",)
     key = Field("id", "ID of the plugin.", **_ID)
     discriminator = Field("type", "Challenge type.", choices=["dns", "standalone"])
     fields = (

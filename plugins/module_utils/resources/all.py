@@ -37,6 +37,7 @@ from .ha.objects import HaGroup, HaResource, HaRule
 from .jobs import BackupJob, ReplicationJob
 from .mappings import HardwareMapping
 from .metrics import MetricServer
+from .multipath import MultipathLun
 from .notifications import NotificationMatcher, NotificationTarget
 from .pbs.access import Acl as PbsAcl
 from .pbs.access import Token as PbsToken
@@ -93,6 +94,7 @@ RESOURCES: tuple[type[Resource], ...] = (
     HaResource,
     HaRule,
     MetricServer,
+    MultipathLun,
     NodeDns,
     NodeOptions,
     NotificationTarget,

@@ -83,6 +83,7 @@ class Connections:
         self.ceph: Any = None
         # in check mode, what the batches so far would create or change
         self.planned: list[tuple[type, str]] = []
+        self.skipped: set[tuple[type, str]] = set()
 
     def __enter__(self) -> Connections:
         return self
@@ -115,6 +116,7 @@ class Part:
         self.runner = runner
         self.check_mode = connections.module.check_mode
         self.warn = connections.module.warn
+        self.skipped = connections.skipped
         self.given = given
         # see judge
         self.pending: list[Finding] | None = None
@@ -132,7 +134,7 @@ class Part:
 
     def run(self, client: Client, planned: list[tuple[type, str]], **limits: Any) -> dict[str, Any]:
         api = self.runner.api(self, client, self.ceph)
-        api.planned = planned
+        api.planned, api.skipped = planned, self.skipped
         return self.runner.result(self, api, self.wanted, **limits)
 
 
@@ -244,6 +246,7 @@ class Batch:
                 if isinstance(error, Refused):
                     # its own words say that nothing was changed
                     error.message = "; ".join(error.fields["problems"])
+                error.message = error.message.removesuffix(" Nothing was changed.")
                 error.fields["changed"] = True
             if error.fields.get("changed"):
                 made = error.fields.get("changes")

@@ -13,7 +13,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import Client
-from ..core.errors import NotInstalled
+from ..core.errors import NotInstalled, TaskError
 from ..node.pem import KeyPair, blocks, gaps, read_pair
 from .node_certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
 
@@ -22,6 +22,8 @@ ARGUMENTS: dict[str, Any] = {
     "certificate": {"type": "str"},
     "key": {"type": "str", "no_log": True},
     "domains": {"type": "list", "elements": "str"},
+    "account": {"type": "str"},
+    "previous_account": {"type": "str"},
     "min_days": {"type": "int", "default": 30},
     "force": {"type": "bool", "default": False},
     "revoke": {"type": "bool", "default": False},
@@ -53,7 +55,15 @@ def converge(module: AnsibleModule, connect: Callable[[AnsibleModule], Client], 
         plan = _plan(module, node, pair, before, now)
         if plan is None:
             return _result(None, before, before)
-        return _result(plan, before, dict(plan.after) if module.check_mode else node.apply(plan, pair))
+        if module.check_mode:
+            return _result(plan, before, dict(plan.after))
+        try:
+            return _result(plan, before, node.apply(plan, pair))
+        except TaskError as error:
+            if before and (previous := params["previous_account"]):
+                node.return_to(previous)
+                error.hint = f"The node uses the account {previous} again, so that the next run repeats the order."
+            raise
     finally:
         client.close()
 
@@ -65,8 +75,7 @@ def _plan(
     if pair:
         return node.plan_upload(pair, before)
     if params["state"] == "acme":
-        wanted = (params["domains"], params["min_days"], params["force"])
-        return node.plan_acme(*wanted, before, now, module.check_mode)
+        return node.plan_acme(params, before, now, module.check_mode)
     return CertificateChange("revoke" if params["revoke"] else "remove", "state is absent", {}) if before else None
 
 

@@ -64,7 +64,7 @@ def renamed(rows: Iterable[Row]) -> list[Row]:
         if _in_cron(row):
             lines[_name(row)] = {**_with_retention(_settings(row)), "id": _name(row), IN_CRON: True}
         else:
-            jobs[str(row["id"])] = row
+            jobs[str(row["id"])] = _with_retention(dict(row))
     moved = {name: {**jobs[name], HALF_MOVED: True} for name in lines if name in jobs}
     return list({**lines, **jobs, **moved}.values())
 

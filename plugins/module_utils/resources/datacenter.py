@@ -14,12 +14,16 @@ from __future__ import annotations
 import base64
 import binascii
 import contextlib
+import re
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
-from ..core.findings import Finding
+from ..core.findings import Finding, expected
 from ..core.kinds import BWLIMIT, INT, NOTES, SET, STR, TAGS, Kind, one_of, properties, read_bool, within
 from ..core.resource import Field, Item, Settings
+from .access import token_policy
+from .versions import on_all_nodes
 
 _KEYBOARDS = "de de-ch da en-gb en-us es fi fr fr-be fr-ca fr-ch hu is it ja lt mk nl no pl pt pt-br sv sl tr"
 _LANGUAGES = "ar ca da de en es eu fa fr hr he it ja ka kr nb nl nn pl pt_BR ru sl sv tr ukr zh_CN zh_TW"
@@ -76,6 +80,18 @@ ACME_DOMAINS = tuple(f"acmedomain{number}" for number in range(6))
 _DOMAIN = properties("domain", dict.fromkeys(("domain", "plugin", "alias"), STR.read), short="domain")
 
 
+def domain_findings(entry: Mapping[str, Any]) -> Iterable[Finding]:
+    """The formats pve-acme-domain and pve-acme-alias."""
+    for key, first in (("domain", "[a-z0-9]"), ("alias", "[a-z0-9_]")):
+        name, label = str(entry.get(key) or ""), f"{first}[a-z0-9_-]*"
+        if name.startswith("*."):
+            yield Finding(
+                key, "Proxmox VE does not order wildcard certificates", "Name each domain, or upload the certificate"
+            )
+        elif name and not re.fullmatch(rf"{label}(?:\.{label})+", name, re.IGNORECASE | re.ASCII):
+            yield expected("a domain name such as pve1.example.org", name).finding.inside(key)
+
+
 def _without_place(item: Item) -> Iterable[Finding]:
     if item.get("location") and not {"latitude", "longitude"} <= set(item["location"]):
         yield Finding("location", "latitude and longitude are required")
@@ -105,6 +121,7 @@ class DatacenterOptions(Settings):
 """
 
     path = "/cluster/options"
+    reported = ("allowed-tags", "migration_unsecure")
     fields = (
         Field("bwlimit", "Bandwidth limits in KiB/s.", BWLIMIT),
         Field("consent-text", "Text that users have to accept before they log in.", _CONSENT),
@@ -148,8 +165,9 @@ class DatacenterOptions(Settings):
         Field("migration", "Type (V(secure) or V(insecure)) and network of migrations.", _TRAFFIC),
         Field(
             "next-id",
-            "Range from which new guests get their VMID.",
-            properties("range of VMIDs", {"lower": _COUNT, "upper": _COUNT}),
+            "Range from which new guests get their VMID. In Proxmox VE 9.3, C(unique) skips VMIDs that were used before, and"
+            " C(enforce) refuses those that would not be offered.",
+            properties("range of VMIDs", {"lower": _COUNT, "upper": _COUNT, "unique": read_bool, "enforce": read_bool}),
         ),
         Field("notify", "Notification settings from before M(baremetal.proxmox.notification_matcher).", _NOTIFY),
         Field("registered-tags", "Tags that only administrators may set or remove.", TAGS),
@@ -160,6 +178,14 @@ class DatacenterOptions(Settings):
             "tag-style",
             "Appearance of tags. C(color_map) is a list of C(TAG:RRGGBB) or C(TAG:RRGGBB:RRGGBB).",
             _TAG_STYLE,
+        ),
+        Field(
+            "token-policy",
+            "Limits for new and changed API tokens. C(max_lifetime) is in seconds. The switches are C(require_expiry),"
+            " C(default_to_max_lifetime), C(disallow_expiry_extension), C(allow_extension_on_regenerate) and"
+            " C(require_privilege_separation).",
+            token_policy.KIND,
+            since=token_policy.SINCE,
         ),
         Field("u2f", "U2F settings.", properties("U2F", dict.fromkeys(("appid", "origin"), STR.read))),
         Field(
@@ -197,6 +223,10 @@ class DatacenterOptions(Settings):
             prefix = str(change.to_set.get("mac_prefix") or "")
             if api.client.version < (9, 1) and len(prefix) % 3 == 1:
                 yield change.finding("mac_prefix", f"half an octet ('{prefix}') requires Proxmox VE 9.1 or later")
+            if {"unique", "enforce"} & set(change.to_set.get("next-id") or ()):
+                yield from on_all_nodes(api, change, "next_id", "unique or enforce", (9, 2, 30))
+            if change.to_set.get("token-policy"):
+                yield from on_all_nodes(api, change, "token_policy", "a token policy", token_policy.SINCE)
 
 
 class NodeOptions(Settings):
@@ -255,8 +285,11 @@ class NodeOptions(Settings):
             yield Finding("wakeonlan.mac", "required")
         yield from _without_place(item)
         seen: dict[str, str] = dict.fromkeys(map(str.lower, (item.get("acme") or {}).get("domains") or ()), "acme")
+        for name in seen:
+            yield from (replace(one, path="acme.domains") for one in domain_findings({"domain": name}))
         for slot in ACME_DOMAINS:
             entry: Mapping[str, Any] = item.get(slot) or {}
+            yield from (one.inside(slot) for one in domain_findings(entry))
             if entry and "domain" not in entry:
                 yield Finding(f"{slot}.domain", "required")
             name = str(entry.get("domain", "")).lower()

@@ -88,6 +88,7 @@ class NodeDns(Settings):
 """
 
     path = "/nodes/{node}/dns"
+    reported = ("ungathered",)
     fields = (
         Field("search", "Search domains, in order.", LIST, pattern=_DOMAIN, meaning="a domain name", generated=True),
         Field(

@@ -47,6 +47,7 @@ DEFINITIONS = {
     "ha_resource": "resources.ha.objects.HaResource",
     "ha_rule": "resources.ha.objects.HaRule",
     "metric_server": "resources.metrics.MetricServer",
+    "multipath_lun": "resources.multipath.MultipathLun",
     "node_dns": "resources.dns.NodeDns",
     "node_options": "resources.datacenter.NodeOptions",
     "notification_target": "resources.notifications.NotificationTarget",

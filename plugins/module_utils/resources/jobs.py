@@ -83,6 +83,8 @@ class BackupJob(Resource):
 """
 
     path = "/cluster/backup"
+    reported = ("type", "next-run", cron_jobs.IN_CRON, cron_jobs.HALF_MOVED)
+    harmless = ("notification-policy", "notification-target")
     # jobs that were created without a name have a UUID, and those that Proxmox has moved from vzdump.cron their last ID
     key = Field(
         "id", "Job ID.", pattern=r"[A-Za-z0-9][A-Za-z0-9_-]+|[0-9a-f]{40}:\d+", meaning="letters, digits, '-' and '_'"
@@ -162,7 +164,7 @@ class BackupJob(Resource):
         kept = {name: value for name, value in change.present.raw.items() if name not in ("id", cron_jobs.IN_CRON)}
         for one in self.fields:
             if isinstance(value := change.present.values.get(one.option), (list, dict)):
-                kept[one.name] = one.kind.write(value)
+                kept[one.name] = change.text(one, value)
         return {name: value for name, value in kept.items() if name not in change.to_unset}
 
     def effects(self, change: Any) -> Iterable[str]:
@@ -235,6 +237,7 @@ class ReplicationJob(Resource):
 """
 
     path = "/cluster/replication"
+    reported = ("guest", "jobnum", "source")
     key = Field(
         "id",
         "VMID of the guest and a job number, such as V(100-0).",

@@ -25,11 +25,14 @@ from typing import Any
 from ..api.client import Client
 from ..api.connection import Api
 from ..api.session import PMXCFS, local_address
+from ..core import unknown
+from ..core.changes import read_present
 from ..core.errors import ConnectionLost, InputError, ProxmoxError
 from ..core.wait import Deadline
 from ..node.certificates import fingerprint, presented_fingerprint
 from ..node.pem import KeyPair, blocks
 from .acme import ACCOUNTS, Configured, configured
+from .datacenter import NodeOptions
 
 CUSTOM = "pveproxy-ssl.pem"
 CLUSTER_SIGNED = "pve-ssl.pem"
@@ -127,9 +130,14 @@ class NodeCertificate:
         return None
 
     def plan_acme(
-        self, expected: list[str] | None, min_days: int, force: bool, before: Mapping[str, Any], now: float, check: bool
+        self, params: Mapping[str, Any], before: Mapping[str, Any], now: float, check: bool
     ) -> CertificateChange | None:
-        found = self._configured(expected, check)
+        """C(params): the options of the module."""
+        found = self._configured(params["domains"], check)
+        account = params["account"] or found.account
+        if account != found.account and not check:
+            problem = f"account: expected {account} in the node's options, found {found.account}."
+            raise InputError(f"{problem} Nothing was changed.", hint=SET_DOMAINS)
         names = sorted(found.domains)
         after = {"san": names}
         if not before:
@@ -138,10 +146,12 @@ class NodeCertificate:
             return CertificateChange(
                 "order", f"the certificate is for {', '.join(sorted(before['san'])) or 'no name'}", after
             )
+        if (previous := params["previous_account"] or found.account) != account:
+            return CertificateChange("order", f"the certificate is from the account {previous}", after)
         left = (before["notafter"] - now) / DAY
-        if left < min_days:
+        if left < params["min_days"]:
             return CertificateChange("renew", f"it expires in {max(0, int(left))} days", after)
-        return CertificateChange("renew", "force is set", after) if force else None
+        return CertificateChange("renew", "force is set", after) if params["force"] else None
 
     def _configured(self, expected: list[str] | None, check: bool) -> Configured:
         found = configured(self._client.get(f"/nodes/{self._client.node}/config"))
@@ -166,6 +176,13 @@ class NodeCertificate:
         return found
 
     # -- applying
+
+    def return_to(self, account: str) -> None:
+        """Only the node's options tell which account a certificate is from."""
+        path, field = f"/nodes/{self._client.node}/config", NodeOptions.field("acme")
+        stored = self._client.get(path).get("acme")
+        acme = read_present(NodeOptions(), [{"acme": stored}])[NodeOptions.name].values.get("acme", {})
+        self._client.put(path, acme=unknown.written(field.kind, {**acme, "account": account}, stored))
 
     def apply(self, plan: CertificateChange, pair: KeyPair | None) -> dict[str, Any]:
         """Returns the new certificate as soon as the restarted pveproxy presents it."""

@@ -13,17 +13,24 @@ from __future__ import annotations
 import base64
 import binascii
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
-from ..core.findings import Finding, expected, listed
+from ..core.findings import Finding, Invalid, expected, listed
 from ..core.kinds import BOOL, INT, TEXT, Kind, Repeated, parse_property_string, texts
 from ..core.resource import Field, Item, Resource, Variant
+from . import versions
+from .match_expression import EXPRESSION
+from .match_expression import SEVERITIES as _SEVERITIES
 
 _ID: dict[str, Any] = {
     "pattern": r"[A-Za-z][A-Za-z0-9_-]+",
     "meaning": "at least two letters, digits, '-' and '_', beginning with a letter",
 }
-_SEVERITIES = ("info", "notice", "warning", "error", "unknown")
+_CONDITIONS = ("match_field", "match_severity", "match_calendar")
+# What an expression replaces
+_FLAT = (*_CONDITIONS, "mode", "invert_match")
+_NESTED_SINCE = (9, 2, 26)
 
 
 def _encode(text: str) -> str:
@@ -108,6 +115,7 @@ class NotificationTarget(Resource):
 """
 
     path = "/cluster/notifications/endpoints/{type}"
+    reported = ("origin",)
     key = Field("name", "Name of the target.", **_ID)
     discriminator = Field("type", "Type of the target.", choices=["gotify", "sendmail", "smtp", "webhook"])
     fields = (
@@ -152,6 +160,11 @@ class NotificationTarget(Resource):
 
     def names(self, api: Any) -> set[str]:
         return {str(row["name"]) for row in api.get("/cluster/notifications/targets")}
+
+    def unreadable(self, api: Any) -> Iterable[str]:
+        for row in api.get("/cluster/notifications/targets"):
+            if row["type"] not in self.variants:
+                yield f"{self.name} '{row['name']}' has type {row['type']}, which this collection does not support"
 
     def always(self, name: str) -> bool:
         return name == "mail-to-root"
@@ -202,9 +215,22 @@ class NotificationMatcher(Resource):
         match_severity: ['error,warning']
         target: [chat]
   run_once: true
+
+- name: Call at night for errors, except for those of backups
+  baremetal.proxmox.notification_matcher:
+    config:
+      - name: night
+        expression:
+          all_of:
+            - match: {type: severity, severities: [error]}
+            - not: {match: {type: calendar, schedule: 8-18}}
+            - not: {match: {type: field, field: type, values: [vzdump]}}
+        target: [phone]
+  run_once: true
 """
 
     path = "/cluster/notifications/matchers"
+    reported = ("origin",)
     key = Field("name", "Name of the matcher.", **_ID)
     fields = (
         Field(
@@ -219,6 +245,18 @@ class NotificationMatcher(Resource):
         Field("target", "Targets to notify.", texts("targets"), NotificationTarget),
         Field("mode", "Whether all or any of the conditions have to match.", default="all", choices=["all", "any"]),
         Field("invert-match", "Invert the result.", BOOL, default=False),
+        Field(
+            "expression",
+            [
+                "Nested conditions, in place of the C(match_) options, O(config[].mode) and O(config[].invert_match).",
+                "An expression has one key: C(all_of), C(any_of) or C(one_of) with a list of expressions, C(not) with one,"
+                " C(constant) with a boolean, or C(match) with a condition.",
+                "A condition has a C(type): V(severity) with C(severities), V(calendar) with a C(schedule), or V(field) with a"
+                " C(field) and either C(values) or a C(regex).",
+            ],
+            EXPRESSION,
+            since=_NESTED_SINCE,
+        ),
         Field("comment", "Comment."),
         Field("disable", "Disable the matcher.", BOOL, default=False),
     )
@@ -232,3 +270,29 @@ class NotificationMatcher(Resource):
         },
     )
     unset = NotificationTarget.unset
+
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        """Flat and nested conditions replace each other."""
+        if values.get("expression"):
+            if flat := [name for name in _FLAT if values.get(name) not in (None, self.field(name).default)]:
+                raise Invalid(f"cannot be combined with {listed(flat)}", path="expression")
+            return {**values, **dict.fromkeys(_FLAT)}
+        if "expression" not in (present or {}) or "expression" in values:
+            return values
+        if any(values.get(name) for name in _CONDITIONS):
+            return {**values, "expression": None}
+        if any(values.get(name) not in (None, self.field(name).default) for name in _FLAT):
+            raise Invalid("has an expression, to which mode and invert_match do not apply", "Change the expression")
+        return values
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        for change in (one for one in changes if "expression" in one.to_set):
+            yield from versions.on_all_nodes(api, change, "expression", "a nested matcher", _NESTED_SINCE)
+
+    def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        """An expression excludes the flat settings even if they have their defaults."""
+        if "expression" in form:
+            flat = {self.field(name).name for name in _FLAT} & change.present.raw.keys()
+            change = replace(change, to_unset=tuple(flat.union(change.to_unset)))
+        super().update(api, change, form)

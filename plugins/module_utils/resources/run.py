@@ -188,6 +188,7 @@ class Run:
         self.done: list[Change] = []
         # the items that count, or None for all
         self.named: list[str] | None = None
+        self.later: dict[str, str] = {}
 
     def result(self, state: str, wanted: Sequence[Wanted], *, unlisted: bool | None = None) -> dict[str, Any]:
         """C(unlisted): only remove what C(overridden) finds unlisted, or do all but that. C(left) in the result: how many."""
@@ -195,7 +196,9 @@ class Run:
             raise not_installed(self.api)
         if (refusal := self._not_in_this_version()) and state != "gathered":
             raise InputError(refusal)
-        if state != "overridden" and (wanted or state != "gathered"):
+        selective = state != "overridden" and (wanted or state != "gathered")
+        wanted = self._without_postponed(wanted) if self.api.installed and not refusal else wanted
+        if selective:
             self.named = [item.key for item in wanted]
         present = {} if refusal else self._read()
         if self.api.installed and state != "deleted" and not refusal:
@@ -206,12 +209,11 @@ class Run:
             self.warn_of_unknown(present)
         if state == "gathered":
             keys = {item.key for item in wanted} or {one.key for one in self._own(present)}
-            found = self.listing(one for one in present.values() if one.key in keys)
+            found = self.gathered(one for one in present.values() if one.key in keys)
             return {"changed": False, "gathered": self._shown(found)}
         params = self.module.params
-        self.planner = Planner(
-            self.resource, state, self.version, params.get("allow_remove") or (), params.get("keep") or ()
-        )
+        keep = [*(params.get("keep") or ()), *self.later]
+        self.planner = Planner(self.resource, state, self.version, params.get("allow_remove") or (), keep)
         changes = self.planner.plan(wanted, present)
         judge(self.module, self.planner.warnings)
         left: list[Change] = []
@@ -239,6 +241,16 @@ class Run:
             **self.api.results,
             **({"left": len(left)} if unlisted is not None else {}),
         }
+
+    def _without_postponed(self, wanted: Sequence[Wanted]) -> Sequence[Wanted]:
+        self.later = dict(self.resource.postponed(self.api, wanted))
+        for item in wanted if self.api.skipped else ():
+            for one in self.resource.references({**self.resource.head(item.key, item.label), **item.values}):
+                if (one.resource, one.name) in self.api.skipped:
+                    self.later.setdefault(item.key, f"it names the {one.resource.name} {one.name}")
+        for key, reason in self.later.items():
+            self.module.warn(f"{self.resource.name} {key} is postponed, because {reason}.")
+        return [item for item in wanted if item.key not in self.later]
 
     def _without_used(self, changes: list[Change]) -> list[Change]:
         """What C(overridden) would remove only because nobody listed it stays as long as something uses it.
@@ -305,6 +317,16 @@ class Run:
 
     def listing(self, items: Iterable[Present]) -> list[Item]:
         return [one.config(self.resource) for one in sorted(items, key=lambda one: one.key) if one.known(self.resource)]
+
+    def gathered(self, items: Iterable[Present]) -> list[Item]:
+        """Without what would mean something else in C(config)."""
+        resource = self.resource
+        known = sorted((one for one in items if one.known(resource)), key=lambda one: one.key)
+        for one in (one for one in known if one.unknown):
+            what = resource.name if resource.single else f"{resource.name} '{one.key}'"
+            effect = "Skipped" if one.opaque(resource) else "That is left out"
+            self.module.warn(f"{what}: this collection does not support {one.unknown_names}. {effect}.")
+        return [resource.gathered(one) for one in known if not one.opaque(resource)]
 
     def predict(self, changes: list[Change], present: Mapping[str, Present]) -> dict[str, Present]:
         result = dict(present)
@@ -456,7 +478,7 @@ class Run:
 
     def _write(self, change: Change) -> None:
         fields = {name: self.resource.field(name) for name in change.to_set}
-        self.resource.write(self.api, change, {name: fields[name].kind.write(v) for name, v in change.to_set.items()})
+        self.resource.write(self.api, change, {name: change.text(fields[name], v) for name, v in change.to_set.items()})
 
     def compare(self, wanted: list[Wanted], present: Mapping[str, Present]) -> None:
         """Says so when Proxmox took a value and made something else of it."""

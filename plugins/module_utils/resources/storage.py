@@ -21,12 +21,14 @@ from ..core.kinds import BOOL, BWLIMIT, DIRECTORIES, FINGERPRINT, HOSTS, INT, JS
 from ..core.permission_cache import once_granted
 from ..core.resource import Field, Item, Reference, Resource, Variant
 from ..node import ceph_keys
-from . import cluster, retention, storage_keys
+from . import cluster, content_types, multipath, retention, storage_keys
 from .cluster import Node
+from .versions import on_all_nodes
 
 # What each plugin of PVE::Storage declares in plugindata(). Anything else it drops with a warning in a log.
 _FILES = ["images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import"]
 _DISKS = ["images", "rootdir"]
+_LUNS = ["images", "none"]
 _IMAGE_FILES = ["raw", "qcow2", "vmdk"]
 
 _COMMON = "nodes disable content"
@@ -36,6 +38,7 @@ _SHARED: dict[str, Any] = {"shared": True}
 
 _LAST_8: dict[str, Any] = {"until": (9, 0)}
 _FIRST_9: dict[str, Any] = {"since": (9, 0)}
+_NVME_OF = (9, 2, 38)
 _HOST: dict[str, Any] = {
     "pattern": r"[A-Za-z0-9:]([A-Za-z0-9.:-]*[A-Za-z0-9:])?",
     "meaning": "an address or a host name",
@@ -50,7 +53,10 @@ _HIDDEN = "Cannot find datastore"
 
 
 def _variant(content: Sequence[str], default: Sequence[str], **arguments: Any) -> Variant:
-    choices = {"content": content, **arguments.pop("choices", {})}
+    parts = [part for part, whole in content_types.GENERIC.items() if whole in content]
+    # a storage of whole LUNs cannot allocate room for a state
+    parts = ["vm-vol"] if content == _LUNS else parts
+    choices = {"content": [*content, *parts], **arguments.pop("choices", {})}
     return Variant(choices=choices, defaults={"content": sorted(default)}, **arguments)
 
 
@@ -106,15 +112,15 @@ _TYPES: dict[str | None, Variant] = {
         until=(9, 0),
     ),
     "iscsi": _variant(
-        ["images", "none"],
+        _LUNS,
         ["images"],
         required="portal target",
         fixed="portal target",
-        optional=f"{_COMMON} bwlimit",
+        optional=f"{_COMMON} bwlimit managed-multipath",
         implied=_SHARED,
     ),
     "iscsidirect": _variant(
-        ["images", "none"],
+        _LUNS,
         ["images"],
         required="portal target",
         fixed="portal target",
@@ -144,6 +150,15 @@ _TYPES: dict[str | None, Variant] = {
         optional=f"{_MOUNTED} content-dirs options format preallocation snapshot-as-volume-chain",
         choices={"format": _IMAGE_FILES},
         implied=_SHARED,
+    ),
+    "nvmeof": _variant(
+        _LUNS,
+        ["images"],
+        required="subsysnqn portals",
+        fixed="subsysnqn",
+        optional=f"{_COMMON} fast-io-fail-tmo bwlimit",
+        implied=_SHARED,
+        since=_NVME_OF,
     ),
     "pbs": _variant(
         ["backup", "none"],
@@ -253,9 +268,10 @@ class Storage(Resource):
         Field(
             "content",
             "Content types that can be stored: V(images) (VM disks), V(rootdir) (container volumes), V(vztmpl) (container"
-            " templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all.",
+            " templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all. Proxmox VE 9.3 also has"
+            " V(vm-vol) and V(vm-state), which are the parts of V(images), and V(ct-vol) for container volumes.",
             SET,
-            choices=[*_FILES, "none"],
+            choices=[*_FILES, "none", *content_types.GENERIC],
         ),
         Field("nodes", "Nodes that can use the storage. All nodes if unset or empty.", SET, Node),
         Field("disable", "Define the storage without using it.", BOOL, default=False),
@@ -301,12 +317,42 @@ class Storage(Resource):
             meaning="an address or host name with an optional port",
         ),
         Field("target", "iSCSI target."),
+        Field(
+            "managed-multipath",
+            "Let Proxmox VE configure multipath for all LUNs of the target, on all nodes.",
+            BOOL,
+            default=False,
+            since=multipath.SINCE,
+        ),
+        Field(
+            "subsysnqn",
+            "NQN of the NVMe subsystem.",
+            pattern=r"nqn\.\S{1,219}",
+            meaning="an NQN such as nqn.2026-01.org.example:san",
+            since=_NVME_OF,
+        ),
+        Field(
+            "portals",
+            "TCP portals of the NVMe subsystem: IPv4 addresses, or IPv6 addresses in brackets, with an optional port.",
+            SET,
+            pattern=r"(?:\d+(?:\.\d+){3}|\[[0-9A-Fa-f:.]+\])(?::\d+)?",
+            meaning="an address such as 192.0.2.30, 192.0.2.30:4420 or [2001:db8::30]",
+            since=_NVME_OF,
+        ),
+        Field(
+            "fast-io-fail-tmo",
+            "Seconds until I/O fails on a path that is reconnecting. V(-1) waits forever.",
+            INT,
+            default=120,
+            limits=(-1, 2**31),
+            since=_NVME_OF,
+        ),
         Field("vgname", "LVM volume group.", **_LVM_NAME),
         Field("thinpool", "LVM thin pool.", **_LVM_NAME),
         Field(
             "base",
-            "Volume (C(STORAGE:VOLUME)) on an iSCSI storage that holds the volume group. If the volume group does not exist"
-            " yet, Proxmox creates it, which destroys all data on the volume.",
+            "Volume (C(STORAGE:VOLUME)) on an iSCSI or NVMe storage that holds the volume group. If the volume group does not"
+            " exist yet, Proxmox creates it, which destroys all data on the volume.",
             pattern=r"[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]:.+",
             meaning="a volume such as STORAGE:VOLUME",
         ),
@@ -442,6 +488,9 @@ class Storage(Resource):
         Field("nocow", "Disable copy-on-write (and with it checksums) for disk images.", BOOL, default=False),
     )
     protected = frozenset({"local"})
+    # local has a priority as long as storage.cfg does not define it
+    reported = ("shared", "priority")
+    harmless = ("authsupported",)
     # Plugin.pm, parse_config, when storage.cfg has no entry for it
     fresh = (
         {
@@ -508,6 +557,15 @@ class Storage(Resource):
             useless = change.action == "create" and "none" in change.to_set.get("content", ())
             if useless and change.label in ("dir", "btrfs") and not change.to_set.get("disable"):
                 yield change.finding("content", f"none requires disable: true for a new storage of type {change.label}")
+            if change.action == "create" and change.label == "nvmeof":
+                yield from on_all_nodes(api, change, "type", "the type nvmeof", _NVME_OF)
+            if change.to_set.get("managed-multipath"):
+                yield from on_all_nodes(api, change, "managed_multipath", "managed multipath", multipath.SINCE)
+            before = change.present.values.get("content", ()) if change.present else ()
+            for part in (
+                one for one in content_types.GENERIC if one in change.to_set.get("content", ()) and one not in before
+            ):
+                yield from on_all_nodes(api, change, "content", f"the content type {part}", content_types.SINCE)
 
     def references(self, item: Item) -> Iterator[Reference]:
         yield from super().references(item)

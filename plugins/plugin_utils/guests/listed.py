@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.core.parsers import read_list
+from ...module_utils.resources.ha.placement import AVOIDING
 from .items import UNKNOWN
 
 Item = Mapping[str, Any]
@@ -67,10 +68,11 @@ def as_restored(
             if resource.get("state") in ("stopped", "disabled"):
                 found[vmid]["start"] = False
     for rule in rules:
-        vmids, allowed = _vmids(rule["guests"]), {one.partition(":")[0] for one in rule.get("nodes") or ()}
+        vmids, named = _vmids(rule["guests"]), {one.partition(":")[0] for one in rule.get("nodes") or ()}
+        avoided = [one for one in nodes if named and (one in named) == (rule["how"] in AVOIDING)]
         for vmid in vmids:
             extend(vmid, "apart_from", [one for one in vmids if one != vmid and rule["how"] == "apart"])
-            extend(vmid, "avoid_nodes", [one for one in nodes if allowed and one not in allowed])
+            extend(vmid, "avoid_nodes", avoided)
     for job in (one for one in jobs if one.get("target")):
         for vmid in _vmids([str(job.get("id")).partition("-")[0]]):
             extend(vmid, "avoid_nodes", [job["target"]])

@@ -5,7 +5,7 @@
 """What C(pve_install_answer) may add to the answer file. The installer only checks it after the machine has booted.
 
 Sources: proxmox-installer-types/src/answer.rs in Proxmox's Rust crates, and proxmox-auto-installer/src/utils.rs in
-pve-installer (9.2).
+pve-installer (9.3).
 """
 
 from __future__ import annotations
@@ -67,10 +67,22 @@ class Number:
 
 
 @dataclass(frozen=True)
+class Texts:
+    each: Text
+
+    def problems(self, path: str, value: object) -> Iterator[Finding]:
+        if not isinstance(value, list):
+            yield Finding(path, "expected a list")
+            return
+        for index, one in enumerate(value):
+            yield from self.each.problems(f"{path}[{index}]", one)
+
+
+@dataclass(frozen=True)
 class Section:
     """C(properties): the rule for keys that are names of udev properties."""
 
-    options: Mapping[str, Text | Number | Section]
+    options: Mapping[str, Text | Texts | Number | Section]
     properties: Text | None = None
 
     def problems(self, path: str, value: object) -> Iterator[Finding]:
@@ -92,7 +104,7 @@ class Section:
 
 def _choice(words: str, *, capitals: bool = False) -> Text:
     valid = f"{words} {words.upper()}" if capitals else words
-    return Text("|".join(valid.split()), f"one of {', '.join(words.split())}")
+    return Text("|".join(map(re.escape, valid.split())), f"one of {', '.join(words.split())}")
 
 
 _SIZE, _DISK_SIZE = Number("a number of GiB", 0), Number("a number of GiB, at least 2", 2)
@@ -129,7 +141,22 @@ _FIRST_BOOT = {
     "url": Text(r"(?i:https?)://\S+", "an HTTP or HTTPS URL", secret=True),
     "cert-fingerprint": Text(r"(?:[0-9a-fA-F]{2}:?){32}", "a SHA-256 fingerprint"),
 }
-_ANSWER = Section({"global": Section(_GLOBAL), "disk-setup": Section(_DISK_SETUP), "first-boot": Section(_FIRST_BOOT)})
+_MAC = Text(r"(?:[0-9a-fA-F]{2}:){5}[0-9a-fA-F]{2}", "a MAC address such as 52:54:00:12:34:56")
+_BOND: dict[str, Text | Texts] = {
+    "members": Texts(_MAC),
+    "mode": _choice("balance-rr active-backup balance-xor broadcast 802.3ad balance-tlb balance-alb"),
+    "hash-policy": _choice("layer2 layer2+3 layer3+4"),
+    "primary-interface": _MAC,
+}
+_NETWORK = {"bond": Section(_BOND), "vlan": Section({"vid": Number("a VLAN tag from 2 to 4094", 2, 4094, whole=True)})}
+_ANSWER = Section(
+    {
+        "global": Section(_GLOBAL),
+        "network": Section(_NETWORK),
+        "disk-setup": Section(_DISK_SETUP),
+        "first-boot": Section(_FIRST_BOOT),
+    }
+)
 
 
 def section(given: object, name: str) -> Mapping[str, object]:
@@ -143,12 +170,29 @@ def option_problems(given: Mapping[str, object], filesystem: str | None, disks: 
     yield from _ANSWER.problems(VARIABLE, given)
     if filesystem:
         yield from _disk_problems(section(given, "disk-setup"), filesystem, disks)
+    yield from _network_problems(section(given, "network"))
     hook = given.get("first-boot")
     if isinstance(hook, Mapping):
         if "source" not in hook:
             yield Finding(f"{VARIABLE}.first-boot.source", "required: from-iso or from-url")
         elif hook["source"] == "from-url" and "url" not in hook:
             yield Finding(f"{VARIABLE}.first-boot.url", "required with the source from-url")
+
+
+def _network_problems(network: Mapping[str, object]) -> Iterator[Finding]:
+    for name, option in (("vlan", "vid"), ("bond", "members"), ("bond", "mode")):
+        if isinstance(network.get(name), Mapping) and option not in section(network, name):
+            yield Finding(f"{VARIABLE}.network.{name}.{option}", "required")
+    path, bond = f"{VARIABLE}.network.bond", section(network, "bond")
+    given = bond.get("members")
+    members = [str(one).lower() for one in given] if isinstance(given, list) else []
+    if isinstance(given, list) and not 2 <= len(members) == len(set(members)):
+        yield Finding(f"{path}.members", "expected at least two MAC addresses, each once")
+    if primary := bond.get("primary-interface"):
+        if bond.get("mode") != "active-backup":
+            yield Finding(f"{path}.primary-interface", "only valid with the mode active-backup")
+        elif str(primary).lower() not in members:
+            yield Finding(f"{path}.primary-interface", f"{primary} is not among the members")
 
 
 def _disk_problems(setup: Mapping[str, object], filesystem: str, disks: int) -> Iterator[Finding]:

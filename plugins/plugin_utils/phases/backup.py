@@ -29,13 +29,17 @@ def modules(host: Host) -> Data:
     return {"backup_job": options}
 
 
+def _storages(host: Host) -> list[Data]:
+    return [one for one in host.values["pve_backup_storages"] if one["host"] not in host.run.postponed]
+
+
 def _names(host: Host) -> list[str]:
-    return list(dict.fromkeys(one["host"] for one in host.values["pve_backup_storages"]))
+    return list(dict.fromkeys(one["host"] for one in _storages(host)))
 
 
 def _inventory(host: Host) -> dict[str, Any]:
     return {
-        "config": host.values["pve_backup_storages"],
+        "config": _storages(host),
         "hostvars": {name: host.run.host(name).values for name in (host.name, *_names(host)) if host.run.knows(name)},
         "user": host.values["pve_backup_user"],
         "decrypt": host.run.decrypt,
@@ -89,7 +93,7 @@ def logins(host: Host) -> Work:
 def check(host: Host) -> Work:
     yield from map(Problem, _plan(host)["findings"])
     if host.run.planning:
-        wanted = {one["storage"] for one in host.values["pve_backup_storages"]}
+        wanted = {one["storage"] for one in _storages(host)}
         inactive = [one["storage"] for one in host.node.get("storage", ()) if one["error"] and one["storage"] in wanted]
         yield from (Unknown(f"connect the storage {name}") for name in inactive)
 

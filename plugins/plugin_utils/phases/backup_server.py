@@ -211,7 +211,8 @@ def copies(host: Host) -> Work:
             (one.keeper, [target, *search]),
         ):
             key = f"{name} {words[0]}"
-            calls[key] = Call({"argv": ["find", "-H", *words], "expand_argument_vars": False}, item=key)
+            if name not in host.run.postponed:
+                calls[key] = Call({"argv": ["find", "-H", *words], "expand_argument_vars": False}, item=key)
     return calls.values()
 
 
@@ -219,7 +220,9 @@ def copies(host: Host) -> Work:
 def vanishing(host: Host) -> Work:
     found = {one["item"] for one in host.result(LAST).get("results", ()) if one.get("stdout")}
     for one, source, target in _copies(host):
-        if f"{one.keeper} {target}" in found and f"{host.name} {source}/.chunks" not in found:
+        # a server that is off may have copies
+        kept = one.keeper in host.run.postponed or f"{one.keeper} {target}" in found
+        if kept and f"{host.name} {source}/.chunks" not in found:
             yield Problem(
                 f"{one.owner}: pbs_server_sync_jobs[{one.job}].remove_vanished: the datastore {one.store} on {host.name}"
                 f" would be new and empty, and the job would remove the backups on {one.keeper}. Run"

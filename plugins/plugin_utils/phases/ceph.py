@@ -10,9 +10,10 @@ from typing import Any
 
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.findings import Finding
+from ..storage import ceph_checks
 from . import ceph_cluster
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
-from .context import LAST, SEEN, Host
+from .context import LAST, SEEN, Data, Host
 from .model import Call, Note, Phase, Problem, Unknown, Work
 
 PHASE = Phase("ceph", applies=described, asks=lambda _host: {"packages": PACKAGES})
@@ -67,7 +68,8 @@ def check(host: Host) -> Work:
             if node and name in host.run.play and not node["proxmox"]["installed"]:
                 yield Problem(Finding("", "Proxmox VE is not installed", "Run the playbook site.yml", name))
     yield from map(Problem, plan(host)["findings"])
-    yield from map(Note, plan(host)["notes"])
+    off = tuple(f"{name}: " for name in host.run.postponed)
+    yield from (Note(text) for text in plan(host)["notes"] if not text.startswith(off))
 
 
 @PHASE.step("apt_repositories", leaf=True)
@@ -129,6 +131,8 @@ def osds(host: Host) -> Work:
         options = host.values.pick(
             config="pve_ceph_osds", allow_wipe="ceph_allow_wipe", timeout="pve_ceph_osds_timeout"
         )
+        # a dead disk must not hold up the later phases
+        options |= {"start_failed": False} if host.run.planning or host.run.variables.get("__pve_site") else {}
         yield Call(options, comparison={"new": plan(host)["new"]})
 
 
@@ -211,14 +215,29 @@ def _health(host: Host) -> dict[str, Any]:
     return dict(host.values.pick(accept="pve_ceph_health_accept", timeout="pve_ceph_health_timeout"))
 
 
+def _changed(host: Host) -> list[str]:
+    """The keys of C(ceph_checks.BEARING) for what this run has changed."""
+    found = [kind for kind in _TITLES if plan(host)[kind] or plan(host)["remove"][kind]]
+    results = {"osds": ("__pve_ceph_osds", "__pve_ceph_osds_removed"), "data": ("__pve_ceph_data",)}
+    hosts = [host.run.host(name) for name in host.run.play]
+    for kind, names in results.items():
+        found += [kind] if any(one.result(name).get("changed") for one in hosts for name in names) else []
+    return found
+
+
 @END.step("ceph_health", once=True)
 def health(host: Host) -> Work:
+    """It waits for what this run has caused or is to cure. The verification reports the rest."""
+    before: Data = next((node["ceph"] for node in nodes(host).values() if node and node["ceph"].get("health")), {})
+    options, flags = _health(host), host.values.get("pve_ceph_flags", {})
     if host.run.planning:
-        checks = (host.node["ceph"].get("health") or {}).get("checks", ())
-        names = [one["check"] for one in checks if not one["muted"] and not one["check"].startswith("AUTH_INSECURE_")]
-        yield from (Note(f"wait for the end of {name}") for name in names if name not in _health(host)["accept"])
+        accept = [*options["accept"], *ceph_checks.own(before, flags, host.node.get("maintenance", ()))]
+        names = [] if host.run.postponed else ceph_checks.reported(before, accept)
+        yield from [Note(f"Ceph reports {', '.join(names)}")] if names else []
     elif not plan(host)["silent"]:
-        yield Call(_health(host), ())
+        declared = ["OSDMAP_FLAGS"] if any(flags.values()) else []
+        accept = [*options["accept"], *declared, *ceph_checks.unrelated(before, _changed(host))]
+        yield Call({**options, "accept": list(dict.fromkeys(accept))}, ())
 
 
 @END.step("ceph_health", reads=True)

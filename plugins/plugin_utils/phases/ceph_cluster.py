@@ -85,7 +85,7 @@ def url(host: Host, name: str) -> str:
 def repository(host: Host, name: str, satellite: str = "") -> Work:
     """For the release C(name). On a node, the phase host has installed the keyring."""
     component = host.values["pve_ceph_repository"]
-    if component != "manual":
+    if name and component != "manual":
         suite = nodes(host)[satellite or host.name]["debian"]["release"]
         keyring = debian.PVE.keyring(host, suite, download=bool(satellite))
         keyring |= {} if satellite else host.values.pick(signed_by="pve_ceph_keyring")

@@ -11,6 +11,7 @@ from .context import Data, Host
 from .model import Call, Phase, Work
 
 PHASE = Phase("certificate")
+_OPTIONS = "__pve_certificate_options"
 
 
 def _acme(host: Host, state: str) -> Work:
@@ -45,7 +46,16 @@ def domains(host: Host) -> Work:
 @PHASE.step("certificate", leaf=True, after=["certificate.domains"])
 def order(host: Host) -> Work:
     if names := [one["domain"] for one in host.values.get("pve_certificate_domains", ())]:
-        yield Call({"state": "acme", "domains": names, "min_days": host.values["pve_certificate_min_days"]})
+        wanted = host.values.pick(account="pve_certificate_account", min_days="pve_certificate_min_days")
+        yield Call({"state": "acme", "domains": names, **wanted, **_previous_account(host)})
+
+
+def _previous_account(host: Host) -> Data:
+    """Only if the step domains has replaced it."""
+    if "before" not in (result := host.result(_OPTIONS)):
+        return {}
+    previous = result["before"].get("acme", {}).get("account", "default")
+    return {"previous_account": previous} if previous != host.values["pve_certificate_account"] else {}
 
 
 @PHASE.step("certificate", leaf=True)

@@ -23,6 +23,7 @@ Result = TypeVar("Result")
 SEEN, READ, OTHERS = "__pve_seen", "__pve_read", "__pve_others"
 # A result that only the next few tasks use
 LAST = "__pve_result"
+POSTPONED = "__pve_postponed"
 # What the hosts of a play have in common, and hostvars lacks
 _OF_PLAY = ("hostvars", "omit", "ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "ansible_limit")
 
@@ -48,6 +49,14 @@ class Run:
     def play(self) -> list[str]:
         """The hosts of the play that have not failed."""
         return list(map(str, self.variables["ansible_play_hosts"]))
+
+    @cached_property
+    def postponed(self) -> list[str]:
+        """The hosts that are off, and that site.yml goes on without (plan/postponement.py). Guests have to ask a node."""
+        if "guest_system" not in self.variables.get("group_names", ()):
+            return list(self.own.result(POSTPONED).get("hosts", ()))
+        answers = (self.host(name).result(POSTPONED).get("hosts") for name in self.nodes)
+        return list(next(filter(None, answers), ()))
 
     @property
     def limited(self) -> bool:

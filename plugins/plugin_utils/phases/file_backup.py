@@ -51,7 +51,9 @@ def _of_guests(node: Host) -> Iterator[tuple[str, Job, Account | None]]:
         name = guest.host_name(system)
         for job in file_backups.of_guest(node.values[VARIABLE], system["name"]):
             needed = job.get("storage") and job.get("state") != "absent"
-            yield name, job, Account(_storages(node)[job["storage"]], name) if needed else None
+            account = Account(_storages(node)[job["storage"]], name) if needed else None
+            if not (account and account.storage.server.name in node.run.postponed):
+                yield name, job, account
 
 
 @ACCOUNTS.step("resources", once=True, delegates=True, leaf=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ...module_utils.core.parsers import tidied
 from .context import Data, Host
-from .model import Phase
+from .model import Call, Phase, Work
 
 PHASE = Phase("gather")
 
@@ -17,6 +17,11 @@ PHASE = Phase("gather")
 def options(host: Host) -> Data:
     found = host.values.pick(**{name: f"pve_gather_{name}" for name in ("directory", "keep", "overwrite")})
     return {**found, "groups": tidied({"each": {"type": "list"}}, host.values["pve_gather_groups"])}
+
+
+@PHASE.step("ansible.builtin.ping", reads=True)
+def reach(_host: Host) -> Work:
+    yield Call()
 
 
 @PHASE.decision

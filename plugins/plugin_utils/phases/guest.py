@@ -45,6 +45,21 @@ def items(host: Host) -> Data:
     return _items(host)
 
 
+def _offline(host: Host) -> dict[str, str]:
+    """Only where the run ends with an error about a node that is offline."""
+    run = host.run
+    tags, skipped = (run.variables.get(f"ansible_{kind}_tags", ()) for kind in ("run", "skip"))
+    verified = run.variables.get("__pve_site") and "all" in tags and "verify" not in skipped
+    return {"offline": "skip"} if run.postponed or (run.limited and verified) else {}
+
+
+def _skipping(host: Host) -> dict[str, str]:
+    """A new guest may be a lost one, whose backups cannot be protected while their server is off."""
+    servers = {one["host"] for one in host.values["pve_backup_storages"]} if host.run.postponed else set()
+    blind = servers.intersection(host.run.postponed) and host.values["pve_guest_protect_backups"]
+    return _offline(host) | ({"missing": "skip"} if blind else {})
+
+
 def modules(host: Host) -> Data:
     values, found = host.values, items(host)
     how = values.pick(
@@ -53,6 +68,7 @@ def modules(host: Host) -> Data:
         require_backup="pve_guest_remove_backup_max_age",
         protect_backups="pve_guest_protect_backups",
     )
+    how |= _skipping(host)
     guests = {
         kind: {
             "config": [*found[kind], *values[f"pve_guest_{kind}s"]],
@@ -99,32 +115,37 @@ def reserve(host: Host) -> Work:
         yield Call(changes=found)
 
 
-def _gather(guests: Sequence[Data]) -> Work:
+def _gather(guests: Sequence[Data], **options: str) -> Work:
     if guests:
-        yield Call({"config": {kind: {"config": guests, "state": "gathered"} for kind in KINDS}})
+        yield Call({"config": {kind: {"config": guests, "state": "gathered", **options} for kind in KINDS}})
 
 
 def _gathered(host: Host) -> list[Data]:
     return [one for part in host.result(_GATHERED).get("modules", {}).values() for one in part["gathered"]]
 
 
+def _unused(host: Host) -> Sequence[Data]:
+    """A guest that still has its address may be on a node that is off."""
+    return [] if host.run.postponed else list(host.result(_RESERVED).get("unused", ()))
+
+
 @RELEASE.step("resources", reads=True, checkable=False)
 def remaining(host: Host) -> Work:
     """pve_guest_vms and pve_guest_containers may list them."""
-    return _gather(host.result(_RESERVED).get("unused", ()))
+    return _gather(_unused(host))
 
 
 @RELEASE.step("guest_address", once=True, leaf=True)
 def addresses(host: Host) -> Work:
     kept = set() if host.run.check_mode else {str(one["vmid"]) for one in _gathered(host)}
-    if names := [one["name"] for one in host.result(_RESERVED).get("unused", ()) if str(one["vmid"]) not in kept]:
+    if names := [one["name"] for one in _unused(host) if str(one["vmid"]) not in kept]:
         changes = [Change("release", f"the address of {name}", (DESTROYS,)) for name in names]
         yield Call({**_netbox(host), "release": names}, changes)
 
 
 @TEMPLATES.step("resources", reads=True)
 def converted(host: Host) -> Work:
-    return _gather([{"vmid": str(one["vmid"])} for one in items(host)["hosts"] if one["template"]])
+    return _gather([{"vmid": str(one["vmid"])} for one in items(host)["hosts"] if one["template"]], **_offline(host))
 
 
 def _ready(host: Host) -> Iterator[int]:
@@ -147,5 +168,5 @@ def finish(host: Host) -> Work:
     if any(late.values()) and not host.run.planning and (host.run.limited or not host.run.check_mode):
         late = _items(host, ready=list(_ready(host)))["late"]
     if any(late.values()):
-        how = host.values.pick(protect_backups="pve_guest_protect_backups")
+        how = host.values.pick(protect_backups="pve_guest_protect_backups") | _skipping(host)
         yield Call({"config": {**{kind: {"config": late[kind], **how} for kind in KINDS}, **_firewalls(host, late)}})

@@ -80,6 +80,10 @@ class Step:
     def planned(self) -> bool:
         return not (self.reads or self.part_of)
 
+    def work(self, host: Host) -> list[Call | Problem | Note | Unknown]:
+        """Without the calls on hosts that are off."""
+        return [one for one in self.decide(host) if not (isinstance(one, Call) and one.on in host.run.postponed)]
+
 
 @dataclass(eq=False)
 class Phase:

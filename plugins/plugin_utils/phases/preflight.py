@@ -16,6 +16,10 @@ PHASE = Phase("preflight")
 _FACTS = "__pve_preflight_facts"
 
 
+def _members(host: Host) -> list[str]:
+    return [name for name in host.values["pve_preflight_members"] if name not in host.run.postponed]
+
+
 @PHASE.decision
 def artifact(host: Host) -> bool:
     return bool(host.values["pve_preflight_artifact"])
@@ -26,7 +30,7 @@ def probe(host: Host) -> Work:
     values = host.values
     if "facts" not in host.result(_FACTS):
         return
-    networks, members = values.get("pve_networks", {}), values["pve_preflight_members"]
+    networks, members = values.get("pve_networks", {}), _members(host)
     wanted = preflight_targets(
         host.run.variables["hostvars"], host=host.name, members=members, facts=_FACTS, networks=networks
     )
@@ -49,7 +53,7 @@ def probe(host: Host) -> Work:
 @PHASE.step("node_info", reads=True)
 def others(host: Host) -> Work:
     """To recognize the OSDs of a reinstalled node, which does not belong to a Ceph cluster yet."""
-    members = host.values["pve_preflight_members"]
+    members = _members(host)
     cephs = [
         one.result(_FACTS).get("facts", {}).get("ceph")
         for one in map(host.run.host, members)
@@ -65,7 +69,8 @@ def others(host: Host) -> Work:
 def verdict(host: Host) -> Work:
     answers = host.result("__pve_preflight_ceph").get("results", ())
     fsids = sorted({fsid for one in answers if (fsid := one.get("node", {}).get("ceph", {}).get("fsid"))})
-    options = host.values.pick(**{name: f"pve_preflight_{name}" for name in ("members", "rack", "artifact")})
+    options = host.values.pick(**{name: f"pve_preflight_{name}" for name in ("rack", "artifact")})
+    options["members"] = _members(host)
     options["brief"] = "__pve_site" in host.run.variables
     planning = "__pve_planning" in host.run.variables
     options |= {"artifact": ""} if planning else {}

@@ -18,7 +18,8 @@ PHASE = Phase("qdevice")
 
 @PHASE.decision
 def server(host: Host) -> str:
-    return str(host.values.get("pve_cluster_qdevice", ""))
+    name = str(host.values.get("pve_cluster_qdevice", ""))
+    return "" if name in host.run.postponed else name
 
 
 @PHASE.decision

@@ -81,12 +81,16 @@ def _selected(host: Host, parts: Parts) -> Data:
     return found
 
 
-@CLUSTER.decision
-def keeper(host: Host) -> str:
+def _owner(host: Host) -> str:
     """Files below /etc/pve/priv exist on all nodes. Any other file must be on the same node regardless of --limit."""
     files = [one["secret_file"] for one in host.values.get("pve_access_tokens", ()) if one.get("secret_file")]
     shared = all(file.startswith("/etc/pve/priv/") for file in files)
     return str(host.name if shared else host.values["pve_access_members"][0])
+
+
+@CLUSTER.decision
+def keeper(host: Host) -> str:
+    return host.name if _owner(host) in host.run.postponed else _owner(host)
 
 
 @CLUSTER.decision
@@ -103,7 +107,9 @@ def shows_secrets(host: Host, variable: str) -> bool:
 @CLUSTER.step("resources", once=True, leaf=True)
 def cluster(host: Host) -> Work:
     config = dict(_selected(host, OF_CLUSTER))
-    if host.run.planning and "token" in config and keeper(host) != host.name:
+    if "token" in config and _owner(host) in host.run.postponed:
+        del config["token"]
+    elif host.run.planning and "token" in config and keeper(host) != host.name:
         del config["token"]
         yield Unknown(f"the API tokens, whose files are on {keeper(host)}")
     if config:

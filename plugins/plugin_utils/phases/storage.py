@@ -18,7 +18,10 @@ _DISKS = "__pve_storage_disks"
 
 def modules(host: Host) -> Data:
     options = host.values.pick(config="pve_storage_definitions", state="pve_storage_state")
-    return {"storage": {**options, "keep": list(_elsewhere(host)) if options["state"] == "overridden" else []}}
+    return {
+        "multipath_lun": host.values.pick(config="pve_storage_multipath", state="pve_storage_state"),
+        "storage": {**options, "keep": list(_elsewhere(host)) if options["state"] == "overridden" else []},
+    }
 
 
 def _elsewhere(host: Host) -> Iterator[str]:
@@ -56,10 +59,15 @@ def disks(host: Host) -> Work:
         yield from survey(host)
 
 
-@PHASE.step("storage", once=True, part_of="storage.shared", checkable=False)
+@PHASE.step("resources", once=True, part_of="storage.shared", checkable=False)
 def targets(host: Host) -> Work:
     """Ahead of the other storages, whose lines in the plan they share: the node logs in when it defines them."""
-    config = [one for one in host.values.get("pve_storage_definitions") or () if one.get("type") == "iscsi"]
+    definitions = host.values.get("pve_storage_definitions") or ()
+    lists = {
+        "multipath_lun": host.values.get("pve_storage_multipath"),
+        "storage": [one for one in definitions if one.get("type") in ("iscsi", "nvmeof")],
+    }
+    config = {module: {"config": items} for module, items in lists.items() if items}
     if config and host.values["pve_storage_state"] != "deleted":
         yield Call({"config": config})
 

@@ -18,9 +18,10 @@ from ..decisions.verify_checks import verify_checks
 from ..decisions.verify_findings import verify_findings
 from ..decisions.verify_summary import verify_summary
 from ..report import ages
-from . import backup
+from ..storage import ceph_checks
+from . import backup, guest_system
 from .context import SEEN, Data, Host, cached
-from .model import Call, Phase, Work
+from .model import Call, Phase, Problem, Work
 
 
 def _questions(host: Host) -> Data:
@@ -44,6 +45,8 @@ def _members(host: Host) -> list[Host]:
 
 def _answer(host: Host) -> Data:
     """If the plan was empty, nothing has been changed since the comparison. That has asked for more services."""
+    if host.name in host.run.postponed:
+        return host.result(SEEN)
     if not host.run.idle:
         return dict(host.result("__pve_verify"))
     node, asked = host.result(SEEN)["node"], _questions(host)["services"]
@@ -96,6 +99,15 @@ def _ages(host: Host) -> dict[str, str]:
     return {} if host.run.variables.get("__pve_site") else limits
 
 
+def _in_maintenance(host: Host) -> list[str]:
+    return sorted({name for node in _nodes(host).values() for name in node.get("maintenance", ())})
+
+
+def _own_flags(host: Host) -> list[str]:
+    ceph: Data = next((one for one in _cephs(host).values() if one and one["answers"]), {})
+    return ceph_checks.own(ceph, host.values.get("pve_ceph_flags", {}), _in_maintenance(host))
+
+
 def _health(host: Host) -> list[str]:
     """In check mode, HA and Ceph may still lack what this run would add."""
     values, nodes, early = host.values, _nodes(host), host.run.check_mode
@@ -109,7 +121,8 @@ def _health(host: Host) -> list[str]:
             names={name: node.get("hostname", "") for name, node in nodes.items()},
             mons=mons,
             mgrs=values["pve_ceph_mgrs"] if "pve_ceph_mgrs" in host.run.variables else mons,
-            **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw", accept="pve_ceph_health_accept"),
+            accept=[*values.get("pve_ceph_health_accept", ()), *_own_flags(host)],
+            **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw"),
         )
     return found
 
@@ -178,7 +191,20 @@ def verdict(host: Host) -> Work:
     else:
         summary = [] if findings else verify_summary(_nodes(host), ceph=_cephs(host))
         summary += ages.left_out(_details(host)[1].get("guests", ()))
+        summary += [f"{name} is in maintenance." for name in _in_maintenance(host)]
+        # the run does not get to its end if all of these guests fail
+        summary += findings if findings and host.run.variables.get("__pve_site") and guest_system.vmids(host) else []
     yield Call(returns={"findings": findings, "passed": early or not findings, "summary": summary})
+
+
+@PHASE.step(reads=True)
+def result(host: Host) -> Work:
+    for name in host.run.postponed:
+        yield Problem(
+            f"{name} is off: all that concerns it is postponed, and the rest is done. Run again when it is back."
+        )
+    if (found := host.result("__pve_verdict")) and not found["passed"]:
+        yield from map(Problem, found["findings"])
 
 
 @REPORT.step("ansible.builtin.copy", reads=True)

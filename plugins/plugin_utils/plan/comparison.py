@@ -18,12 +18,13 @@ from ...module_utils.node import shutdown_record
 from ..phases import debian, guest, guest_system, registry, resources, survivors
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
-from . import approval, pending
+from . import approval, pending, postponement, releases
 from .lines import Kind, Line, complete, line, remark
 from .schedule import PLAN, Schedule
 
 PHASE = Phase("compare")
 _COMPARED = "__pve_compared"
+POSTPONE = "postpone"
 _API = {"nodes": ("pve-cluster", "pvedaemon", "pveproxy"), "servers": ("proxmox-backup", "proxmox-backup-proxy")}
 _TAGS = {tag for phase in registry.SITE for tag in phase.tags or [phase.name]}
 
@@ -50,11 +51,15 @@ def wanted(host: Host) -> bool:
     return thorough(host) or whole(host.run)
 
 
+def taking_part(run: Run) -> list[str]:
+    return [name for name in run.variables["ansible_play_hosts_all"] if name not in run.postponed]
+
+
 @PHASE.decision
 def useful(host: Host) -> bool:
     """A host that is new or cannot be read needs nearly every step."""
     run = host.run
-    nodes = {name: run.host(name).result(SEEN).get("node") for name in run.variables["ansible_play_hosts_all"]}
+    nodes = {name: run.host(name).result(SEEN).get("node") for name in taking_part(run)}
     return thorough(host) or all(
         one and (one["proxmox"]["installed"] or name not in run.nodes) for name, one in nodes.items()
     )
@@ -91,6 +96,21 @@ def read(host: Host) -> Work:
     yield Call(_questions(host))
 
 
+@PHASE.step(reads=True)
+def postpone(host: Host) -> Work:
+    if names := postponement.hosts(host.run):
+        reason = " ".join(str(host.result(SEEN).get("msg")).split())
+        leaving = {"unreachable": True, "msg": f"{host.name} {postponement.REASON}: {reason}"}
+        yield Call(returns={"hosts": names, **(leaving if host.name in names else {})})
+
+
+@PHASE.step(reads=True)
+def release(host: Host) -> Work:
+    nodes = {name: host.run.host(name).result(SEEN).get("node", {}) for name in host.run.nodes}
+    versions = {name: node.get("proxmox", {}).get("version") for name, node in nodes.items()}
+    yield from map(Note, releases.untested(versions))
+
+
 @PHASE.step("node_info", reads=True)
 def others(host: Host) -> Work:
     """Members outside --limit decide whether to create or to join."""
@@ -117,7 +137,7 @@ def backups(host: Host) -> Work:
 
 def _work(step: Step, host: Host) -> list[Call | Problem | Note | Unknown]:
     try:
-        return list(step.decide(host)) if step.phase.applies(host) else []
+        return step.work(host) if step.phase.applies(host) else []
     except ProxmoxError as error:
         return [Problem(text) for text in error.fields.get("problems") or [str(error)]]
     except AnsibleError as error:
@@ -172,8 +192,10 @@ def check(host: Host) -> Work:
 def collect(run: Run) -> list[Line]:
     """The lines of all hosts in the order of the run. What two steps would both find, the first one does."""
     lines: list[Line] = []
-    for name in run.variables["ansible_play_hosts_all"]:
-        lines += _of_host(run.host(name), next(iter(registry.STEPS.values())), "problem")
+    start = next(iter(registry.STEPS.values()))
+    for name in taking_part(run):
+        lines += _of_host(run.host(name), start, "problem")
+    lines += [remark(start, name, f"{name} {postponement.REASON}", "unknown", POSTPONE) for name in run.postponed]
     if guests(run.own) and (first := _first(run)):
         created = {one["subject"] for one in lines if one["action"] == "create"}
         step = registry.STEPS["resources.cluster"]
@@ -186,8 +208,9 @@ def collect(run: Run) -> list[Line]:
 
 
 def _is_advice(one: Line) -> bool:
-    """Whether it is a remark on a guest, which gives no step anything to do."""
-    return (one["id"], one["action"]) == ("resources.cluster", "note")
+    """Whether it is a remark on a guest, on Ceph's health or on a host that is off, which gives no step anything to do."""
+    on_state = one["id"] in ("resources.cluster", "ceph_end.health") and one["action"] == "note"
+    return on_state or one["action"] == POSTPONE
 
 
 def _only_for_changes(run: Run, one: Line) -> bool:
@@ -277,15 +300,13 @@ def file(host: Host) -> Work:
 
 def silent(run: Run) -> list[str]:
     """The hosts that could not be compared."""
-    return [
-        name for name in run.variables["ansible_play_hosts_all"] if "planned" not in run.host(name).result(_COMPARED)
-    ]
+    return [name for name in taking_part(run) if "planned" not in run.host(name).result(_COMPARED)]
 
 
 @PHASE.step(reads=True)
 def verdict(host: Host) -> Work:
     kinds = [one["kind"] for one in host.result(PLAN)["lines"]]
-    if names := silent(host.run):
+    if names := [*silent(host.run), *host.run.postponed]:
         yield Problem(f"Cannot be compared: {', '.join(names)}")
     elif host.values.get("pve_plan_fail") and set(kinds) - {"unknown"}:
         problems = f" and {kinds.count('problem')} problems" if "problem" in kinds else ""

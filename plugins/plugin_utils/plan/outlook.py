@@ -28,7 +28,7 @@ def _includes(run: Run, tag: str) -> bool:
 def checks_hosts(host: Host) -> bool:
     """Preflight would install Python on a host that has not answered, and a plan changes nothing."""
     run = host.run
-    answered = all(run.host(name).result(SEEN).get("node") for name in run.variables["ansible_play_hosts_all"])
+    answered = all(run.host(name).result(SEEN).get("node") for name in comparison.taking_part(run))
     due = comparison.hosts_change(host) or host.values["pve_preflight_artifact"]
     return bool(answered and due and _includes(run, "preflight"))
 
@@ -68,12 +68,15 @@ def last_line(lines: Sequence[Line], unread: Sequence[str], *, verified: bool) -
     problems = sum(one["kind"] == "problem" and one["host"] not in unread for one in lines)
     changes = sum(one["kind"] == "change" for one in lines)
     open_ = sum(one["kind"] == "unknown" and one["action"] != "note" for one in lines)
+    if later := [one["host"] for one in lines if one["action"] == comparison.POSTPONE]:
+        rest = _count(problems, "problem") if problems else _count(changes, "change")
+        return f"site.yml would fail, because it has to postpone {', '.join(later)}. Besides: {rest}."
     if problems:
         return f"site.yml would fail: {_count(problems, 'problem')}, marked with x."
     if unread:
         return f"site.yml may fail: {', '.join(unread)} cannot be compared."
     if any(one["id"] == "ceph_end.health" for one in lines):
-        return "site.yml may fail: it waits for Ceph, which is not healthy."
+        return f"site.yml may fail at its end, because Ceph is not healthy. Before that: {_count(changes, 'change')}."
     if verified and not (changes or open_):
         return "Nothing to do. site.yml would not fail."
     if not (changes or open_):

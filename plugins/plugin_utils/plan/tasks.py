@@ -38,7 +38,7 @@ def task(run: Run, name: str) -> Task:
         raise InputError(missing("step", name, STEPS))
     step, schedule = STEPS[name], Schedule(run)
     run.current, run.idle, run.settled = schedule.current(step), schedule.idle, schedule.settled
-    work = list(step.decide(run.own))
+    work = step.work(run.own)
     calls = [one for one in work if isinstance(one, Call)]
     if step.planned and not schedule.runs(step, run.own.name):
         # the comparison has just made these calls in check mode

@@ -14,13 +14,13 @@ from ...module_utils.core.findings import Finding, listed
 from ...module_utils.node import ceph_releases as releases
 
 # The Proxmox VE that a new machine gets
-_CURRENT = {"bookworm": "8.4", "trixie": "9.2"}
+_CURRENT = {"bookworm": "8.4", "trixie": "9.3"}
 OFFERED = {debian: releases.offered(version) for debian, version in _CURRENT.items()}
 
 
 @dataclass(frozen=True)
 class Choice:
-    """C(certain): neither a silent member nor an update of Proxmox VE can change it."""
+    """C(certain): neither a silent member nor an update of Proxmox VE can change it. Without a C(name), the repositories stay."""
 
     name: str
     certain: bool
@@ -34,7 +34,7 @@ def choose(nodes: Mapping[str, Any], release: str | None, url: str | None) -> Ch
     asked = {"pve_ceph_release": release, "pve_ceph_repository_url": releases.in_url(url)}
     named = next(filter(None, asked.values()), None)
     if having := {host: node for host, node in read.items() if node["ceph"].get("version")}:
-        return _installed(having, asked, named)
+        return _installed(having, asked, named, [host for host in read if host not in having])
     if named:
         return Choice(named, complete)
     joining = any(node["ceph"]["initialized"] and node["ceph"].get("installed") is False for node in read.values())
@@ -47,20 +47,22 @@ def choose(nodes: Mapping[str, Any], release: str | None, url: str | None) -> Ch
 
 
 def _default(versions: list[str]) -> str:
-    """The newest release that all offer. 'pveceph install' on 8 would take Quincy, from which 9 cannot be reached."""
-    return min(
-        (releases.offered(one)[-1] for one in versions), key=releases.CHOICES.index, default=releases.CHOICES[-1]
-    )
+    """The newest release that suits all. 'pveceph install' on 8 would take Quincy, from which 9 cannot be reached."""
+    return min(map(releases.default, versions or [_CURRENT["trixie"]]), key=releases.CHOICES.index)
 
 
-def _installed(having: Mapping[str, Any], asked: Mapping[str, str | None], named: str | None) -> Choice:
+def _installed(
+    having: Mapping[str, Any], asked: Mapping[str, str | None], named: str | None, lacking: list[str]
+) -> Choice:
     found = {host: releases.name(releases.number(node["ceph"]["version"])) for host, node in having.items()}
     host, node = next(iter(having.items()))
     name = found[host]
     if len(set(found.values())) > 1:
         problem = f"the nodes have different releases: {listed(f'{one} on {host}' for host, one in found.items())}"
         return Choice(name, False, Finding("pve_ceph_release", problem, "Run the playbook ceph_upgrade.yml"))
-    if name not in OFFERED.get(node["debian"]["release"], (name,)):
+    offered = OFFERED.get(node["debian"]["release"], releases.CHOICES)
+    newer_than_known = releases.number(node["ceph"]["version"]) > releases.NUMBERS[offered[-1]]
+    if name not in offered and node["debian"]["release"] in OFFERED and not newer_than_known:
         # Debian's own packages: Proxmox has no repository of that release
         return Choice(named or node["ceph"].get("repository_release") or "squid", True)
     for variable, other in asked.items():
@@ -68,4 +70,8 @@ def _installed(having: Mapping[str, Any], asked: Mapping[str, str | None], named
             newer = releases.NUMBERS.get(other, 0) > releases.number(node["ceph"]["version"])
             hint = "To upgrade, run the playbook ceph_upgrade.yml" if newer else "Ceph cannot be downgraded"
             return Choice(name, False, Finding(variable, f"names {other}, but {name} is installed", hint, host))
-    return Choice(name, True)
+    if newer_than_known and lacking:
+        problem = f"Ceph {name} is installed on {host}, and this collection knows no repository of it"
+        hint = "Add that repository yourself, and set pve_ceph_repository: manual"
+        return Choice("", False, Finding("pve_ceph_release", problem, hint, lacking[0]))
+    return Choice("" if newer_than_known else name, True)

@@ -14,6 +14,7 @@ from ...module_utils.core import deprecated
 from ...module_utils.core.findings import Finding, did_you_mean
 from ...module_utils.resources.all import RESOURCES
 from ..common.findings import Place, looks_secret
+from . import lae
 from .specs import Specs
 from .values import Shared, Values, without_secrets
 
@@ -133,36 +134,9 @@ class Reader:
         return [without_secrets(finding, hidden) for finding in findings]
 
 
-# What the role lae.proxmox calls the same thing, apart from the lists of resources (docs/lae-proxmox.md)
-LAE = {
-    "pve_ceph_enabled": "pve_ceph_mons",
-    "pve_ceph_mds_group": "pve_ceph_mds",
-    "pve_ceph_mgr_group": "pve_ceph_mgrs",
-    "pve_ceph_mon_group": "pve_ceph_mons",
-    "pve_ceph_repository_line": "pve_ceph_repository",
-    "pve_cluster_addr0": "pve_cluster_links",
-    "pve_cluster_addr1": "pve_cluster_links",
-    "pve_cluster_clustername": "pve_cluster_name",
-    "pve_cluster_enabled": "pve_cluster_name",
-    "pve_cluster_ha_groups": "pve_ha_placement",
-    "pve_domains_cfg": "pve_access_realms",
-    "pve_extra_packages": "pve_host_packages",
-    "pve_group": "pve_hosts",
-    "pve_pcie_passthrough_enabled": "pve_host_cmdline",
-    "pve_pools": "pve_access_pools",
-    "pve_reboot_on_kernel_update": "pve_host_reboot",
-    "pve_repository": "pve_host_repository",
-    "pve_repository_line": "pve_host_repository",
-    "pve_ssl_certificate": "pve_certificate_pem",
-    "pve_ssl_private_key": "pve_certificate_key",
-    "pve_watchdog": "pve_host_watchdog",
-    "pve_zfs_create_volumes": "pve_storage_local",
-}
-
-
 def other_names() -> dict[str, str]:
     """Variables of other collections and what they are called here."""
-    return {**LAE, **{peer: one.variable for one in RESOURCES for peer in one.peers if one.variable}}
+    return {**lae.COUNTERPARTS, **{peer: one.variable for one in RESOURCES for peer in one.peers if one.variable}}
 
 
 def unknown_variables(name: str, variables: Iterable[str], specs: Specs, prefixes: Sequence[str]) -> Iterator[Finding]:
@@ -172,6 +146,8 @@ def unknown_variables(name: str, variables: Iterable[str], specs: Specs, prefixe
     for variable in variables:
         if variable in others:
             yield Finding(variable, f"unknown variable (did you mean `{others[variable]}`?)", host=name, pending=True)
+        elif hint := lae.WITHOUT_COUNTERPART.get(variable):
+            yield Finding(variable, "unknown variable, of lae.proxmox", hint, host=name, pending=True)
         elif variable.startswith(tuple(prefixes)) and variable not in known:
             yield Finding(variable, f"unknown variable{did_you_mean(variable, specs.options)}", host=name, pending=True)
         elif variable not in known and (meant := variable.lower().replace("-", "_")) in specs.options:

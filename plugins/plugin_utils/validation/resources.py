@@ -25,6 +25,7 @@ from ...module_utils.resources.access.users import Group, User
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.ceph.pools import CephPool
 from ...module_utils.resources.cluster import Node
+from ...module_utils.resources.content_types import takes
 from ...module_utils.resources.guests.common import ManagedGuest
 from ...module_utils.resources.guests.images import GuestImage
 from ...module_utils.resources.jobs import BackupJob
@@ -198,7 +199,7 @@ def _unsuited(host: Host, resource: Resource, item: Wanted) -> Iterator[Finding]
         if allowed is None and storage.get("type") and not Storage().always(name):
             # an existing one may have more
             allowed = Storage.variants[storage["type"]].defaults["content"]
-        if allowed and content not in allowed:
+        if allowed and not takes(allowed, content):
             hint = f"Add it to `content` in {Storage.variable}"
             problem = f"storage `{name}` does not allow the content type {content}"
             yield item.finding(option, problem, hint, host=host.name, warning="content" not in storage)

@@ -44,11 +44,12 @@ argument_specs:
         description: Inventory names of the hosts whose metadata server is removed.
       pve_ceph_release: &release
         type: str
-        choices: [quincy, reef, squid, tentacle]
+        choices: [quincy, reef, squid, tentacle, umbrella]
         description: >-
-          Ceph release. Proxmox VE 8 supports V(quincy), V(reef) and V(squid), Proxmox VE 9 supports V(squid) and
-          V(tentacle). Defaults to the installed release. A new cluster gets the one that C(pve_ceph_repository_url) names, or
-          else V(tentacle) on 9.2 and V(squid) before. Only C(ceph_upgrade.yml) changes an installed release.
+          Ceph release. Proxmox VE 8 supports V(quincy), V(reef) and V(squid), Proxmox VE 9 supports V(squid),
+          V(tentacle) and, from 9.3, V(umbrella). Defaults to the installed release. A new cluster gets the one that
+          C(pve_ceph_repository_url) names, or else V(tentacle) from 9.2 and V(squid) before. Only C(ceph_upgrade.yml) changes an
+          installed release. With a release that this collection does not know, the repositories are left as they are.
       pve_ceph_repository:
         type: str
         choices: [enterprise, no-subscription, test, manual]

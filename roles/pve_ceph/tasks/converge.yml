@@ -26,7 +26,7 @@
   ansible.builtin.include_tasks: remove.yml
   when: lookup('baremetal.proxmox.due', 'ceph_end.removes')
 
-- name: Wait until Ceph is healthy
+- name: Wait until Ceph has settled
   baremetal.proxmox.step: {name: ceph_end.health}
   delegate_to: "{{ lookup('baremetal.proxmox.decided', 'ceph.first') }}"
   run_once: true

@@ -8,6 +8,7 @@
   baremetal.proxmox.step: {name: ceph.data}
   delegate_to: "{{ lookup('baremetal.proxmox.decided', 'ceph.first') }}"
   run_once: true
+  register: __pve_ceph_data
 
 - name: Remove pools and file systems with their data
   baremetal.proxmox.step: {name: ceph.data_removal}

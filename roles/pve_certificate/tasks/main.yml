@@ -5,6 +5,7 @@
 
 - name: Configure the ACME domains of the node
   baremetal.proxmox.step: {name: certificate.domains}
+  register: __pve_certificate_options
 
 - name: Order or renew the certificate
   baremetal.proxmox.step: {name: certificate.order}

@@ -1,4 +1,9 @@
 ---
+# The others are gathered without it, and the run fails at its end
+- name: Leave out a host that is off
+  baremetal.proxmox.step: {name: gather.reach}
+  any_errors_fatal: false
+
 - name: Gather the configuration
   baremetal.proxmox.inventory_info:
     gather: "{{ __pve_gather_parts }}"

@@ -23,11 +23,12 @@ argument_specs:
           how:
             type: str
             required: true
-            choices: [pin, prefer, together, apart]
+            choices: [pin, prefer, exclude, avoid, together, apart]
             description: >-
               Type of placement. V(pin) restricts the guests to the nodes, V(prefer) lets them run elsewhere if none of the
-              nodes is online, V(together) keeps them on one node, V(apart) on different nodes. V(together) and V(apart)
-              require Proxmox VE 9.
+              nodes is online. V(exclude) keeps them off the nodes, V(avoid) only as long as another node is online.
+              V(together) keeps them on one node, V(apart) on different nodes. V(together) and V(apart) require Proxmox VE 9,
+              V(exclude) and V(avoid) 9.2.6 on all nodes.
           guests:
             type: list
             elements: str
@@ -37,7 +38,8 @@ argument_specs:
             type: list
             elements: str
             description: >-
-              Nodes for V(pin) and V(prefer), as C(NODE) or C(NODE:PRIORITY). Nodes with the highest priority are preferred.
+              Nodes for V(pin), V(prefer), V(exclude) and V(avoid). The first two also take C(NODE:PRIORITY), and prefer the
+              highest priority.
           comment:
             type: str
             description: Comment.

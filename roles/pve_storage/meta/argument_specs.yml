@@ -116,3 +116,7 @@ argument_specs:
           How the list is applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
           defaults, V(overridden) also removes items that are not listed, V(deleted) removes the listed items. Storages that a
           guest uses or that another variable defines are always kept.
+      pve_storage_multipath:
+        type: list
+        elements: dict
+        description: Multipath LUNs, in the format of C(config) of the module M(baremetal.proxmox.multipath_lun).

@@ -6,23 +6,24 @@
 - name: Look for problems
   baremetal.proxmox.step: {name: verify.verdict}
   run_once: true
-  register: __pve_result
+  register: __pve_verdict
 
 # An artifact in AWX
 - name: Return the problems
   ansible.builtin.set_stats:
     data:
-      proxmox_findings: "{{ __pve_result.findings }}"
+      proxmox_findings: "{{ __pve_verdict.findings }}"
   run_once: true
 
 - name: Check the health of the cluster
   ansible.builtin.assert:
-    that: __pve_result.passed
-    fail_msg: "{{ __pve_result.findings }}"
+    that: __pve_verdict.passed
+    fail_msg: "{{ __pve_verdict.findings }}"
     quiet: true
   run_once: true
+  when: __pve_site is undefined
 
 - name: Show the cluster summary
   ansible.builtin.debug:
-    msg: "{{ __pve_result.summary }}"
+    msg: "{{ __pve_verdict.summary }}"
   run_once: true

@@ -24,7 +24,7 @@ pve:
     pve_certificate_min_days: 20
     pve_certificate_domains:
       - {domain: "{{ inventory_hostname }}.example.org", plugin: cloudflare}
-      - {domain: "*.example.org", plugin: cloudflare, alias: proofs.example.net}
+      - {domain: www.example.org, plugin: cloudflare, alias: proofs.example.net}
       - {domain: rack.example.org}
     vault_eab_key: not-a-real-key
     vault_cloudflare: not-a-real-token

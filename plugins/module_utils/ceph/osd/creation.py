@@ -11,6 +11,7 @@ from collections.abc import Collection, Sequence
 
 from ..osd_map import Osd
 from . import crush, leftovers
+from .default_sizes import DefaultSizes
 from .disk_safety import DiskSafety
 from .disks import Disk, VolumeGroup
 from .options import GIB, OsdEntry
@@ -22,13 +23,16 @@ ORDER = (Start, Purge, Clean, Destroy, Forget, Wipe, Create, Configure)
 class Creation(Plan):
     """C(kept): OSDs that exist already, by the index of their entry."""
 
-    def __init__(self, safety: DiskSafety, node: str, force: Collection[int], *, allow_wipe: bool) -> None:
+    def __init__(
+        self, safety: DiskSafety, node: str, force: Collection[int], sizes: DefaultSizes, *, allow_wipe: bool
+    ) -> None:
         super().__init__(safety, node, force)
+        self.sizes = sizes
         self.allow_wipe = allow_wipe
         self.kept: dict[int, list[Osd]] = {}
         self.named: set[str] = set()
 
-    def plan(self, entries: Sequence[OsdEntry], orphans: Sequence[Osd]) -> list[Step]:
+    def plan(self, entries: Sequence[OsdEntry], orphans: Sequence[Osd], *, start_failed: bool = True) -> list[Step]:
         found = self._data_disks(entries)
         beside = [self.disks.find(device) for entry in entries for _kind, device, _size in entry.db_devices()]
         self.named = {disk.path for disk in [*found.values(), *beside] if disk}
@@ -43,7 +47,10 @@ class Creation(Plan):
                 continue
             self._entry(entry, disk)
             for osd in self.kept.get(entry.index, ()):
-                if not osd.up and not self.safety.running(osd):
+                if not start_failed and self.safety.failed(osd):
+                    advice = f"See 'journalctl -u ceph-osd@{osd.number}'. To try again, run ceph.yml"
+                    self.warnings.append(f"{entry.where}: {osd.name} has failed, and is not started. {advice}.")
+                elif not osd.up and not self.safety.running(osd):
                     starts.append(Start(entry.where, osd, not self._activated(osd) and bool(disk.groups)))
                 for step in crush.changes(entry, osd, self.node):
                     settings.setdefault((step.prefix, repr(step.arguments)), step)
@@ -69,7 +76,7 @@ class Creation(Plan):
             elif disk.path in owners:
                 self.refuse(entry.where, f"{disk.path} is already used by {owners[disk.path]}.")
             else:
-                owners[disk.path] = entry.where
+                owners |= dict.fromkeys((one.path for one in (disk, *self.disks.other_paths(disk))), entry.where)
                 found[entry.index] = disk
         for entry in entries:
             for kind, device, _size in entry.db_devices():
@@ -214,13 +221,16 @@ class Creation(Plan):
     def _check_db_devices(self, creating: Sequence[Create]) -> None:
         """Removes unused volumes from the devices of new DBs and WALs, and compares the sizes with the space there."""
         asked: dict[str, float] = {}
+        defaults: dict[str, list[float]] = {}
         unused: dict[str, Forget] = {}
         for step in creating:
-            for _kind, device, size in step.entry.db_devices():
+            for kind, device, size in step.entry.db_devices():
                 disk = self.disks.find(device)
                 if disk is None:
                     continue
                 asked[disk.path] = asked.get(disk.path, 0.0) + (size or 0.0)
+                if not size:
+                    defaults.setdefault(disk.path, []).append(self.sizes.of(kind, step.disk) / GIB)
                 for volume in self.safety.unused_volumes(disk):
                     unused.setdefault(volume, Forget(step.where, volume))
         self.steps += unused.values()
@@ -228,12 +238,17 @@ class Creation(Plan):
             disk = self.disks.all[path]
             group = self.safety.groups.get(disk.groups[0]) if disk.groups else None
             free = group.free + self._reclaimed(disk, group) if group else disk.size if disk.empty else None
-            if free is not None and gib * GIB > free:
-                where = f"in the volume group {group.name}" if group else "on the disk"
-                self.refuse(
-                    disk.name,
-                    f"DBs and WALs need {gib:g} GiB together, but only {free / GIB:.1f} GiB are free {where}.",
-                )
+            needed = gib + sum(defaults.get(path, ()))
+            if free is None or needed * GIB <= free:
+                continue
+            where = f"in the volume group {group.name}" if group else "on the disk"
+            problem = f"DBs and WALs need {needed:g} GiB together, but only {free / GIB:.1f} GiB are free {where}."
+            if path in defaults:
+                problem += f" Without db_size or wal_size, Proxmox takes up to {max(defaults[path]):g} GiB for each."
+            if self.sizes.certain or gib * GIB > free:
+                self.refuse(disk.name, problem)
+            else:
+                self.warnings.append(f"{disk.name}: {problem}")
 
     def _reclaimed(self, disk: Disk, group: VolumeGroup) -> int:
         """Bytes of the volumes that are removed before the new ones are created."""

@@ -145,6 +145,11 @@ class DiskSafety:
         unit = f"ceph-osd@{osd.number}"
         return self.machine.services([unit])[unit] in RUNNING
 
+    def failed(self, osd: Osd) -> bool:
+        """Whether systemd has given up an OSD that once worked, as it does when its disk dies."""
+        unit = f"ceph-osd@{osd.number}"
+        return not (osd.up or osd.new) and self.machine.services([unit])[unit] == "failed"
+
     def interrupted(self, osd: Osd) -> bool:
         """Whether the creation of an OSD was interrupted. It was never up, so it holds no data."""
         return osd.new and not osd.up and not self.running(osd)

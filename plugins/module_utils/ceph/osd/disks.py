@@ -89,6 +89,20 @@ class Disk:
     def volumes(self) -> list[str]:
         return [name for one in self.contents if one["what"] == "lvm" for name in one["logical_volumes"]]
 
+    @property
+    def multipath(self) -> bool:
+        return any(one["what"] == "held" and one["kind"] == "multipath device" for one in self.contents)
+
+    def is_path_of(self, other: Disk) -> bool:
+        """Whether both lead to one physical disk. Some disks have no unique WWID, but then their serial numbers differ."""
+        same = all(self.facts[key] == other.facts[key] for key in ("wwn", "serial", "size"))
+        return same and bool(self.facts["wwn"]) and self.path != other.path
+
+    def partitions_with(self, uuid: str) -> list[str]:
+        """Its partitions that hold a part of an OSD."""
+        devices = {one["device"] for one in self.contents if (one.get("osd_fsid") or "").lower() == uuid}
+        return sorted(devices - {self.path})
+
     def description(self) -> str:
         """Its contents as text for messages."""
         found = [
@@ -146,8 +160,12 @@ class Disks:
             other.name
             for other in self.holding(uuid)
             if other.path != disk.path
+            and not other.is_path_of(disk)
             and any(label.uuid == uuid and label.role in ("block", None) for label in other.labels)
         ]
+
+    def other_paths(self, disk: Disk) -> list[Disk]:
+        return [other for other in self.all.values() if other.is_path_of(disk)]
 
     def unreadable(self) -> list[Disk]:
         return [disk for disk in self.all.values() if disk.empty is None]

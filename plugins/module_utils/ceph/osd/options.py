@@ -40,6 +40,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "force": _INT_LIST,
     "timeout": {"type": "int", "default": 300},
     "drain_timeout": {"type": "int", "default": 3600},
+    "start_failed": {"type": "bool", "default": True},
 }
 
 

@@ -53,6 +53,12 @@ class Removal(Plan):
         if copies := self.safety.copies(disk):
             self.refuse(entry.where, *copies)
             return
+        if self.safety.osds(disk) and (others := self.disks.other_paths(disk)):
+            paths = ", ".join(sorted(one.path for one in (disk, *others)))
+            self.refuse(
+                entry.where, f"the disk has several paths ({paths}). Drain its OSD, and use 'pveceph osd destroy'."
+            )
+            return
         osds = self.safety.osds(disk)
         if interrupted := [osd for osd in osds if self.safety.interrupted(osd)]:
             leftovers.clean(self, entry.where, interrupted)

@@ -25,8 +25,10 @@ from ..osd_map import Osd, OsdMap
 from . import leftovers, lock, options, steps
 from .apply import Applier
 from .creation import Creation
+from .default_sizes import DefaultSizes
 from .disk_safety import DiskSafety
 from .disks import Disk, Disks
+from .gathering import gathered
 from .options import OsdEntry
 from .removal import Removal
 from .steps import Configure, Create, Plan, Step
@@ -76,7 +78,10 @@ class OsdRun:
     def _main(self, entries: list[OsdEntry]) -> dict[str, Any]:
         self._read()
         if self.params["state"] == "gathered":
-            return {"changed": False, "gathered": gathered(self.safety), "osds": osds(self.safety, self.node)}
+            found, notes = gathered(self.safety)
+            for note in notes:
+                self.module.warn(f"{note}.")
+            return {"changed": False, "gathered": found, "osds": osds(self.safety, self.node)}
         planned = self._plan(entries)
         if self.ceph and not self.module.check_mode:
             removes = any(isinstance(step, steps.Destroy) for step in planned)
@@ -117,8 +122,9 @@ class OsdRun:
         return plan.steps
 
     def _creation(self, entries: list[OsdEntry], orphans: Sequence[Osd]) -> Creation:
-        plan = Creation(self.safety, self.node, self.params["force"], allow_wipe=self.params["allow_wipe"])
-        plan.plan(entries, orphans)
+        sizes = DefaultSizes(self.machine, self.ceph, certain=not self.module.check_mode)
+        plan = Creation(self.safety, self.node, self.params["force"], sizes, allow_wipe=self.params["allow_wipe"])
+        plan.plan(entries, orphans, start_failed=self.params["start_failed"])
         return plan
 
     def _apply(self, ceph: Ceph, planned: list[Step], entries: list[OsdEntry]) -> None:
@@ -161,9 +167,11 @@ class OsdRun:
             if entry.index in created and len(found) < entry.count:
                 contents = disk.description() if disk else "no such disk"
                 raise ProxmoxError(f"{entry.where}: expected {entry.count} OSD(s) after creation, found {contents}.")
-            numbers |= {
-                osd.number for osd in found if entry.index in created or (not osd.up and (osd.inside or osd.new))
-            }
+            down = [osd for osd in found if not osd.up and (osd.inside or osd.new)]
+            # one that fails right after this run has started it is an error
+            started = {step.osd.number for step in planned if isinstance(step, steps.Start)}
+            awaited = [osd for osd in down if osd.number in started or not self.safety.failed(osd)]
+            numbers |= {osd.number for osd in (found if entry.index in created else awaited)}
         if numbers:
             try:
                 CephWait(ceph, timeout).osds(sorted(numbers))
@@ -218,30 +226,6 @@ def _osd(osd: Osd, disk: Disk | None) -> dict[str, Any]:
         "device_class": osd.device_class,
         "location": dict(osd.location),
     }
-
-
-def gathered(safety: DiskSafety) -> list[dict[str, Any]]:
-    """The OSDs on this node's disks as entries of C(config), without defaults."""
-    found = []
-    for disk in sorted(safety.disks.all.values(), key=lambda disk: disk.name):
-        here = safety.osds(disk)
-        if not here:
-            continue
-        entry: dict[str, Any] = {"device": disk.name}
-        for kind in ("db", "wal"):
-            for other in safety.disks.holding(here[0].uuid):
-                if other is not disk and any(one.uuid == here[0].uuid and one.role == kind for one in other.labels):
-                    entry.setdefault(f"{kind}_device", other.name)
-        entry |= {"device_class": here[0].device_class} if here[0].device_class else {}
-        entry |= {"encrypted": True} if _encrypted(disk, safety) else {}
-        entry |= {"osds_per_device": len(here)} if len(here) > 1 else {}
-        found.append(entry)
-    return found
-
-
-def _encrypted(disk: Disk, safety: DiskSafety) -> bool:
-    groups = [group for name in disk.groups if (group := safety.groups.get(name))]
-    return any("ceph.encrypted=1" in tags.split(",") for group in groups for tags in group.tags.values())
 
 
 def local(module: Options) -> OsdRun:

@@ -125,8 +125,8 @@ def _routes(item: Mapping[str, Any]) -> Iterator[Finding]:
             yield Finding("routes", f"metric: expected a number, found '{route['metric']}'")
 
 
-def across(by_name: Mapping[str, Any]) -> Iterator[Finding]:
-    """What is wrong between interfaces: an address twice, two default gateways of one family.
+def across(by_name: Mapping[str, Any], vrfs: Mapping[str, str]) -> Iterator[Finding]:
+    """What is wrong between interfaces: an address twice, two default gateways of one family in one VRF.
 
     Interfaces can share an address if routes tell them apart, as in a full mesh or with routed guests.
     """
@@ -134,12 +134,13 @@ def across(by_name: Mapping[str, Any]) -> Iterator[Finding]:
     for name, item in by_name.items():
         for address in addresses(item):
             shared = stands_alone(address) or address.is_link_local or destinations(item)
-            for key in [(address.ip, name), *([] if shared else [address.ip])]:
+            for key in [(address.ip, name), *([] if shared else [(vrfs.get(name, ""), address.ip)])]:
                 if key in seen:
                     yield Finding(f"[{name}].addresses", f"{address.ip} is already assigned to {seen[key]}")
                     break
                 seen[key] = name
     for _method_name, field in VERSIONS.values():
-        owners = [name for name, item in by_name.items() if terms.given(item, field)]
-        for name in owners[1:]:
-            yield Finding(f"[{name}].{field}", f"{owners[0]} already has a default gateway")
+        owners: dict[str, str] = {}
+        for name, item in by_name.items():
+            if terms.given(item, field) and (owner := owners.setdefault(vrfs.get(name, ""), name)) != name:
+                yield Finding(f"[{name}].{field}", f"{owner} already has a default gateway")

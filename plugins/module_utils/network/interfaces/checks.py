@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ...core.findings import Finding, Invalid, did_you_mean
@@ -21,6 +22,7 @@ from . import address_checks
 
 MTU = range(1280, 65521)
 PCI = re.compile(r"[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]", re.IGNORECASE)
+_UNLISTED = re.compile(r"no (?:interface|OVS bridge) `[\w.:-]+`")
 ALLOWED_BELOW = {
     "slaves": ("eth", "bond"),
     "bridge_ports": ("eth", "bond", "vlan", "unknown"),
@@ -30,11 +32,14 @@ ALLOWED_BELOW = {
 }
 
 
-def check_interfaces(config: Any, *, known: Collection[str] | None = None) -> list[Finding]:
+def check_interfaces(
+    config: Any, *, known: Collection[str] | None = None, partial: bool = False, vrfs: Mapping[str, str] | None = None
+) -> list[Finding]:
     """Findings with a path such as C([bond0].slaves), to follow a variable's name.
 
     C(known) are the names of devices that exist besides those in the list. Without it, a name that the list does not
-    define is taken for a NIC, unless it looks like a bond, a bridge or a VLAN.
+    define is taken for a NIC, unless it looks like a bond, a bridge or a VLAN. C(partial): the machine may have
+    such an interface already, so that is only a warning. C(vrfs): by interface, for those that are in one.
     """
     if not isinstance(config, (list, tuple)):
         return [Finding("", f"expected a list of interfaces, found {_shown(config)}")]
@@ -54,11 +59,12 @@ def check_interfaces(config: Any, *, known: Collection[str] | None = None) -> li
         findings += [finding.inside(f"[{item['name']}]") for finding in _single(item)]
     names = [str(item["name"]) for item in interfaces]
     findings += [Finding(f"[{name}]", "listed twice") for name in by_name if names.count(name) > 1]
-    findings += _ports(by_name, known)
-    findings += _parents(by_name, known)
+    for finding in (*_ports(by_name, known), *_parents(by_name, known)):
+        unlisted = partial and _UNLISTED.match(finding.problem)
+        findings.append(replace(finding, hint="It has to exist on the node", warning=True) if unlisted else finding)
     findings += _circles(by_name)
     findings += _mtu(by_name)
-    findings += address_checks.across(by_name)
+    findings += address_checks.across(by_name, vrfs or {})
     findings += _matches(by_name)
     return findings
 
@@ -169,6 +175,12 @@ def _bridge(item: Mapping[str, Any]) -> Iterator[Finding]:
         tags = [first, last] if dash else [first]
         if not all(_within(tag, range(2, 4095)) for tag in tags) or (dash and int(first) >= int(last)):
             yield Finding("bridge_vids", f"expected VLAN tags or ranges from 2 to 4094, found {_shown(vids)}")
+    if terms.given(item, "hwaddress"):
+        try:
+            if int((mac := read_mac(item["hwaddress"]))[:2], 16) % 2 or not mac.strip("0:"):
+                yield Finding("hwaddress", f"expected a unicast MAC address, found {_shown(mac)}")
+        except Invalid as error:
+            yield error.finding.inside("hwaddress")
     delay = item.get("bridge_fd")
     least = 2 if terms.boolean(item.get("bridge_stp", False)) else 0
     if delay is not None and not _within(delay, range(least, 31)):

@@ -16,6 +16,7 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from ...core.parsers import read_mac
 from ...node.interfaces import terms
 from ...node.interfaces.file import Interface, Stanza, kind_of
 
@@ -54,6 +55,7 @@ ROUTE = re.compile(
     r"ip (?:-[46] )?route (?:add|replace|append) (?P<to>\S+/\d+) via (?P<via>[0-9a-fA-F.:]+)"
     r"(?: dev (?P<dev>\S+))?(?: metric (?P<metric>\d+))?(?: dev (?P<dev2>\S+))?\s*$"
 )
+HWADDRESS = re.compile(r"hwaddress\s+(?:ether\s+)?((?:[0-9a-fA-F]{2}:){5}[0-9a-fA-F]{2})\s*")
 LISTS = ("addresses", "routes", *terms.HOOKS, *terms.PORT_FIELDS)
 NUMBERS = ("mtu", "bond_miimon", "bridge_fd", "vlan_id", "ovs_tag")
 DEFAULTS: dict[str, dict[str, Any]] = {
@@ -87,9 +89,29 @@ def normalize(interface: Mapping[str, Any]) -> dict[str, Any]:
     )
     item["options"], item["options6"] = list(item["options"] or []), list(item["options6"] or [])
     item["extra"] = dict(item["extra"] or {})
+    _set_hwaddress(item, item.pop("hwaddress", None))
     _methods(item)
     _kinds(item, kind)
     return item
+
+
+def hwaddress_in(line: str) -> str | None:
+    """The MAC address in a line of C(options). Proxmox does not know that option, so it stays among these."""
+    match = HWADDRESS.fullmatch(line)
+    return match[1].lower() if match else None
+
+
+def hwaddress_of(item: Mapping[str, Any]) -> str | None:
+    lines = [*item["options"], *item["options6"]] if item["type"] == "bridge" else []
+    return next(filter(None, map(hwaddress_in, lines)), None)
+
+
+def _set_hwaddress(item: dict[str, Any], given: Any) -> None:
+    if not given or (wanted := read_mac(given).lower()) == hwaddress_of(item):
+        return
+    for field in ("options", "options6"):
+        item[field] = [line for line in item[field] if line.split()[0] != "hwaddress"]
+    item["options"].append(f"hwaddress {wanted}")
 
 
 def _route(route: Mapping[str, Any]) -> dict[str, Any]:
@@ -260,6 +282,8 @@ def public_item(item: Mapping[str, Any]) -> dict[str, Any]:
     for version, field in ((4, "method"), (6, "method6")):
         if item[field] in ("manual", "static") or of_family(item, version):
             given.pop(field, None)
+    if hwaddress := hwaddress_of(item):
+        given["hwaddress"] = hwaddress
     if item["comments"]:
         given["comments"] = "\n".join(item["comments"])
     given["routes"] = [{key: value for key, value in route.items() if value is not None} for route in item["routes"]]

@@ -285,4 +285,6 @@ def _checked(found: Mapping[str, Item], known: Collection[str]) -> list[Finding]
         fields = public_item(item)
         fields.pop("comments", None)
         whole.append(fields)
-    return check_interfaces(whole, known=known)
+    lines = ((name, line.split()) for name, item in found.items() for line in (*item["options"], *item["options6"]))
+    vrfs = {name: words[-1] for name, words in lines if words[:1] == ["vrf"]}
+    return check_interfaces(whole, known=known, vrfs=vrfs)

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...node.interfaces.file import Interface, Stanza
-from .interface import of_family
+from .interface import hwaddress_in, of_family
 
 Item = Mapping[str, Any]
 
@@ -162,4 +162,5 @@ def route_command(item: Item, route: Mapping[str, Any]) -> str:
 
 def unknown_lines(item: Item) -> list[str]:
     """Lines without a matching option."""
-    return [*(f"{key} {value}" for key, value in sorted(item["extra"].items())), *item["options"], *item["options6"]]
+    lines = [*(f"{key} {value}" for key, value in sorted(item["extra"].items())), *item["options"], *item["options6"]]
+    return [line for line in lines if not (item["type"] == "bridge" and hwaddress_in(line))]

@@ -26,7 +26,7 @@ COMMON = {
 OWN = {
     "eth": {"match", "pin"},
     "bond": {"slaves", "bond_mode", "bond_miimon", "bond_lacp_rate", "bond_xmit_hash_policy", "bond_primary"},
-    "bridge": {"bridge_ports", "bridge_vlan_aware", "bridge_vids", "bridge_stp", "bridge_fd"},
+    "bridge": {"bridge_ports", "bridge_vlan_aware", "bridge_vids", "bridge_stp", "bridge_fd", "hwaddress"},
     "vlan": {"vlan_raw_device", "vlan_id"},
     "alias": set(),
     "OVSBridge": {"ovs_ports", "ovs_options"},

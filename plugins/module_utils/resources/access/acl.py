@@ -44,6 +44,7 @@ class AclEntry(Held):
     name = "ACL entry"
     plural = "ACL entries"
     path = ACL
+    reported = ("type", "ugid_type", "held", "directory")
     fields = (
         Field("propagate", "The entry also applies to everything below the path.", BOOL, default=True, resets=True),
     )

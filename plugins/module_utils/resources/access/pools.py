@@ -9,6 +9,7 @@
   or no longer.
 - Proxmox accepts members that do not exist, and then does not list them.
 - A guest can only be in one pool, and C(allow-move) moves it. A storage can be in several.
+- A VNet has to be applied before it is added. Applying its removal takes it out of its pools.
 - Only an empty pool can be deleted.
 """
 
@@ -17,14 +18,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ...core.findings import Finding, missing
+from ...core.findings import Finding, listed, missing
 from ...core.kinds import BOOL, SET, VMIDS
-from ...core.resource import Field, Item, Reference
+from ...core.resource import Field, Item, Reference, Resource, Variant
 from ..cluster import Guest
+from ..sdn.objects import Vnet
 from ..storage import Storage
+from ..versions import on_all_nodes
 from .common import NAME, Emptied
 
-_MEMBERS = ("vms", "storage")
+_MEMBERS = ("vms", "storage", "network")
+_VNETS = (9, 2, 34)
+_GUESTS = ("qemu", "lxc", "openvz")
 
 
 class Pool(Emptied):
@@ -32,9 +37,11 @@ class Pool(Emptied):
     plural = "resource pools"
     module = "pool"
     variable = "pve_access_pools"
-    description = ("Creates, changes and removes resource pools, which group guests and storages for permissions.",)
+    description = (
+        "Creates, changes and removes resource pools, which group guests, storages and VNets for permissions.",
+    )
     notes = (
-        "Removing a pool also removes its ACL entries, but not its guests and storages.",
+        "Removing a pool also removes its ACL entries, but not its members.",
         "A guest can only be in one pool. To move it, list it in the new pool and leave it out of the old one.",
         "For Ceph pools, see M(baremetal.proxmox.ceph_pool).",
     )
@@ -47,6 +54,7 @@ class Pool(Emptied):
 """
 
     path = "/pools"
+    reported = ("members", "others")
     key = Field(
         "poolid",
         "Name of the pool. V(prod/web) is nested in V(prod). Pools can be nested up to three levels deep.",
@@ -57,8 +65,21 @@ class Pool(Emptied):
         Field("comment", "Description."),
         Field("vms", "VMIDs of the guests in the pool.", VMIDS, refers=Guest, limits=(100, 999999999)),
         Field("storage", "Storages in the pool.", SET, refers=Storage),
+        Field(
+            "network",
+            "VNets in the pool, as V(vnet/ZONE/VNET). For a VLAN-aware VNet, append V(/TAG) to allow one VLAN tag, or V(/*)"
+            " for all.",
+            SET,
+            pattern=r"vnet/\w+/\w+(?:/(?:[1-9]\d{0,3}|\*))?",
+            meaning="vnet/ZONE/VNET, optionally followed by /TAG or /*",
+            since=_VNETS,
+        ),
         Field("allow-move", "Take guests out of pools that are not in O(config).", BOOL, transient=True),
     )
+
+    @classmethod
+    def built_on(cls) -> set[type[Resource]]:
+        return {*super().built_on(), Vnet}
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         for row in api.get(self.path):
@@ -68,14 +89,26 @@ class Pool(Emptied):
     def _members(self, api: Any, pool: str) -> dict[str, list[Any]]:
         (row,) = api.get(self.path, poolid=pool)
         return {
-            "vms": [one["vmid"] for one in row["members"] if one["type"] != "storage"],
+            "vms": [one["vmid"] for one in row["members"] if one["type"] in _GUESTS],
             "storage": [one["storage"] for one in row["members"] if one["type"] == "storage"],
+            "network": [one["network"] for one in row["members"] if _kind(one) == "vnet"],
+            "others": sorted({_kind(one) for one in row["members"]} - {"storage", "vnet", *_GUESTS}),
         }
+
+    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
+        return [*super().unknown(row, variant), *(("", f"members of type {kind}") for kind in row.get("others", ()))]
+
+    def held(self, row: Mapping[str, Any]) -> str | None:
+        """Proxmox would refuse that after the other members have been taken out."""
+        kinds = listed(row.get("others", ()))
+        return f"it has members of type {kinds}, which this collection does not support" if kinds else None
 
     def references(self, item: Item) -> Iterator[Reference]:
         yield from super().references(item)
         if parent := str(item.get("poolid", "")).rpartition("/")[0]:
             yield Reference("poolid", Pool, parent)
+        for vnet in sorted({member.split("/")[2] for member in item.get("network") or ()}):
+            yield Reference("network", Vnet, vnet)
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
@@ -86,6 +119,10 @@ class Pool(Emptied):
                 yield change.finding("poolid", missing(self.name, parent, known), pending=True)
             if api.client.version >= (9, 0) and not change.key.rpartition("/")[2][:1].isalpha():
                 yield change.finding("poolid", "pool names have to start with a letter since Proxmox VE 9")
+        for change in changes:
+            before = change.present.values.get("network", ()) if change.present else ()
+            if set(change.to_set.get("network") or ()) - set(before):
+                yield from on_all_nodes(api, change, "network", "a VNet in a pool", _VNETS)
         yield from self._moves(api, changes)
 
     def _moves(self, api: Any, changes: Sequence[Any]) -> Iterator[Finding]:
@@ -124,6 +161,10 @@ class Pool(Emptied):
         if settings or added:
             move = {"allow-move": True} if "vms" in added else {}
             api.put(self.path, poolid=change.key, **settings, **added, **move)
+
+
+def _kind(member: Mapping[str, Any]) -> str:
+    return str(member.get("network-type", member["type"]))
 
 
 def _without(some: Mapping[str, list[str]], others: Mapping[str, list[str]]) -> dict[str, str]:

@@ -139,6 +139,7 @@ class Realm(AccessResource):
 """
 
     path = "/access/domains"
+    reported = ("plugin", "secure", "held")
     key = Field(
         "realm",
         "Name of the realm.",
@@ -244,6 +245,10 @@ class Realm(AccessResource):
                 found = api.get(f"{self.path}/{quote(row['realm'], safe='')}")
                 if "mode" not in found and int(found.get("secure") or 0):
                     found = {**found, "mode": "ldaps"}
+                if options := found.get("sync-defaults-options"):
+                    # Proxmox has turned them into remove-vanished
+                    kept = (one for one in str(options).split(",") if not one.startswith(("full=", "purge=")))
+                    found = {**found, "sync-defaults-options": ",".join(kept)}
                 held = {"held": "the user of this connection belongs to it"} if row["realm"] == own else {}
                 yield {**found, "realm": row["realm"], **held}
 
@@ -313,6 +318,7 @@ class RealmSyncJob(AccessResource):
 """
 
     path = "/cluster/jobs/realm-sync"
+    reported = ("type", "last-run", "next-run")
     key = Field(
         "id",
         "Job ID.",

@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
 
@@ -23,6 +24,7 @@ from ...core.resource import Field, Item, Reference
 from ...node.files import draft
 from .common import ACL, EXPIRE, TOKEN, USERS, Emptied, Held, caller, split_token
 from .directories import Directories
+from .token_policy import Policy
 from .users import User
 
 Keep = Callable[[str], None]
@@ -56,6 +58,7 @@ class ApiToken(Held):
     name = "token"
     plural = "API tokens"
     path = USERS
+    reported = ("token-name", "held", "directory")
     returns = {
         "secrets": {
             "description": [
@@ -176,6 +179,7 @@ class Token(ApiToken, Emptied):
         "Files below C(/etc/pve/priv) are available on all nodes of the cluster.",
         "The token in O(api_token_id) cannot be removed.",
         "O(state=overridden) keeps the tokens of users that a realm sync job can remove.",
+        "If the token policy of the datacenter demands an expiration date, an omitted O(config[].expire) is never reset.",
     )
     examples = """
 - name: Create a token for Terraform and write its secret to a file on the node
@@ -233,9 +237,21 @@ class Token(ApiToken, Emptied):
     def foreign(self, row: Mapping[str, Any]) -> bool:
         return "directory" in row
 
+    def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        """Proxmox may have filled in an expiration date, which it then refuses to remove."""
+        if not (items and Policy.read(api).keeps_expiry):
+            return items
+        dates = {
+            row["tokenid"]: {"expire": int(row["expire"])} for row in self.rows(api) if int(row.get("expire") or 0)
+        }
+        return [replace(item, values={**dates.get(item.key, {}), **item.values}) for item in items]
+
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
+        policy = Policy.read(api)
         for change in changes:
+            if change.action != "delete":
+                yield from policy.findings(change)
             if "comment" in change.to_unset and api.client.version < (9, 1):
                 yield change.finding("comment", "cannot be unset before Proxmox VE 9.1, only changed")
 

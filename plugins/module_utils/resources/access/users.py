@@ -78,6 +78,7 @@ class Group(Emptied):
 """
 
     path = "/access/groups"
+    reported = ("users", "held", "directory")
     key = Field(
         "groupid", "Name of the group.", pattern=NAME, meaning="a group name (letters, digits, '.', '-' and '_')"
     )
@@ -121,6 +122,7 @@ class Role(Emptied):
 """
 
     path = "/access/roles"
+    reported = ("special", "held")
     key = Field(
         "roleid",
         "Name of the role. Names that begin with C(PVE) are reserved.",
@@ -208,6 +210,7 @@ class User(Emptied):
 """
 
     path = USERS
+    reported = ("realm-type", "tokens", "tfa-locked-until", "totp-locked", "held", "directory", "synced")
     key = Field(
         "userid",
         "Name and realm of the user, such as V(alice@pve).",

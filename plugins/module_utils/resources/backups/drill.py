@@ -23,7 +23,7 @@ from ..guests import located
 from . import choice, gaps, probes
 from .catalog import Catalog, reason
 from .journal import Drill
-from .planning import VMIDS
+from .new_vmids import VMIDS
 from .restorer import Restorer
 from .saved import Saved
 from .session import SPARE_VMID, Session, opened

@@ -22,11 +22,11 @@ from . import choice
 from .catalog import Backup, Catalog
 from .choice import Item
 from .journal import Entry
+from .new_vmids import VMIDS, NewVmids
 from .restorer import Restorer
 from .saved import Saved
 from .space import Layout, Space, read_mapping
 
-VMIDS = range(100, 1_000_000_000)
 # A guest whose backups end this long before those of the others was probably removed on purpose
 STALE = 8 * units.DAY
 
@@ -213,7 +213,7 @@ class Plan:
         layout = Layout.of(saved, self._mapping)
         node = self._node(item, row, backup, saved, layout)
         found = [*self.space.findings(node, backup, saved, layout), *self._gaps(saved)]
-        found += self._obstacles(row, backup, saved) if row else ()
+        found += self._obstacles(row, backup, saved) if row else self._of_new_vmid(vmid)
         found += choice.doubts(self.catalog, backup, item, self.restorer.existing(row) if row else None)
         self.findings += [one.inside(where) for one in found]
         if all(one.warning for one in found):
@@ -258,6 +258,12 @@ class Plan:
         if node in self._drained:
             raise Invalid(self._drained[node], "End the maintenance first", "node")
         return str(node)
+
+    def _of_new_vmid(self, vmid: int) -> Iterator[Finding]:
+        """Only a warning, because Proxmox refuses before it changes anything."""
+        if objection := NewVmids.read(self.restorer.api, self.restorer.machine).objection(vmid):
+            hint = "If the restore is refused, turn enforce off for it, or set new_vmid"
+            yield Finding("", f"the datacenter option next-id {objection}", hint, warning=True)
 
     @staticmethod
     def _gaps(saved: Saved) -> Iterator[Finding]:

@@ -14,28 +14,30 @@ import contextlib
 import re
 import uuid
 from collections.abc import Collection, Mapping
+from itertools import islice
 from typing import Any
 
 from ...api.connection import Api
 from ...core.errors import ApiError, ProxmoxError, TaskError, writing
 from ...core.kinds import TAGS
-from ...core.parsers import read_list
 from ...core.wait import Deadline
 from ...lease.identity import Run
 from ...node.files import write
 from ...node.machine import Machine
+from ..content_types import generic
 from ..guests import located, settling
 from ..guests.drained import own_tags
 from ..guests.startup import Startup
 from . import isolation
 from .catalog import Backup, reason
 from .journal import Entry, Journal
+from .new_vmids import NewVmids
 from .saved import COPY_NOTE, Saved, is_on
 from .space import Layout
 
 # What is left of an entry
 NOTHING, STUB, COPY, UNFINISHED, ORIGINAL, WAITING = "nothing", "stub", "copy", "unfinished", "original", "waiting"
-_STUB_LINE = re.compile(r"lock: (?:create|destroyed)|memory: 128")
+_STUB_LINE = re.compile(r"lock: (?:create|destroyed)|memory: 128|meta: .*")
 _SPARES = 1000
 
 
@@ -58,7 +60,7 @@ class Restorer:
         if found.type == "lxc" and self.config(found) is None:
             # without a container, its volumes count as images (list_volumes in PVE/Storage/Plugin.pm)
             rows = (row for row in self.api.get("/storage") if row["storage"] in found.storages)
-            found.unlisted = [row["storage"] for row in rows if "images" not in read_list(row.get("content", ""))]
+            found.unlisted = [row["storage"] for row in rows if "images" not in generic(row.get("content"))]
         found.firewall = self.machine.lstat(_firewall(found)) is not None
         return found
 
@@ -128,12 +130,17 @@ class Restorer:
         claims += [row["sid"] for row in self.api.get("/cluster/ha/resources")]
         used |= {int(found[1]) for one in claims if (found := re.fullmatch(r"(?:/vms/|vm:|ct:)(\d+)", one))}
         mark = f"{COPY_NOTE} {uuid.uuid4().hex}. It is removed by the next drill or restore."
-        for vmid in (one for one in range(first, first + _SPARES) if one not in used):
+        limits = NewVmids.read(self.api, self.machine)
+        for vmid in (one for one in islice(limits.spares(first), _SPARES) if one not in used):
             entry = self.entry(vmid, node, backup, layout, mark=mark)
             if not (entry.volumes or entry.firewall):
                 with self.journal.edit() as state:
                     if state.restores.setdefault(vmid, entry) is entry:
                         return entry
+        if limits != NewVmids():
+            raise ProxmoxError(
+                "spare_vmid: the datacenter option next-id leaves no VMID for a copy.", hint="Widen its range."
+            )
         raise ProxmoxError(f"spare_vmid: none of the {_SPARES} VMIDs from {first} on is free.")
 
     def _isolate(self, entry: Entry) -> None:
@@ -240,10 +247,10 @@ class Restorer:
         """With the VMID of the entry, on the storages of its node that answer."""
         found = []
         for row in self.api.get(f"/nodes/{entry.node}/storage", enabled=True):
-            if is_on(row.get("active")) and {"images", "rootdir"} & set(read_list(row.get("content", ""))):
+            if is_on(row.get("active")) and {"images", "rootdir"} & generic(row.get("content")):
                 rows = self.api.get(f"/nodes/{entry.node}/storage/{row['storage']}/content", vmid=entry.vmid)
                 own = (one for one in rows if str(one.get("vmid")) == str(entry.vmid))
-                found += [str(one["volid"]) for one in own if one.get("content") in ("images", "rootdir")]
+                found += [str(one["volid"]) for one in own if {"images", "rootdir"} & generic(one.get("content"))]
         return found
 
     def _tasks(self, entry: Entry) -> list[Mapping[str, Any]]:

@@ -15,7 +15,7 @@ from ...core.changes import judge
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError
 from ...node.machine import Machine
-from ..guests import located
+from ..guests import identity, located
 from ..guests.startup import Startup
 from .catalog import reason
 from .journal import Entry
@@ -103,13 +103,21 @@ def _carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
         restorer.journal.put(entry)
         if job.interrupts:
             restorer.stop(entry)
-        restorer.restore(entry, job.layout.storage, force=bool(job.replaces) or None, **job.settings)
+        restorer.restore(entry, job.layout.storage, **_overwriting(restorer, job, entry), **job.settings)
         stage = "it is restored, but not all volumes are on their storages"
         restorer.finish(entry)
     except ProxmoxError as error:
         error.message = f"{job.title} on {job.node}: {stage}: {reason(error)}"
         raise
     return entry
+
+
+def _overwriting(restorer: Restorer, job: Job, entry: Entry) -> dict[str, bool]:
+    """The guest is read again, because it may have got its identity since the plan was made."""
+    existing = restorer.config(entry) if job.replaces else None
+    if existing and identity.conflict(existing.settings, job.saved.settings):
+        return {"force": True, "allow-identity-mismatch": True}
+    return {"force": True} if job.replaces else {}
 
 
 def _start(module: Any, session: Session, starts: Mapping[int, bool], predicted: list[Job]) -> None:

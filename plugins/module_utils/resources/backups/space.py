@@ -13,7 +13,7 @@ from typing import Any
 from ...api.connection import Api
 from ...core import units
 from ...core.findings import Finding, Invalid, expected, missing
-from ...core.parsers import read_list
+from ..content_types import takes
 from .catalog import Backup, Catalog
 from .saved import Saved, is_on
 
@@ -80,7 +80,7 @@ class Space:
             if row is None:
                 hint = f"Create it, or map it to another one, such as {{{storage}: local-lvm}}"
                 yield Finding("", f"{missing('storage', storage, self._on(node))} on {node}", hint)
-            elif content not in read_list(row.get("content", "")):
+            elif not takes(row.get("content"), content):
                 yield Finding("", f"the storage {storage} does not take the content {content}", "Map it to another one")
             elif not is_on(row.get("active")):
                 yield Finding("", f"the storage {storage} is not active on {node}")

@@ -53,6 +53,7 @@ class CrushRule(CephResource):
 """
 
     path = "CRUSH rules"
+    reported = ("pools",)
     key = Field(
         "name",
         "Name of the rule.",

@@ -64,6 +64,7 @@ class CephFs(CephResource):
 """
 
     path = "/nodes/{node}/ceph/fs"
+    reported = ("pools", "storages")
     key = Field(
         "name",
         "Name of the file system.",

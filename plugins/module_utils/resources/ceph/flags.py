@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Flags of Ceph's OSD map: PVE/API2/Cluster/Ceph.pm, the same in Proxmox VE 8.4 and 9.2.
+"""Flags of Ceph's OSD map: PVE/API2/Cluster/Ceph.pm.
 
 A flag exists while it is set. One call changes all flags. Its task continues after an error and then fails as a whole.
 C(pause) stands for Ceph's C(pauserd) and C(pausewr).
@@ -14,9 +14,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ...core.effects import INTERRUPTS
-from ...core.findings import listed
+from ...core.findings import Finding, listed
 from ...core.kinds import BOOL
-from ...core.resource import AtOnce, Field, Item, Resource
+from ...core.resource import AtOnce, Field, Item, Resource, Variant
+from ..versions import dotted
 from .common import CephResource
 from .filesystems import CephFs
 from .pools import CephPool
@@ -34,6 +35,9 @@ FLAGS = (
     "noup",
     "pause",
 )
+# With the version of pve-manager that adds each
+NEWER = {"noautoscale": (9, 2, 23)}
+KNOWN = (*FLAGS, *NEWER)
 
 
 class Flag(CephResource, AtOnce):
@@ -47,7 +51,7 @@ class Flag(CephResource, AtOnce):
         "A flag exists while it is set. O(state=merged) only changes the listed flags, O(state=overridden) also clears all"
         " others, and O(state=deleted) clears the listed ones.",
     )
-    notes = ("While a flag is set, Ceph reports the health warning C(OSDMAP_FLAGS).",)
+    notes = ("While a flag other than V(noautoscale) is set, Ceph reports the health warning C(OSDMAP_FLAGS).",)
     examples = """
 - name: Prevent data movement during maintenance
   baremetal.proxmox.ceph_flags:
@@ -64,9 +68,10 @@ class Flag(CephResource, AtOnce):
     path = "/cluster/ceph/flags"
     key = Field(
         "name",
-        f"Name of the flag, one of {listed(f'V({one})' for one in FLAGS)}. V(pause) stops all reads and writes.",
-        pattern="|".join(FLAGS),
-        meaning=f"one of {listed(FLAGS)}",
+        f"Name of the flag, one of {listed(f'V({one})' for one in KNOWN)}. V(pause) stops all reads and writes."
+        " V(noautoscale) requires Proxmox VE 9.3.",
+        pattern="|".join(KNOWN),
+        meaning=f"one of {listed(KNOWN)}",
     )
     fields = (Field("value", "Set or clear the flag.", BOOL, default=True),)
     workers = frozenset({"cephsetflags"})
@@ -78,6 +83,15 @@ class Flag(CephResource, AtOnce):
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         return [{"name": row["name"], "value": True} for row in api.get(self.path) if int(row["value"] or 0)]
+
+    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
+        return [] if row["name"] in KNOWN else [("", f"the flag {row['name']}")]
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        for change in changes:
+            if change.key in NEWER and api.client.version < NEWER[change.key]:
+                yield change.finding("name", f"requires Proxmox VE {dotted(NEWER[change.key])} or later")
 
     def gone(self, values: Item) -> bool:
         return values.get("value") is False

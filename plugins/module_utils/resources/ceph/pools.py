@@ -66,6 +66,20 @@ def _chunks(least: int) -> Any:
 BYTES = Kind("size in bytes", _read_bytes, str)
 _RATIO = Kind("ratio", _read_ratio, str, {"type": "float"})
 _COUNT = Kind("whole number, 0 for none", lambda value: INT.read(value) or None, str, {"type": "int"})
+# Options of a pool that only affect its performance (opt_mapping in src/osd/osd_types.cc)
+_TUNING = (
+    *("compression_algorithm", "compression_max_blob_size", "compression_min_blob_size", "compression_mode"),
+    *("compression_required_ratio", "csum_max_block", "csum_min_block", "csum_type", "deep_scrub_interval"),
+    *(
+        "pct_update_delay",
+        "pg_autoscale_bias",
+        "pg_num_max",
+        "read_lease_interval",
+        "read_ratio",
+        "recovery_op_priority",
+    ),
+    *("recovery_priority", "scrub_max_interval", "scrub_min_interval", "scrub_priority"),
+)
 CODING = properties(
     "erasure coding",
     {"k": _chunks(2), "m": _chunks(1), "failure-domain": STR.read, "device-class": STR.read, "profile": STR.read},
@@ -118,6 +132,8 @@ class CephPool(CephResource):
 """
 
     path = "/nodes/{node}/ceph/pool"
+    harmless = _TUNING
+    reported = ("pools", "metadata_hints", "storages", "applications", "half")
     key = Field(
         "name",
         "Name of the pool.",
@@ -280,6 +296,7 @@ class CephPool(CephResource):
             "applications": sorted(applications),
             "half": name not in names and len(pools) == 1,
         }
+        row |= {option: value for option, value in options.items() if option not in (*row, "target_size_bytes")}
         if metadata["type"] == _REPLICATED:
             row |= {"size": metadata["size"], "min_size": metadata["min_size"]}
             row["crush_rule"] = rules.get(metadata["crush_rule"])

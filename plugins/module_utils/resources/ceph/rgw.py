@@ -193,6 +193,7 @@ class S3Bucket(_OfGateway):
 """
 
     path = "radosgw-admin bucket"
+    reported = ("objects",)
     key = Field(
         "name",
         "Name of the bucket.",

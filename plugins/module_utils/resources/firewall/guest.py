@@ -16,11 +16,11 @@ from ...core.changes import Change, Present, Wanted, outcome, refuse
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
 from ...core.kinds import BOOL
-from ...core.resource import Field, Item, Reference, Resource
+from ...core.resource import Field, Item, Reference, Resource, Variant
 from ..cluster import Guest
 from ..guests import located
 from ..sdn.objects import Vnet
-from . import existing, guest_files, guest_lists, reorder, rules, shared_addresses
+from . import existing, guest_files, guest_lists, icmp, reorder, rules, shared_addresses
 from .guest_files import LISTS, Row
 from .lockout import rules_of
 from .objects import ORDER_NOTE, Alias, IpSet, SecurityGroup
@@ -78,6 +78,8 @@ class GuestFirewall(WithLists):
 """
 
     path = "/cluster/resources"
+    reported = ("answers",)
+    separable = True
     key = Field("vmid", "VMID of the guest.", pattern="[1-9][0-9]{2,8}", meaning="a VMID")
     fields = (
         Field("enable", "Enable the firewall of the guest.", BOOL, default=False),
@@ -141,6 +143,12 @@ class GuestFirewall(WithLists):
                 found.append(row)
         return found
 
+    def unknown(self, row: Row, variant: Variant) -> Iterable[tuple[str, str]]:
+        return [*super().unknown(row, variant), *existing.unknown(row.get("answers", {}))]
+
+    def gathered(self, present: Present) -> Item:
+        return {**super().gathered(present), **existing.understood(present.values.get("rules", ()))}
+
     # -- planning
 
     @classmethod
@@ -154,15 +162,25 @@ class GuestFirewall(WithLists):
             if any(map(shared_addresses.filters, (item.values, self._rows[item.key]))):
                 addresses = item.values["addresses"]
                 self._interfaces[tuple(addresses)] = _interface(self._config(api, item.key), addresses)
-        self._given = {item.key: item for item in items}
-        return items
+        self._given = {item.key: self._with_unknown(item) for item in items}
+        return list(self._given.values())
+
+    def _with_unknown(self, item: Wanted) -> Wanted:
+        """Aliases and IP sets with keys that are not understood count as listed."""
+        row, values = self._rows.get(item.key, {}), dict(item.values)
+        for option in ("aliases", "ipsets") if row else ():
+            answers = row["answers"][option]
+            names = {str(one.get("name")).lower() for one in answers if any(existing.unknown({option: [one]}))}
+            if kept := [one for one in self.field(option).kind.read(row[option]) or () if one["name"] in names]:
+                values[option] = list((guest_lists.by_name(kept) | guest_lists.by_name(values.get(option))).values())
+        return replace(item, values=values)
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         addresses, peers = (values.pop(name, None) or [] for name in ("addresses", "vrrp_peers"))
         kept = (present or {}) if self.state == "merged" else {}
         for name in ("aliases", "ipsets"):
             values[name] = guest_lists.combined(kept.get(name, []), values.get(name) or [])
-        values["rules"] = reorder.combine(self.state, kept.get("rules", []), values.get("rules") or [])
+        values["rules"] = reorder.combine(self.state, (present or {}).get("rules", []), values.get("rules") or [])
         interface = self._interfaces.get(tuple(addresses), "net0")
         values["ipsets"] = shared_addresses.ipsets({**kept, **values}, interface, addresses)
         values["rules"] = shared_addresses.rules({**kept, **values}, peers)
@@ -214,6 +232,7 @@ class GuestFirewall(WithLists):
         planned = api.expected(Guest)
         for change in changes:
             item = self.named_anew(change)
+            yield from icmp.problems(api, change, "rules", item.get("rules") or ())
             for where, text in guest_lists.addresses(item):
                 if "guest/" in text and (name := guest_lists.named(text)) and not guest_lists.is_own(text, item):
                     own = guest_lists.by_name(item[guest_lists.OPTIONS[name[0]]])

@@ -25,7 +25,7 @@ from ...core.findings import Finding
 from ...core.resource import Resource
 from .members import usable
 from .reachability import API, SSH, Firewall, Node, newly_locked_out
-from .rules import Rule, read_rule, tidy
+from .rules import Rule, read_row, tidy
 
 CLUSTER = "/cluster/firewall"
 TABLES = ("/proc/net/tcp", "/proc/net/tcp6")
@@ -33,7 +33,7 @@ _ESTABLISHED = "01"
 
 
 def rules_of(rows: Iterable[Mapping[str, Any]]) -> list[Rule]:
-    return [tidy(read_rule(row)) for row in rows]
+    return [tidy(read_row(row)) for row in rows]
 
 
 class FirewallResource(Resource):

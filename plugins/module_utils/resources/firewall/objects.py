@@ -20,10 +20,10 @@ from ...core.errors import ApiError, ConnectionLost, ProxmoxError
 from ...core.findings import Finding, expected, listed
 from ...core.kinds import STR, Kind
 from ...core.parsers import read_address
-from ...core.resource import Field, Item, Reference, Resource
+from ...core.resource import Field, Item, Reference, Resource, Variant
 from .. import cluster
 from ..sdn.objects import Vnet
-from . import existing, members, rules
+from . import existing, icmp, members, reorder, rules
 from .lockout import CLUSTER, FirewallResource, rules_of
 from .reachability import Firewall
 from .reorder import steps
@@ -140,6 +140,11 @@ class _Named(FirewallResource):
 class _Collection(_Named):
     """A name with a list of entries. A POST with the same name as C(rename) changes the comment."""
 
+    reported = ("answers",)
+
+    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
+        return [*super().unknown(row, variant), *existing.unknown(row.get("answers", {}))]
+
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         comment = {"comment": form["comment"]} if "comment" in form else {}
         api.post(self.path, **{self.key.name: change.key, **comment})
@@ -189,6 +194,7 @@ class Alias(_Named):
 """
 
     path = f"{CLUSTER}/aliases"
+    reported = ("ipversion",)
     key = Field(
         "name",
         "Name of the alias. Upper and lower case are the same.",
@@ -366,11 +372,21 @@ class SecurityGroup(_Collection, WithLists):
         now = rules_of(self._answers.get(item["group"], ()))
         return existing.check_added(item.get("rules") or (), now, inside_group=True)
 
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        for change in changes:
+            before = change.present.values.get("rules", ()) if change.present else ()
+            yield from icmp.problems(api, change, "rules", existing.added(change.to_set.get("rules") or (), before))
+
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         def completed(item: Any) -> Any:
-            if self.state != "merged" or not item.values.get("rules"):
+            if not item.values.get("rules"):
                 return item
-            goal = existing.with_faulty(self._answers.get(item.key, ()), item.values["rules"], inside_group=True)
+            rows = self._answers.get(item.key, ())
+            if self.state == "merged":
+                goal = existing.with_faulty(rows, item.values["rules"], inside_group=True)
+            else:
+                goal = reorder.exactly(rules_of(rows), item.values["rules"])
             return replace(item, values={**item.values, "rules": goal})
 
         return list(map(completed, items))
@@ -385,7 +401,7 @@ class SecurityGroup(_Collection, WithLists):
                 found = api.get(f"{self.path}/{row['group']}")
                 self._answers[row["group"]] = found
                 digest = found[0]["digest"] if found else row["digest"]
-                yield {**row, "rules": found, "digest": digest, "answers": {"rules": found}}
+                yield {**row, "rules": rules_of(found), "digest": digest, "answers": {"rules": found}}
 
     def fill(self, api: Any, change: Any) -> None:
         if "rules" in {*change.to_set, *change.to_unset}:

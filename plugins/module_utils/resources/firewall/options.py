@@ -56,6 +56,7 @@ class FirewallOptions(FirewallResource, Settings):
 """
 
     path = f"{CLUSTER}/options"
+    reported = ("trial",)
     fields = (
         Field("ebtables", "Enable rules for layer 2 (ebtables).", BOOL, default=True),
         Field("enable", "Enable the firewall in the whole cluster.", BOOL, default=False),

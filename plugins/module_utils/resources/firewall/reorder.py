@@ -20,7 +20,7 @@ from dataclasses import dataclass, field
 from itertools import count
 from typing import Any
 
-from .rules import Rule, key, tidy
+from .rules import UNKNOWN, Rule, key, tidy
 
 _numbers = count()
 # From this rank on, a change waits until all rules are in place
@@ -230,8 +230,14 @@ class _Table:
         return entry.goal is not None and bool(self.goal[entry.goal].get("enable", True))
 
 
-def exactly(_now: Sequence[Rule], given: Sequence[Rule]) -> list[Rule]:
-    return [tidy(rule) for rule in given]
+def exactly(now: Sequence[Rule], given: Sequence[Rule], kept: Collection[int] = ()) -> list[Rule]:
+    """The given rules, and between them the present ones that are not understood, or whose positions are in C(kept)."""
+    staying = [
+        rule if place is None else {**given[place], **{name: rule[name] for name in rule if name == UNKNOWN}}
+        for index, (rule, place) in enumerate(zip(now, pairs(now, given), strict=True))
+        if place is not None or index in kept or UNKNOWN in rule
+    ]
+    return with_all(staying, given)
 
 
 def without(now: Sequence[Rule], given: Sequence[Rule]) -> list[Rule]:

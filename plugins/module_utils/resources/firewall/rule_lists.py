@@ -11,9 +11,9 @@ from dataclasses import replace
 from typing import Any
 
 from ...core.findings import Finding
-from ...core.resource import Field, Item, OrderedList, Reference, Resource
+from ...core.resource import Field, Item, OrderedList, Reference, Resource, Variant
 from ..sdn.objects import Vnet
-from . import existing, lockout, reorder, rules
+from . import existing, icmp, lockout, reorder, rules
 from .lockout import CLUSTER, FirewallResource
 from .objects import LOCKOUT_NOTE, ORDER_NOTE, Alias, IpSet, SecurityGroup, references, write_rules
 from .reachability import Firewall
@@ -23,7 +23,8 @@ _STATES = (
     " O(config[].comment).",
     "With O(state=merged), missing rules are added, and the given rules get the given order. Other rules are kept. A new rule"
     " comes directly after the given rule before it. If none of the given rules exists yet, they come first.",
-    "With O(state=replaced) or O(state=overridden), the result is exactly the given list.",
+    "With O(state=replaced) or O(state=overridden), the result is exactly the given list, except that rules with settings"
+    " that this collection does not know are kept.",
     "With O(state=deleted), the given rules are removed.",
 )
 
@@ -48,6 +49,11 @@ class _Rules(FirewallResource, OrderedList):
         for index, rule in enumerate(item.get("rules") or ()):
             yield from (one.inside(f"[{index}]") for one in rules.check(rule) if rule)
 
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        for change in changes:
+            yield from icmp.problems(api, change, "", self.named_anew(change)["rules"])
+
     def combine(self, state: str, present: Sequence[Any], given: Sequence[Any]) -> Sequence[Any]:
         return reorder.combine(state, present, given)
 
@@ -55,6 +61,12 @@ class _Rules(FirewallResource, OrderedList):
         found = api.get(self.path)
         digest = found[0]["digest"] if found else ""
         return [{"rules": lockout.rules_of(found), "digest": digest, "answers": {"rules": found}}]
+
+    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
+        return existing.unknown(row.get("answers", {}))
+
+    def gathered(self, present: Any) -> Item:
+        return existing.understood(present.values.get("rules", ()))
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         write_rules(api, self.path, change.to_set.get("rules") or [])

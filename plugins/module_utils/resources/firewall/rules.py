@@ -33,9 +33,13 @@ _MATCH = ("type", "action", "macro", "iface", "source", "dest", "proto", "dport"
 _LOOSE = ("enable", "log", "comment")
 # In the order in which a rule is shown
 _NAMES = (*_MATCH, *_LOOSE)
+# Keys of an answer that are no settings
+REPORTED = {"pos", "digest", "ipversion", "errors"}
+# In a rule that exists: the keys and values that are not understood. Such a rule is never removed for being unlisted.
+UNKNOWN = "unknown"
 _OF_A_GROUP = {"type", "action", "iface", *_LOOSE}
 _WITH_PORTS = {"tcp", "6", "udp", "17", "udplite", "136", "dccp", "33", "sctp", "132"}
-_ICMP = {"icmp": 4, "icmpv6": 6, "ipv6-icmp": 6}
+ICMP = {"icmp": 4, "icmpv6": 6, "ipv6-icmp": 6}
 
 # Protocol and destination ports of each macro
 MACROS: Mapping[str, str] = {
@@ -130,9 +134,9 @@ _MACRO_NAMES = {name.lower(): name for name in MACROS}
 
 
 def read_rule(given: Mapping[str, Any]) -> Rule:
-    """A rule from a user or from the API, in the form and order in which it is shown."""
+    """A rule in the form and order in which it is shown."""
     values = {option_name(str(name)): value for name, value in given.items() if value not in (None, "")}
-    if unknown := sorted(set(values) - set(_NAMES) - {"pos", "digest", "ipversion", "errors"}):
+    if unknown := sorted(set(values) - set(_NAMES) - REPORTED - {UNKNOWN}):
         raise expected(f"one of {listed(_NAMES)}", unknown[0])
     rule: Rule = {}
     for name in (name for name in _NAMES if name in values):
@@ -151,7 +155,22 @@ def read_rule(given: Mapping[str, Any]) -> Rule:
             rule[name] = text
     if rule.get("type") != "group" and str(rule.get("action", "")).upper() in ACTIONS:
         rule["action"] = rule["action"].upper()
-    return rule
+    return rule | ({UNKNOWN: list(values[UNKNOWN])} if UNKNOWN in values else {})
+
+
+def read_row(row: Mapping[str, Any]) -> Rule:
+    """A rule of the API. One with errors has no unknown values: Proxmox does not know them either."""
+    known = {name: value for name, value in row.items() if option_name(name) in _NAMES}
+    rule = read_rule(known)
+    unknown = sorted(name for name in row.keys() - known.keys() - REPORTED if row[name] not in (None, ""))
+    choices = {"type": SPEC["type"]["choices"], "log": LOG_LEVELS}
+    if rule.get("type") != "group":
+        choices["action"] = ACTIONS
+    if not row.get("errors"):
+        unknown += [
+            f"{name}={rule[name]}" for name, words in choices.items() if name in rule and rule[name] not in words
+        ]
+    return rule | ({UNKNOWN: unknown} if unknown else {})
 
 
 def tidy(rule: Rule) -> Rule:
@@ -269,16 +288,16 @@ def _check_ports(rule: Mapping[str, Any]) -> Iterator[Finding]:
         if not (ports := rule.get(name)):
             continue
         if ports == "0":
-            hint = "Use icmp_type" if proto in _ICMP else ""
+            hint = "Use icmp_type" if proto in ICMP else ""
             yield Finding(name, "Proxmox drops 0 whenever it writes the file, so that the rule matches any value", hint)
         elif not proto and not rule.get("macro"):
             yield Finding(name, "requires proto")
-        elif proto and str(proto) not in _WITH_PORTS and not (name == "dport" and proto in _ICMP):
+        elif proto and str(proto) not in _WITH_PORTS and not (name == "dport" and proto in ICMP):
             yield Finding(name, f"protocol {proto} has no ports")
-        if proto not in _ICMP:
+        if proto not in ICMP:
             yield from (Finding(name, problem) for problem in port_problems(str(ports)))
-    if rule.get("icmp_type") and proto not in _ICMP:
-        yield Finding("icmp_type", f"requires proto {' or '.join(_ICMP)}")
+    if rule.get("icmp_type") and proto not in ICMP:
+        yield Finding("icmp_type", f"requires proto {' or '.join(ICMP)}")
     if rule.get("icmp_type") and rule.get("dport"):
         yield Finding("icmp_type", "cannot be combined with dport")
 
@@ -303,7 +322,7 @@ def port_problems(text: str) -> Iterator[str]:
 
 
 def _check_addresses(rule: Mapping[str, Any]) -> Iterator[Finding]:
-    versions = {_ICMP[rule["proto"]]} if rule.get("proto") in _ICMP else set()
+    versions = {ICMP[rule["proto"]]} if rule.get("proto") in ICMP else set()
     sound = True
     for name in ("source", "dest"):
         if text := rule.get(name):

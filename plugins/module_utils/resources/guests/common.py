@@ -26,7 +26,7 @@ from ...core.resource import Item, Reference, Resource
 from ...core.wait import Deadline
 from ...lease.away import HOME_TAG
 from ..backups import guards
-from ..cluster import KINDS, Node
+from ..cluster import KINDS, Guest, Node
 from ..mappings import HardwareMapping
 from ..run import ResourceModule
 from ..sdn.objects import Vnet
@@ -88,6 +88,18 @@ class ManagedGuest(ExistingGuests):
             "type": "list",
             "elements": "str",
             "default": [],
+        },
+        "offline": {
+            "description": "Whether a guest on a node that is offline fails the module, or is skipped with a warning.",
+            "type": "str",
+            "choices": ["fail", "skip"],
+            "default": "fail",
+        },
+        "missing": {
+            "description": "Whether a listed guest that does not exist is created, or skipped with a warning.",
+            "type": "str",
+            "choices": ["create", "skip"],
+            "default": "create",
         },
         "protect_backups": {
             "description": (
@@ -173,6 +185,21 @@ class ManagedGuest(ExistingGuests):
         stated = "|".join(slots.get(option) or self.field(option).name for option in values)
         due = any(self.resets_omitted or re.fullmatch(stated, name) for name in row["waiting"])
         return {"restart": True} if due else {}
+
+    def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
+        offline, new = (api.options.get(name) == "skip" for name in ("offline", "missing"))
+        if not (items and (offline or new)):
+            return {}
+        away = {row["node"] for row in api.get("/nodes") if offline and row["status"] == "offline"}
+        nodes = {str(row["vmid"]): row["node"] for row in api.get("/cluster/resources", type="vm")}
+        found = {}
+        for item in items:
+            if (node := nodes.get(item.key, item.values.get("node"))) in away:
+                found[item.key] = f"its node {node} is offline"
+            elif new and item.key not in nodes and not self.gone(item.values):
+                found[item.key] = "this run creates no guests"
+        api.skipped.update((Guest, vmid) for vmid in found if vmid not in nodes)
+        return found
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         drained = DrainedNodes(api)

@@ -28,18 +28,22 @@ REASONS = {
 }
 # Proxmox's own records, which every guest has
 RECORDS = ("digest", "meta")
+_UNKNOWN = "this collection does not know the setting"
 
 
 def reason(key: str) -> str:
-    return REASONS.get(re.sub(r"\d+$", "", key), "this collection does not know the setting")
+    return REASONS.get(re.sub(r"\d+$", "", key), _UNKNOWN)
+
+
+def unknown(row: Mapping[str, Any]) -> list[str]:
+    """The settings and keys of devices that are not understood."""
+    keys = [f"{slot}.{pair.partition('=')[0]}" for slot, pairs in row["unknown"].items() for pair in pairs]
+    return sorted([*keys, *(key for key, why in row["omitted"].items() if why == _UNKNOWN)])
 
 
 def omissions(row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     """(what, why) for a guest as it was read."""
-    yield from sorted(row["omitted"].items())
-    for slot, pairs in sorted(row["unknown"].items()):
-        for pair in pairs:
-            yield f"{slot}.{pair.partition('=')[0]}", "this collection does not know the key or its value"
+    yield from sorted((key, why) for key, why in row["omitted"].items() if why != _UNKNOWN)
     for name in ("cicustom", "hookscript"):
         if row.get(name):
             yield f"the content of {name}", "snippets may hold secrets"

@@ -115,6 +115,7 @@ class GuestImage(Resource):
 """
 
     path = "/nodes/{node}/storage/{storage}/content"
+    reported = ("places",)
     key = Field(
         "name",
         "Name of the file on the storage. Cloud images that end in C(.img) need a name that ends in C(.qcow2) or C(.raw).",

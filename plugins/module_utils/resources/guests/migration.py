@@ -24,7 +24,8 @@ from ...core.errors import ApiError, InputError, ProxmoxError, TaskError, Timeou
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import parse_property_string, read_bool
 from ...core.wait import Deadline
-from . import located, settling
+from .. import versions
+from . import identity, located, settling
 from .actions import Named, each, named
 from .placement import Placement
 
@@ -239,6 +240,8 @@ class Cluster:
             problem = f"{guest.title} is in the HA state error, in which the HA manager does not move it"
             return [guest.finding("", problem, "See 'Error Recovery' in the manual of the HA manager")], {}
         findings = list(self._of_storage(guest)) if storage is not None else []
+        if identity.uid(guest.config):
+            findings += self.too_old(guest)
         if guest.managed and storage:
             findings.append(guest.finding("storage", "the HA manager cannot change the storage of a guest"))
         if guest.row["type"] == "lxc":
@@ -254,6 +257,14 @@ class Cluster:
             )
             wrong.append(guest.finding("node", problem))
         return [*findings, *wrong], {**(live if guest.running else {}), "targetstorage": storage}
+
+    def too_old(self, guest: Named) -> list[Finding]:
+        """For a guest that has an identity, or is about to get one."""
+        target = guest.item["node"]
+        if (version := versions.of_node(self.api, target)) >= identity.SINCE:
+            return []
+        problem = f"{target} has Proxmox VE {versions.dotted(version)}, which would erase the identity of {guest.title}"
+        return [guest.finding("node", problem, f"Upgrade {target} first")]
 
     def _of_storage(self, guest: Named) -> Iterator[Finding]:
         name, target = guest.item["storage"], guest.item["node"]

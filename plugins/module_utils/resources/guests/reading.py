@@ -14,7 +14,7 @@ from ...api.connection import Api
 from ...core.errors import ApiError, ProxmoxError, TaskError
 from ...core.findings import Invalid
 from ...core.kinds import parse_property_string
-from ...core.resource import Item
+from ...core.resource import Item, Variant
 from ...core.wait import Deadline
 from ..cluster import Guest
 from . import gathering, settling
@@ -32,6 +32,7 @@ class ExistingGuests(Guest):
     parts: ClassVar[Sequence[Part]]
     # settings with several keys, each with the key that Proxmox may leave out
     compound: ClassVar[Mapping[str, str | None]]
+    separable = True
 
     def __init__(self) -> None:
         self._rows: dict[str, Mapping[str, Any]] = {}
@@ -60,6 +61,9 @@ class ExistingGuests(Guest):
         for what, why in (*dropped.items(), *(gathering.omissions(row) if row else ())):
             self._notes.append(f"{self.name} {item['vmid']}: {what} is left out and stays as it is: {why}")
         return item
+
+    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
+        return [("", name) for name in gathering.unknown(row)]
 
     def names(self, api: Api) -> set[str]:
         return {str(row["vmid"]) for row in self._listed(api)}

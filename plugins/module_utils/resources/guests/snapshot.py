@@ -62,6 +62,7 @@ class Snapshot(Resource):
     }
 
     path = "/cluster/resources"
+    reported = ("guest",)
     scope = (Field("vmid", "VMID of the guest.", refers=Guest, pattern="[1-9][0-9]{2,8}", meaning="a VMID"),)
     key = Field(
         "name",

@@ -71,6 +71,7 @@ class GuestSnippet(Resource):
   run_once: true
 """
     path = "/nodes/{node}/storage/{storage}/content"
+    reported = ("copies",)
     key = Field("name", "Name of the file.", pattern=_NAME, meaning="letters, digits, '-', '_' and '.'")
     scope = (Field("storage", "Storage with the content type V(snippets).", refers=Storage),)
     fields = (

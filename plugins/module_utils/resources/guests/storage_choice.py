@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ...core.findings import Finding, listed, missing
+from ..content_types import takes
 from ..storage import Storage
 
 if TYPE_CHECKING:
@@ -36,7 +37,7 @@ def advised(guest: ManagedGuest, api: Api, findings: Iterable[Finding]) -> Itera
     for finding in findings:
         if finding.absent.startswith(f"{Storage.name} "):
             rows = [row for row in api.get(Storage.path) if not row.get("disable")]
-            names = [row["storage"] for row in rows if _content(guest) in str(row.get("content")).split(",")]
+            names = [row["storage"] for row in rows if takes(row.get("content"), _content(guest))]
             yield replace(finding, hint=_hint(guest, names))
         else:
             yield finding

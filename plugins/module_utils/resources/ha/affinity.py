@@ -23,6 +23,14 @@ class Rule:
     resources: frozenset[str]
     nodes: Mapping[str, int] = field(default_factory=dict)
     affinity: str | None = None
+    avoids: bool = False
+
+    @property
+    def nodes_needed(self) -> int:
+        """How many nodes the HA manager has to know before Proxmox surely accepts the rule."""
+        if self.avoids:
+            return len(self.nodes) + 1
+        return len(self.resources) if self.affinity else 0
 
     @property
     def priorities(self) -> int:
@@ -39,6 +47,7 @@ def rule(item: Mapping[str, Any]) -> Rule | None:
         frozenset(item.get("resources") or ()),
         {name: int(priority or 0) for name, _colon, priority in pairs},
         item.get("affinity") if item.get("type") == "resource-affinity" else None,
+        item.get("type") == "node-affinity" and item.get("affinity") == "negative",
     )
 
 
@@ -76,6 +85,8 @@ def too_few_nodes(rules: Collection[Rule], nodes: Collection[str]) -> Iterable[t
     for one in rules:
         if one.affinity == "negative" and len(one.resources) > len(nodes):
             yield one.name, f"keeps {len(one.resources)} HA resources apart, but the cluster has {len(nodes)} nodes"
+        if one.avoids and len(one.nodes) >= len(nodes):
+            yield one.name, "avoids all nodes of the cluster"
 
 
 def _both(together: Sequence[Rule], apart: Sequence[Rule]) -> Iterable[tuple[str, str]]:
@@ -114,7 +125,7 @@ def _crowded(apart: Sequence[Rule], located: Sequence[Rule]) -> Iterable[tuple[s
         meeting = [other for other in located if one.resources & other.resources]
         placed = {sid for other in meeting for sid in one.resources & other.resources}
         allowed = {node for other in meeting for node in other.nodes}
-        if len(allowed) < len(placed):
+        if len(allowed) < len(placed) and not any(other.avoids for other in meeting):
             text = (
                 f"'{one.name}' keeps {_list(placed)} apart, but too few nodes are left by"
                 f" {_quoted(other.name for other in meeting)}: {_list(allowed)}"

@@ -23,6 +23,7 @@ from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, INT, SET, STR, Kind, split_list
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from ...core.wait import Deadline
+from .. import versions
 from ..cluster import Guest, Node
 from . import affinity
 
@@ -35,6 +36,8 @@ _COUNT: dict[str, Any] = {"default": 1, "limits": (0, 2**31)}
 _GUEST_TYPES = {"qemu": "vm", "lxc": "ct"}
 # The HA manager starts within ten seconds
 _MANAGER_SECONDS = 90.0
+# The first pve-manager that depends on pve-ha-manager 5.2.5
+_AVOIDS_SINCE = (9, 2, 6)
 
 
 def _read_nodes(value: Any) -> list[str] | None:
@@ -85,6 +88,7 @@ class HaGroup(_OnNodes):
 """
 
     path = "/cluster/ha/groups"
+    reported = ("type",)
     key = Field("group", "Name of the group.", **_ID)
     fields = (
         Field(
@@ -136,6 +140,7 @@ class HaResource(Resource):
 """
 
     path = "/cluster/ha/resources"
+    reported = ("type", "errors")
     key = Field("sid", "Guest, as V(vm:VMID) or V(ct:VMID).", refers=Guest, **_SID)
     fields = (
         Field(
@@ -210,6 +215,7 @@ class HaRule(_OnNodes):
 """
 
     path = "/cluster/ha/rules"
+    reported = ("order", "errors")
     key = Field("rule", "Name of the rule.", **_ID)
     discriminator = Field(
         "type",
@@ -218,18 +224,27 @@ class HaRule(_OnNodes):
         choices=["node-affinity", "resource-affinity"],
     )
     variants = {
-        "node-affinity": Variant(required="resources nodes", optional="strict disable comment"),
+        "node-affinity": Variant(
+            required="resources nodes", optional="affinity strict disable comment", defaults={"affinity": "positive"}
+        ),
         "resource-affinity": Variant(required="resources affinity", optional="disable comment"),
     }
     fields = (
         Field("resources", "HA resources, as V(vm:VMID) or V(ct:VMID).", SET, HaResource),
         Field("nodes", "Nodes, each as C(NODE) or C(NODE:PRIORITY). HA prefers the highest priority.", **_NODES),
         Field(
-            "strict", "Only run the HA resources on these nodes. They stop if none is available.", BOOL, default=False
+            "strict",
+            "Only run the HA resources where the rule says. They stop if no such node is available.",
+            BOOL,
+            default=False,
         ),
         Field(
             "affinity",
-            "V(positive) keeps the HA resources on the same node, V(negative) on different nodes.",
+            [
+                "For V(resource-affinity), V(positive) keeps the HA resources on the same node, V(negative) on different nodes.",
+                "For V(node-affinity), V(negative) keeps them off O(config[].nodes), which then have no priorities. That requires"
+                " Proxmox VE 9.2.6 or later on all nodes.",
+            ],
             choices=["positive", "negative"],
         ),
         Field("disable", "Disable the rule.", BOOL, default=False, flag=True),
@@ -238,7 +253,15 @@ class HaRule(_OnNodes):
     since = (9, 0)
     instead = "ha_group"
 
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        """Older releases refuse the default affinity of a node affinity rule."""
+        if values.get("affinity") == "positive" and {**(present or {}), **values}.get("nodes"):
+            values["affinity"] = None
+        return super().prepare(values, present)
+
     def check(self, item: Item) -> Iterable[Finding]:
+        if item.get("affinity") == "negative" and any(":" in node for node in item.get("nodes") or ()):
+            yield Finding("nodes", "nodes that are avoided have no priorities")
         if item["type"] == "resource-affinity" and len(item.get("resources") or ()) < 2:
             yield Finding("resources", "at least two required for type resource-affinity")
         names = [node.partition(":")[0] for node in item.get("nodes") or ()]
@@ -254,10 +277,13 @@ class HaRule(_OnNodes):
             hint = "Proxmox migrates them as soon as all nodes run Proxmox VE 9"
             yield Finding("config", f"HA groups not migrated to rules yet: {listed(groups)}", hint, pending=True)
         yield from super().problems(api, changes)
+        for change in written.values():
+            if change.label == "node-affinity" and change.to_set.get("affinity") == "negative":
+                yield from versions.on_all_nodes(api, change, "affinity", "negative node affinity", _AVOIDS_SINCE)
         present = read_present(self, self.rows(api))
         unchanged = set(present) - {change.key for change in changes}
         items = [
-            *(present[key].config(self) for key in unchanged),
+            *(present[key].config(self) for key in unchanged if not present[key].unknown),
             *(outcome(self, one)[1] for one in written.values()),
         ]
         rules = [one for one in map(affinity.rule, items) if one]
@@ -290,7 +316,7 @@ class HaRule(_OnNodes):
     def ready(self, api: Any, changes: Sequence[Any]) -> None:
         """Proxmox counts the nodes that its HA manager has seen: none before it got its first HA resource."""
         after = [outcome(self, change)[1] for change in changes]
-        needed = max((len(item.get("resources") or ()) for item in after if item.get("affinity")), default=0)
+        needed = max((rule.nodes_needed for rule in map(affinity.rule, after) if rule), default=0)
 
         def probe() -> tuple[bool, Any]:
             seen = api.get("/cluster/ha/status/manager_status")["manager_status"].get("node_status") or {}

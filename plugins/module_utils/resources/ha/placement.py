@@ -16,7 +16,10 @@ from typing import Any
 from ...core.changes import refuse
 from ...core.findings import Finding
 
-HOW = ("pin", "prefer", "together", "apart")
+# Of each node affinity rule: whether it is strict, and whether it avoids its nodes
+ON_NODES = {"pin": (True, False), "prefer": (False, False), "exclude": (True, True), "avoid": (False, True)}
+AVOIDING = ("exclude", "avoid")
+HOW = (*ON_NODES, "together", "apart")
 _SID = re.compile(r"(?:vm|ct):[1-9][0-9]+")
 
 Options = dict[str, Any]
@@ -89,8 +92,10 @@ def placement_findings(
             yield Finding(path, "listed twice")
         if how not in HOW:
             yield Finding(f"{path}.how", f"expected one of {', '.join(HOW)}, found {how!r}")
-        if how in ("pin", "prefer") and not one.get("nodes"):
+        if how in ON_NODES and not one.get("nodes"):
             yield Finding(f"{path}.nodes", f"required for `{how}`")
+        if how in AVOIDING and any(re.search(":0*[1-9]", str(node)) for node in one.get("nodes") or ()):
+            yield Finding(f"{path}.nodes", f"priorities are not valid for `{how}`")
         if how in ("together", "apart") and one.get("nodes"):
             yield Finding(f"{path}.nodes", f"not valid for `{how}`")
         wanted = [str(guest) for guest in one.get("guests") or ()]
@@ -110,6 +115,11 @@ def _group_findings(placement: Sequence[Mapping[str, Any]], guests: Sequence[Map
         if one["how"] in ("together", "apart"):
             hint = "Older releases cannot keep guests together or apart"
             yield Finding(f"{path}.how", f"`{one['how']}` requires Proxmox VE 9", hint)
+            continue
+        if one["how"] in AVOIDING:
+            yield Finding(
+                f"{path}.how", f"`{one['how']}` requires Proxmox VE 9.2.6", "Use pin or prefer with the other nodes"
+            )
             continue
         for guest in one["guests"]:
             homes.setdefault(str(guest), []).append(str(one["name"]))
@@ -156,7 +166,9 @@ def _name_of_rule(one: Mapping[str, Any], known: Collection[str]) -> str:
 
 def _rule(one: Mapping[str, Any], name: str) -> dict[str, Any]:
     rule = {"rule": name, "resources": [str(guest) for guest in one["guests"]], **_comment(one)}
-    if one["how"] in ("pin", "prefer"):
-        return {**rule, "type": "node-affinity", "nodes": list(one["nodes"]), "strict": one["how"] == "pin"}
+    if one["how"] in ON_NODES:
+        strict, avoids = ON_NODES[one["how"]]
+        located = {"nodes": list(one["nodes"]), "strict": strict, "affinity": "negative" if avoids else "positive"}
+        return {**rule, "type": "node-affinity", **located}
     affinity = "positive" if one["how"] == "together" else "negative"
     return {**rule, "type": "resource-affinity", "affinity": affinity}

@@ -49,6 +49,7 @@ class User(Held, BackupServerResource):
 """
 
     path = "/access/users"
+    reported = ("tokens", "tfa-locked-until", "totp-locked", "held")
     key = Field(
         "userid",
         "Name and realm of the user, such as V(backup@pbs).",

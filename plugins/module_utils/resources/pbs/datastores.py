@@ -62,7 +62,14 @@ def _breaks_on_comma(message: str) -> bool:
     return "," in message and not set(message) & set('"\\')
 
 
-_MAINTENANCE = Kind("maintenance mode", _read_maintenance, _write_maintenance, {"type": "dict"})
+_MAINTENANCE = Kind(
+    "maintenance mode",
+    _read_maintenance,
+    _write_maintenance,
+    {"type": "dict"},
+    knows=lambda key, _value: key in ("type", "message"),
+    short="type",
+)
 _TUNING = properties(
     "tuning",
     {
@@ -94,7 +101,7 @@ def _on_s3(item: Mapping[str, Any]) -> bool:
 
 
 def _refreshing(rows: Iterable[Mapping[str, Any]]) -> set[str]:
-    modes = {row["name"]: _read_maintenance(row.get("maintenance-mode") or "") or {} for row in rows}
+    modes = {name: one.values.get("maintenance_mode", {}) for name, one in read_present(Datastore(), rows).items()}
     return {name for name, mode in modes.items() if mode.get("type") == "s3-refresh"}
 
 
@@ -164,6 +171,11 @@ class Datastore(BackupServerResource):
 """
 
     path = "/config/datastore"
+    harmless = (
+        *("counter-reset-schedule", "gc-on-unmount", "notification-thresholds"),
+        # prune jobs have replaced these
+        *("keep-last", "keep-hourly", "keep-daily", "keep-weekly", "keep-monthly", "keep-yearly", "prune-schedule"),
+    )
     key = Field("name", "Name of the datastore.", **ID)
     fields = (
         Field("path", "Directory of the datastore, or of its cache for S3.", PATH, required=True, fixed=True),

@@ -128,6 +128,7 @@ class FabricNode(FabricObject):
     option = "fabric_nodes"
     variable = "pve_sdn_fabric_nodes"
     path = f"{PATH}/fabrics/node/{{fabric_id}}"
+    reported = ("protocol",)
     key = Field(
         "node_id",
         "Node of the cluster, or any name for an external WireGuard peer.",

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ...core.findings import Finding
@@ -58,7 +59,7 @@ def _read_ranges(value: Any) -> Any:
     return _ENTRIES.read(value)
 
 
-RANGES = Kind(_ENTRIES.name, _read_ranges, _ENTRIES.write, _ENTRIES.option, _ENTRIES.keys)
+RANGES = replace(_ENTRIES, read=_read_ranges)
 
 
 def _check_peers(item: Item, kind: str) -> Iterator[Finding]:
@@ -207,6 +208,7 @@ class Vnet(SdnObject):
     option = "vnets"
     variable = "pve_sdn_vnets"
     path = f"{PATH}/vnets"
+    reported = ("type",)
     key = Field("vnet", "Name of the VNet, 2 to 8 letters and digits. Guests use it as a bridge.", **_SHORT)
     fields = (
         Field("zone", "Zone of the VNet.", refers=Zone, required=True),
@@ -255,6 +257,7 @@ class Subnet(SdnObject):
     option = "subnets"
     variable = "pve_sdn_subnets"
     path = f"{PATH}/vnets/{{vnet}}/subnets"
+    reported = ("type", "id", "cidr", "network", "mask", "zone")
     key = Field("subnet", "Network, such as V(10.50.0.0/24).", Kind("network", read_network, str))
     scope = (Field("vnet", "VNet of the subnet.", refers=Vnet),)
     fields = (

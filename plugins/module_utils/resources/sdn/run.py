@@ -12,7 +12,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import Client
-from ...core.changes import Change, Present, Wanted, outcome, read_wanted, refuse
+from ...core.changes import Change, Present, Wanted, judge, outcome, read_wanted, refuse
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError, Refused
 from ...core.findings import Finding, listed, missing
@@ -163,7 +163,7 @@ class _SdnRun:
         for option, run in self.runs.items():
             keys = {item.key for item in self.wanted[option] or ()} or {one.key for one in _own(option, present)}
             run.warn_of_unknown(present[option])
-            result[option] = run.listing(one for one in present[option].values() if one.key in keys)
+            result[option] = run.gathered(one for one in present[option].values() if one.key in keys)
         return result
 
     def _lists(self, items: Presents) -> dict[str, Any]:
@@ -194,7 +194,8 @@ class _SdnRun:
                 changes[option] = [] if items is None else run.planner.plan(items, present[option])
             except Refused as error:
                 findings += error.findings
-        refuse(findings)
+            findings += run.planner.warnings
+        judge(self.module, findings)
         return changes
 
     def _without_used(self, present: Presents, changes: Changes) -> Changes:

@@ -93,6 +93,7 @@ class DnsPlugin(_Service):
     option = "dns"
     variable = "pve_sdn_dns"
     path = f"{PATH}/dns"
+    harmless = ("reversev6mask",)
     key = Field("dns", "Name of the plugin.", pattern=_NAME, meaning=_NAME_MEANING)
     discriminator = Field("type", "Type of the plugin. Required to create a plugin.", choices=["powerdns"])
     variants = {"powerdns": Variant(required="url key", optional="ttl reversemaskv6 fingerprint")}

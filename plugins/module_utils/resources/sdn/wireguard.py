@@ -15,7 +15,6 @@ from collections.abc import Iterable
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.resource import Item
-from .fabric_values import PEERS
 from .fabrics import FabricNode, entries, kind_of
 
 
@@ -42,5 +41,5 @@ def _peers(change: Change) -> tuple[list[Item], list[Item]]:
 
 def _write(api: Api, change: Change, peers: list[Item]) -> None:
     table = FabricNode()
-    form = {"peers": PEERS.write(peers)} if peers else table.unset(["peers"])
+    form = {"peers": change.text(table.field("peers"), peers)} if peers else table.unset(["peers"])
     api.put(table.address(change.key), **kind_of({"protocol": "wireguard"}), **form)

@@ -252,10 +252,14 @@ def macs(inventory: Inventory) -> Iterator[Finding]:
     for host in inventory:
         for interface in interfaces(host):
             match = interface.get("match")
-            mac = str(match.get("mac") or "").lower() if isinstance(match, Mapping) else ""
-            if mac and seen.setdefault(mac, host.name) != host.name:
-                place = interface_place(host, interface, "match.mac")
-                yield place.finding(f"{mac} is already used by {seen[mac]}")
+            given = {
+                "match.mac": match.get("mac") if isinstance(match, Mapping) else None,
+                "hwaddress": interface.get("hwaddress"),
+            }
+            for option, value in given.items():
+                mac = str(value or "").lower()
+                if mac and seen.setdefault(mac, host.name) != host.name:
+                    yield interface_place(host, interface, option).finding(f"{mac} is already used by {seen[mac]}")
 
 
 def interface_lists(inventory: Inventory) -> Iterator[Finding]:
@@ -265,7 +269,8 @@ def interface_lists(inventory: Inventory) -> Iterator[Finding]:
         # interfaces that refer to an invalid one would look wrong as well
         if config and None not in config:
             place = host.place(INTERFACES)
-            findings = [one.inside(place.path) for one in check_interfaces([_plain(item) for item in config])]
+            found = check_interfaces(list(map(_plain, config)), partial=host.get("pve_network_state") != "overridden")
+            findings = [one.inside(place.path) for one in found]
             yield from (replace(finding, host=host.name) for finding in findings)
             yield from _types(host, config, {finding.path for finding in findings})
 

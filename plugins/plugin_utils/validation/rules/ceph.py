@@ -13,7 +13,7 @@ from typing import Any
 
 from ....module_utils.ceph.osd import options
 from ....module_utils.core.findings import Finding, did_you_mean
-from ....module_utils.resources.ceph.flags import FLAGS
+from ....module_utils.resources.ceph.flags import KNOWN as FLAGS
 from ....module_utils.resources.ceph.pools import CODING
 from ...common import ip
 from ...common.findings import Place, listed, missing_reference
@@ -59,7 +59,10 @@ def mons(inventory: Inventory) -> Iterator[Finding]:
         named = [name for name in host.get(MONS, ()) if name is not None]
         if named and (len(named) < 3 or len(named) % 2 == 0):
             count = f"{len(named)} monitor{'s' if len(named) > 1 else ''}"
-            yield host.place(MONS).finding(count, "Use an odd number, at least 3")
+            spare = (len(named) - 1) // 2 or "none"
+            yield host.place(MONS).finding(
+                f"{count}, of which {spare} may fail", "Use an odd number, at least 3", warning=True
+            )
 
 
 def daemons(inventory: Inventory) -> Iterator[Finding]:

@@ -16,7 +16,7 @@ from ....module_utils.core.errors import InputError, NotInstalled
 from ....module_utils.core.findings import Finding
 from ....module_utils.node import pem
 from ....module_utils.resources.acme import AcmeAccount, AcmePlugin
-from ....module_utils.resources.datacenter import ACME_DOMAINS
+from ....module_utils.resources.datacenter import ACME_DOMAINS, domain_findings
 from ...common.findings import Place
 from ..inventory import Host, Inventory
 from ..resources import missing
@@ -72,8 +72,7 @@ def domains(inventory: Inventory) -> Iterator[Finding]:
                 yield place.inside("domain").finding(f"`{name}` is listed twice")
             seen.add(name.lower())
             yield from missing(host, place.inside("plugin"), AcmePlugin(), str(row.get("plugin") or "standalone"))
-            if name.startswith("*.") and not row.get("plugin"):
-                yield place.inside("plugin").finding("required for a wildcard domain", "Name a plugin of type dns")
+            yield from (place.inside(one.path).finding(one.problem, one.hint) for one in domain_findings(row))
         if rows:
             place = host.place("pve_certificate_account")
             yield from missing(host, place, AcmeAccount(), str(host.get("pve_certificate_account", "default")))

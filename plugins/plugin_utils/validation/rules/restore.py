@@ -13,7 +13,7 @@ from ....module_utils.core import units
 from ....module_utils.core.findings import Finding, Invalid, expected
 from ....module_utils.resources.backups.choice import before
 from ....module_utils.resources.backups.drill import read_check
-from ....module_utils.resources.backups.planning import VMIDS
+from ....module_utils.resources.backups.new_vmids import VMIDS
 from ....module_utils.resources.backups.space import read_mapping
 from ..inventory import Inventory
 

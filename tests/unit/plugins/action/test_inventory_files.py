@@ -17,6 +17,7 @@ from ansible.plugins.action import ActionBase
 from ansible.template import trust_as_template
 from ansible_collections.baremetal.proxmox.plugins.action import inventory_files
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.preflight import racks
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_inventory_files import machine
 
 HOSTVARS: dict[str, Any] = {
     "10.99.0.11": {"facts": {"facts": racks.facts(1)}, "ansible_port": 2222},
@@ -60,3 +61,29 @@ def test_a_host_that_cannot_be_read(monkeypatch: pytest.MonkeyPatch, tmp_path: P
     silent = {**HOSTVARS, "10.99.0.13": {"facts": {"unreachable": True, "msg": "Connection refused"}}}
     with pytest.raises(AnsibleActionFail, match=r"10\.99\.0\.13: cannot be read: Connection refused"):
         run(monkeypatch, tmp_path / "mine", silent)
+
+
+def gather(monkeypatch: pytest.MonkeyPatch, directory: Path, answering: list[str]) -> dict[str, Any]:
+    names = ["pve1", "pve2"]
+    arguments = {"directory": str(directory), "groups": {"pve": names}, "found": "found", "keep": []}
+    monkeypatch.setattr(ActionBase, "run", lambda *_arguments, **_options: {})
+    monkeypatch.setattr(
+        ActionBase, "validate_argument_spec", lambda *_arguments: (None, arguments | {"overwrite": True, "new": False})
+    )
+    monkeypatch.setattr(inventory_files.gathered, "make_valid", lambda *_arguments: [])
+    action = object.__new__(inventory_files.ActionModule)
+    action._task, action._loader = SimpleNamespace(check_mode=False), None
+    hostvars = {name: {"found": {"inventory": machine(name).found}} if name in answering else {} for name in names}
+    return action.run(None, {"hostvars": hostvars, "ansible_play_hosts": answering, "ansible_play_hosts_all": names})
+
+
+def test_a_host_that_is_off_is_left_out(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    assert gather(monkeypatch, tmp_path, ["pve2"])["notes"] == ["pve1: not in the inventory, because it cannot be read"]
+    assert list(yaml.safe_load((tmp_path / "hosts.yml").read_text())["all"]["children"]["pve"]["hosts"]) == ["pve2"]
+
+
+def test_an_existing_inventory_does_not_lose_it(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    gather(monkeypatch, tmp_path, ["pve1", "pve2"])
+    with pytest.raises(AnsibleActionFail, match="would lose pve1"):
+        gather(monkeypatch, tmp_path, ["pve2"])
+    assert "pve1" in (tmp_path / "hosts.yml").read_text()

@@ -36,6 +36,10 @@ REEF = node("bookworm", "18.2.7")
         ([node("bookworm")], {"release": "reef"}, "reef", True),
         ([node("trixie", "18.2.7", repository_release="tentacle")], {}, "tentacle", True),
         ([node("trixie", "18.2.7", repository_release="squid")], {}, "squid", True),
+        ([node("trixie", proxmox="9.3.1")], {}, "tentacle", True),
+        ([node("trixie"), node("trixie", "21.2.0")], {}, "umbrella", True),
+        ([node("trixie", "22.2.1", repository_release="squid")], {}, "", True),
+        ([node("bookworm", "20.2.0")], {}, "", True),
     ],
 )
 def test_the_choice(nodes, given, name, certain):
@@ -53,6 +57,20 @@ def test_the_choice(nodes, given, name, certain):
 )
 def test_the_plan_refuses_to_change_a_release(other, given, text):
     nodes = {"a": REEF, "b": other}
+    known = {host: one["ceph"] for host, one in nodes.items()}
+    (finding,) = ceph_plan(nodes, known, ["a"], network=NETWORK, early=True, **given)["findings"]
+    assert text in finding
+
+
+@pytest.mark.parametrize(
+    ("other", "given", "text"),
+    [
+        (node("trixie"), {}, "b: pve_ceph_release: Ceph release 22 is installed on a"),
+        (node("trixie", "22.2.1"), {"release": "tentacle"}, "Ceph cannot be downgraded"),
+    ],
+)
+def test_an_unknown_release_gets_no_other_repository(other, given, text):
+    nodes = {"a": node("trixie", "22.2.1"), "b": other}
     known = {host: one["ceph"] for host, one in nodes.items()}
     (finding,) = ceph_plan(nodes, known, ["a"], network=NETWORK, early=True, **given)["findings"]
     assert text in finding

@@ -66,8 +66,8 @@ class Killed(BaseException):
 class Site(StandIn):
     """C(executed): the commands in containers, C(code): their exit code. C(fuse): changes until the module is killed."""
 
-    def __init__(self, root, monkeypatch):
-        super().__init__(root, monkeypatch, "9.2")
+    def __init__(self, root, monkeypatch, release="9.2"):
+        super().__init__(root, monkeypatch, release)
         self.executed, self.code, self.fuse, self._state = [], 0, None, None
         self.machine = Machine(root, SimpleNamespace(run=self._execute))
         self.machine.hostname = "pve1"
@@ -174,8 +174,8 @@ class Site(StandIn):
 
 
 @pytest.fixture(name="site")
-def fixture_site(tmp_path, monkeypatch):
-    site = Site(tmp_path / "node", monkeypatch)
+def fixture_site(tmp_path, monkeypatch, request):
+    site = Site(tmp_path / "node", monkeypatch, getattr(request.module, "RELEASE", "9.2"))
 
     def forward(call, node, _address):
         with monkeypatch.context() as there:

@@ -38,6 +38,13 @@ def case(**arguments: Any) -> Case:
 
 
 CASES = {
+    "multipath_lun": Case(
+        items=[{"wwid": "36001", "alias": "guests", "paths_expected": 4}, {"wwid": "36002", "no_path_retry": "queue"}],
+        changed={"wwid": "36001", "paths_expected": 2},
+        dropped=["alias", "paths_expected"],
+        identity=["wwid"],
+        releases=["9.3"],
+    ),
     "ha_resource": case(
         items=[
             {"sid": "vm:100", "state": "stopped", "max_restart": 3, "max_relocate": 0, "comment": "db: one"},

@@ -5,7 +5,9 @@
 """A node with one guest that somebody else has configured."""
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import read_present
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import _items as items_of
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.screening import Screen
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
@@ -33,10 +35,9 @@ class Adopted(StandIn):
     def gather(self):
         """The entry for an inventory, and the notes."""
         resource, api = self.resource(), Api(self, on_ceph=True)
-        (item,) = resource.inventory_value(
-            [one.config(resource) for one in read_present(resource, resource.rows(api)).values()]
-        )
-        return item, list(resource.unreadable(api))
+        found = Found()
+        (item,) = resource.inventory_value(items_of(api, resource, found, Screen(api, found.notes)))
+        return item, [*found.notes, *resource.unreadable(api)]
 
     def attempt(self, item, **arguments):
         return self.module(self.resource, config=[{"vmid": "100", **item}], **arguments)

@@ -87,6 +87,15 @@ def test_a_flag_that_there_is_not(monkeypatch: Any) -> None:
     assert "name: expected one of nobackfill, nodeep-scrub" in result["msg"]
 
 
+@pytest.mark.parametrize(("version", "failed"), [((9, 2, 22), True), ((9, 2, 23), False)])
+def test_noautoscale_needs_a_newer_release(monkeypatch: Any, version: Any, failed: bool) -> None:
+    monkeypatch.setattr(
+        FakeClient, "version", property(lambda _self: version, lambda _self, _value: None), raising=False
+    )
+    result = World(Flag, {}, [listing()]).run(monkeypatch, True, config=[{"name": "noautoscale"}])
+    assert ("requires Proxmox VE 9.2.23" in result.get("msg", ""), result["failed"]) == (failed, failed)
+
+
 def test_a_task_that_fails_in_the_middle(monkeypatch: Any) -> None:
     log = ["set noin", "set noout", "error with noout: 'no quorum'", "TASK ERROR: could not set/unset 1 flags"]
     calls = [listing(), *put("could not set/unset 1 flags", log, noin="1", noout="1"), listing("noin")]

@@ -158,6 +158,17 @@ def test_what_is_down_is_started_and_waited_for(world: OsdWorld) -> None:
     assert "journalctl -u ceph-osd@0" in result["msg"]
 
 
+def test_a_failed_osd_can_be_left_alone(world: OsdWorld) -> None:
+    world.disk("sda")
+    world.run({"device": A})
+    world.osds[0]["up"], world.units[0], world.comes_up = False, "failed", False
+    result = world.run({"device": A}, start_failed=False)
+    assert (result["failed"], result["changed"], world.writes) == (False, False, [])
+    assert "osd.0 has failed, and is not started" in result["warnings"][0]
+    world.units[0], world.comes_up = "inactive", True
+    assert world.run({"device": A}, start_failed=False)["changed"] is True
+
+
 def test_an_osd_of_a_reinstalled_node_is_activated(world: OsdWorld) -> None:
     osd = world.osd(4, up=False)
     world.disk("sda", volumes(GROUP, {f"osd-block-{osd}": tags(osd, 4)}))

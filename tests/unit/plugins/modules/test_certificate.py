@@ -435,3 +435,31 @@ def test_documentation_and_arguments_agree(monkeypatch: Any) -> None:
     certificate.run()
     assert documented.keys() == {name for name in seen["argument_spec"] if not name.startswith(("api_", "validate_"))}
     assert seen["argument_spec"]["key"]["no_log"]
+
+
+@pytest.fixture
+def switched(ready: Machine) -> Machine:
+    """The certificate is from the account default, and there is another one."""
+    account = {"name": "production", "contact": ["a@example.org"], "tos_url": TERMS}
+    assert not ready.api.module(AcmeAccount, config=[account])["failed"]
+    ready.run(state="acme")
+    return ready
+
+
+def test_another_account_gets_another_certificate(switched: Machine) -> None:
+    predicted = switched.run(state="acme", account="production", check=True)
+    assert "account: expected production" in switched.run(state="acme", account="production")["msg"]
+    switched.api.call("PUT", "/nodes/pve1/config", acme="account=production")
+    done = switched.run(state="acme", account="production", previous_account="default")
+    assert predicted["reason"] == done["reason"] == "the certificate is from the account default"
+    assert switched.api.writes == [("POST", ORDER, {"force": "1"})]
+    assert not switched.run(state="acme", account="production")["changed"]
+
+
+def test_failed_order_returns_to_the_previous_account(switched: Machine) -> None:
+    switched.api.call("PUT", "/nodes/pve1/config", acme="account=production", acmedomain1="rack.invalid")
+    assert switched.run(state="acme", account="production", previous_account="default")["failed"]
+    assert switched.api.writes == [
+        ("POST", ORDER, {"force": "1"}),
+        ("PUT", "/nodes/pve1/config", {"acme": "account=default"}),
+    ]

@@ -150,8 +150,8 @@ def test_keys_of_a_newer_release_are_left_out(tmp_path: Path, monkeypatch: pytes
     variables, notes = adopted({"datacenter.cfg": "keyboard: de\n"}, "9.2", tmp_path, monkeypatch)
     assert variables["pve_datacenter_options"] == {"keyboard": "de"}
     assert notes == [
+        "pve_datacenter_options: migration.streams: not supported by this collection",
         "pve_datacenter_options: theme: not supported by this collection",
-        "pve_datacenter_options: migration: unknown key `streams`; known are type, network",
     ]
 
 

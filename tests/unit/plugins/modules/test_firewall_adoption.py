@@ -132,7 +132,7 @@ def test_options_that_cannot_be_listed_are_named_and_stay(site):
     }
     assert notes == [
         "pve_firewall_node_options: option nf_conntrack_max: expected 32768 to 2147483648, found 16384",
-        "pve_guest_firewalls: guest firewall '300': option layer2_protocols: the API cannot set it",
+        "pve_guest_firewalls: guest firewall '300': layer2_protocols: not supported by this collection",
     ]
     variables["pve_firewall_node_options"]["tcpflags"] = False
     assert site.converge(options(variables)) == [("PUT", "options", {"tcpflags": "0"})]

@@ -102,7 +102,9 @@ def test_notes_name_what_is_left_out(node):
     text += "vmgenid: 11111111-2222-3333-4444-555555555555"
     item, notes = node.has(VirtualMachine, text).gather()
     assert item == {"vmid": "100", "args": "-S", "agent": {"enabled": True}, "vmgenid": "1"}
-    assert [one.split()[2] for one in notes] == ["bios", "boot", "later", "unused0", "agent.later"]
+    unknown, left_out = notes[:-2], notes[-2:]
+    assert [one.split(": ")[2] for one in unknown] == ["bios=later", "agent.later, later"]
+    assert [one.split()[2] for one in left_out] == ["boot", "unused0"]
     assert node.apply(item) == []
 
 

@@ -47,8 +47,8 @@ FILES = {
 
 
 @pytest.fixture(name="api")
-def fixture_api(tmp_path: Path, monkeypatch: Any) -> StandIn:
-    found = StandIn(tmp_path / "node", monkeypatch, "9.2")
+def fixture_api(tmp_path: Path, monkeypatch: Any, request: Any) -> StandIn:
+    found = StandIn(tmp_path / "node", monkeypatch, getattr(request.module, "RELEASE", "9.2"))
     for name, text in FILES.items():
         found.write(name, text)
 

@@ -90,7 +90,8 @@ def test_generated_guests_survive_gathering_and_an_edit(node, resource, option, 
             if key == slot or (key not in LEFT_OUT and rng.random() < 0.6)
         }
         item, notes = node.has(resource, "".join(f"{key}: {value}\n" for key, value in config.items())).gather()
-        assert [one for one in notes if not re.search(r"\.bps(_rd|_wr)? |the content of", one)] == [], seed
+        expected = r"'100': (\w+\.bps(_rd|_wr)?(, )?)+: not supported|the content of"
+        assert [one for one in notes if not re.search(expected, one)] == [], seed
         assert node.attempt(item, state="replaced").get("changes") == [], seed
         backup = item[option][slot]["backup"] = not item[option][slot].get("backup")
         assert node.attempt(item).get("msg") is None, seed

@@ -88,10 +88,14 @@ def test_gather_names_the_settings_that_it_leaves_out(server):
     assert gathered(server).notes == []
     server.write("sync.cfg", PUSH)
     server.call("PUT", "/config/datastore/two", gc_on_unmount="1")
-    store, job = gathered(server).notes
-    assert store.startswith("pbs_server_datastores: datastore 'two' has gc-on-unmount,")
-    assert job.startswith("pbs_server_sync_jobs: sync job 'out' has active-encryption-key,")
-    assert ("without encrypting" in job, "canary" in job) == (True, False)
+    found = gathered(server)
+    assert found.notes == [
+        "pbs_server_datastores: datastore 'two': gc-on-unmount: not supported by this collection",
+        "pbs_server_sync_jobs: sync job 'out' as a whole: active-encryption-key: not supported by this collection",
+    ]
+    # a rebuilt job would push backups without encrypting them
+    assert "pbs_server_sync_jobs" not in found.variables
+    assert "two" in [one["name"] for one in found.variables["pbs_server_datastores"]]
 
 
 def test_gather_names_unmanaged_sections():

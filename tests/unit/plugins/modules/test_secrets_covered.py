@@ -30,6 +30,7 @@ NO_SECRETS = {
     "cluster peer.authkey_sha256": "a checksum, which both sides compare",
     "container config.ssh_public_keys": "public keys",
     "datacenter_options config.keyboard": "a layout",
+    "datacenter_options config.token_policy": "limits for tokens",
     "datacenter_options config.webauthn": "the names under which browsers know this cluster",
     "file_backup client_source.keyring_url": "where a public key is",
     "notification_target config.author": "a name",

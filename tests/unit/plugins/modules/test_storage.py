@@ -532,7 +532,7 @@ REFUSED = [
         "content that the type cannot store",
         [],
         [{"storage": "san", "type": "iscsi", "portal": "h", "target": "t", "content": ["images", "backup"]}],
-        "content: expected one of images, none for type iscsi, found 'backup'",
+        "content: expected one of images, none, vm-vol for type iscsi, found 'backup'",
     ),
     ("content that does not exist", [NAS], [{**NAMED, "content": ["isos"]}], "Got no match for: isos found in config"),
     (

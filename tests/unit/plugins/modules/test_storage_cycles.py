@@ -23,6 +23,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.session import HttpSession, Token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import content_types
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
@@ -177,6 +178,8 @@ def test_choices(api: Api, items: list[dict[str, Any]]) -> None:
             one_round = {"storage": item["storage"]}
             for one in changeable(item):
                 choices = list(Storage.variants[item["type"]].choices.get(one.name) or one.choices)
+                # those of 9.3 are in test_release_9_3.py
+                choices = [choice for choice in choices if choice not in content_types.GENERIC]
                 if rounds < len(choices):
                     one_round[one.option] = [choices[rounds]] if one.name == "content" else choices[rounds]
             wanted.append(one_round)

@@ -234,3 +234,36 @@ def test_options_that_the_installer_accepts() -> None:
     }
     given = {**HOST, "pve_install_disks": [], "pve_install_dns": "2001:db8::1", "pve_install_answer": options}
     assert list(problems(given)) == []
+
+
+LACP = {"members": ["52:54:00:00:00:01", "52:54:00:00:00:02"], "mode": "802.3ad", "hash-policy": "layer3+4"}
+
+
+def test_bond_and_vlan_of_the_installer() -> None:
+    network = {"bond": LACP, "vlan": {"vid": 20}}
+    given = {**HOST, "pve_install_answer": {"network": network}}
+    assert list(problems(given)) == []
+    assert tomllib.loads(toml(answer(given)))["network"] == {**answer(HOST)["network"], **network}
+
+
+@pytest.mark.parametrize(
+    ("network", "path"),
+    [
+        ({"vlan": {"vid": 1}}, "vlan.vid"),
+        ({"vlan": {}}, "vlan.vid"),
+        ({"bond": {**LACP, "members": LACP["members"][:1] * 2}}, "bond.members"),
+        ({"bond": {**LACP, "members": ["eno1", "52:54:00:00:00:02"]}}, "bond.members[0]"),
+        ({"bond": {**LACP, "members": "52:54:00:00:00:01"}}, "bond.members"),
+        ({"bond": {**LACP, "mode": "802x3ad"}}, "bond.mode"),
+        ({"bond": {"members": LACP["members"]}}, "bond.mode"),
+        ({"bond": {**LACP, "primary-interface": "52:54:00:00:00:01"}}, "bond.primary-interface"),
+        (
+            {"bond": {**LACP, "mode": "active-backup", "primary-interface": "52:54:00:00:00:03"}},
+            "bond.primary-interface",
+        ),
+        ({"cidr": "192.0.2.1/24"}, "cidr"),
+    ],
+)
+def test_a_network_that_the_installer_refuses(network, path) -> None:
+    found = problems({**HOST, "pve_install_answer": {"network": network}})
+    assert [one.path for one in found] == [f"pve_install_answer.network.{path}"]

@@ -72,9 +72,14 @@ def test_what_is_missing_fails_unless_the_run_provides_it(absent, others, kinds)
         ([], {"__pve_plan_health": {"findings": []}}, "Nothing to do. site.yml would not fail."),
         ([], {}, "Nothing to do. site.yml would not fail, as far as the plan can tell."),
         (
-            [remark(STEPS["ceph_end.health"], "pve1", "wait for the end of OSD_DOWN", "unknown", "note")],
+            [remark(STEPS["ceph_end.health"], "pve1", "Ceph reports OSD_DOWN", "unknown", "note")],
             {},
-            "site.yml may fail: it waits for Ceph, which is not healthy.",
+            "site.yml may fail at its end, because Ceph is not healthy. Before that: 0 changes.",
+        ),
+        (
+            [remark(STEPS["resources.cluster"], "pve3", "is off", "unknown", "postpone"), change("vm 100")],
+            {},
+            "site.yml would fail, because it has to postpone pve3. Besides: 1 change.",
         ),
         ([change("vm 100")], {}, "site.yml would not fail, as far as the plan can tell: 1 change."),
         ([change("vm 100"), pending()], {}, "site.yml would fail: 1 problem, marked with x."),

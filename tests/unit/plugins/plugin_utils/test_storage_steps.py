@@ -36,7 +36,9 @@ def test_consent_from_the_command_line():
 
 def test_only_iscsi_storages_are_defined_early():
     definitions = [{"storage": "local", "content": ["iso"]}, TARGET]
-    assert calls("storage.targets", pve_storage_definitions=definitions) == [{"config": [TARGET]}]
+    assert calls("storage.targets", pve_storage_definitions=definitions) == [
+        {"config": {"storage": {"config": [TARGET]}}}
+    ]
     assert calls("storage.targets", pve_storage_definitions=definitions, pve_storage_state="deleted") == []
 
 

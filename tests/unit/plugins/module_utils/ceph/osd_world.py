@@ -33,6 +33,7 @@ UPID = "UPID:pve1:00000001:00000001:00000001:{}:x:root@pam:"
 # wipefs of the build machine may know these or not; the collection reads both by itself
 TASKS = "/nodes/pve1/tasks"
 READS = {
+    "config dump",
     "osd dump",
     "osd tree",
     "osd metadata",
@@ -138,6 +139,7 @@ class OsdWorld:
         self.states: list[dict[str, Any]] = [{"state_name": "active+clean", "count": 8}]
         self.audit: list[dict[str, str]] = []
         self.racks: dict[str, str] = {}
+        self.settings: list[dict[str, str]] = []
         self.installed = True
         self.comes_up = True
         self.kill_at: int | None = None
@@ -410,6 +412,7 @@ class OsdWorld:
 
     def answers(self) -> dict[str, Any]:
         return {
+            "config dump": lambda _given: self.settings,
             "osd dump": lambda _given: self._dump(),
             "osd tree": lambda _given: self._tree(),
             "osd metadata": lambda _given: [

@@ -22,7 +22,8 @@ def test_failed_write(resource, kind):
 
 
 @pytest.mark.parametrize(
-    ("key", "library", "rejected"), [("AgA=", "9.1.7", True), ("AQ==", "9.1.7", False), ("AgA=", "9.1.10", False)]
+    ("key", "library", "rejected"),
+    [("AgA=", "9.1.8", True), ("AQ==", "9.1.7", False), ("AgA=", "9.1.9", False), ("AgA=", "9.1.10", False)],
 )
 def test_existing_cluster_and_inactive_storages(monkeypatch, key, library, rejected):
     keyring = f"[client.admin]\n\tkey = {key}\n"

@@ -1,0 +1,13 @@
+---
+# The end of site.yml. It fails only here, so that an ill cluster does not hold up the phases after its verification.
+- name: Result
+  hosts: "{{ pve_hosts | default('pve') }}"
+  become: false
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [always, verify]
+  tasks:
+    - name: Fail if a host is off, or the cluster is not healthy
+      baremetal.proxmox.step: {name: verify.result}
+      run_once: true

@@ -1,0 +1,61 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The option offline of the modules vm and container. pve3 is offline."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
+    fixture_api,  # noqa: F401
+)
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_resources import run
+
+CONFIG = [{"vmid": 110, "cores": 2}, {"vmid": 130, "cores": 2}, {"vmid": 131, "name": "new", "node": "pve3"}]
+
+
+@pytest.fixture(autouse=True)
+def _guest_on_pve3(api):
+    api.write("nodes/pve3/qemu-server/130.conf", "name: far\n")
+
+
+def test_the_default_changes_nothing(api):
+    assert "130 is on the node pve3, which is offline" in api.module(VirtualMachine, config=CONFIG)["msg"]
+    assert api.writes == []
+
+
+def test_the_other_guests_are_changed(api):
+    result = api.module(VirtualMachine, config=CONFIG, offline="skip")
+    assert [(path, sent["cores"]) for _method, path, sent in api.writes] == [("/nodes/pve1/qemu/110/config", "2")]
+    assert result["warnings"] == [f"VM {vmid} is postponed, because its node pve3 is offline." for vmid in (130, 131)]
+    assert not api.module(VirtualMachine, config=CONFIG, offline="skip")["changed"]
+
+
+def test_a_skipped_guest_does_not_count_as_unlisted(api):
+    options = {"offline": "skip", "state": "overridden", "allow_remove": ["130"], "keep": ["110", "111"]}
+    assert not api.module(VirtualMachine, config=CONFIG[1:], **options)["failed"]
+    assert api.writes == []
+
+
+def test_gathering_only_skipped_guests_returns_none(api):
+    assert api.module(VirtualMachine, config=[{"vmid": 130}], offline="skip", state="gathered")["gathered"] == []
+
+
+def test_a_refusal_after_a_change_does_not_deny_it(api, monkeypatch):
+    result = run(api, {"group": {"config": [{"groupid": "night"}]}, "vm": {"config": CONFIG}}, monkeypatch)
+    assert result["changed"] and "which is offline" in result["msg"] and "Nothing was changed" not in result["msg"]
+
+
+def test_what_names_a_skipped_new_guest_waits_for_it(api, monkeypatch):
+    config = {
+        "vm": {"config": [CONFIG[0], {"vmid": 131, "name": "new"}], "missing": "skip"},
+        "pool": {"config": [{"poolid": "later", "vms": [110, 131]}, {"poolid": "now"}]},
+        "guest_firewall": {"config": [{"vmid": 131, "enable": True}]},
+        "replication_job": {"config": [{"id": "131-0", "target": "pve2"}]},
+    }
+    result = run(api, config, monkeypatch)
+    assert not result["failed"], result["msg"]
+    assert [path for _method, path, _sent in api.writes] == ["/nodes/pve1/qemu/110/config", "/pools"]
+    assert sum("it names the guest 131" in text for text in result["warnings"]) == 3
