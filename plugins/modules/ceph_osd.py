@@ -129,7 +129,7 @@ options:
     type: int
     default: 300
   start_failed:
-    description: Start an OSD whose unit has failed, and wait for it. Otherwise, it only gets a warning.
+    description: Start OSDs whose systemd unit has failed, and wait for them. If V(false), only warn about them.
     type: bool
     default: true
   drain_timeout:

@@ -45,12 +45,12 @@ options:
         description: 'What I/O does when all paths are down: V(queue), V(fail), or fail after this number of retries.'
         type: str
       paths_expected:
-        description: A node with fewer paths reports the LUN as degraded.
+        description: Expected number of paths. With fewer, the LUN is degraded.
         type: int
 """
 
 EXAMPLES = r"""
-- name: Use two LUNs through several paths
+- name: Enable multipath for two LUNs
   baremetal.proxmox.multipath_lun:
     config:
       - {wwid: 3600144f028f88a0000005037a95d0001, paths_expected: 4, no_path_retry: queue}

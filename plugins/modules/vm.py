@@ -443,12 +443,12 @@ options:
     elements: str
     default: []
   offline:
-    description: Whether a guest on a node that is offline fails the module, or is skipped with a warning.
+    description: 'What to do if the node of a guest is offline: fail, or skip the guest with a warning.'
     type: str
     choices: [fail, skip]
     default: fail
   missing:
-    description: Whether a listed guest that does not exist is created, or skipped with a warning.
+    description: 'What to do if a listed guest does not exist: create it, or skip it with a warning.'
     type: str
     choices: [create, skip]
     default: create

@@ -33,7 +33,7 @@ class MultipathLun(Resource):
         "Removing a LUN removes its settings. Its WWID stays in C(/etc/multipath/wwids) of the nodes.",
     )
     examples = """
-- name: Use two LUNs through several paths
+- name: Enable multipath for two LUNs
   baremetal.proxmox.multipath_lun:
     config:
       - {wwid: 3600144f028f88a0000005037a95d0001, paths_expected: 4, no_path_retry: queue}
@@ -61,7 +61,7 @@ class MultipathLun(Resource):
             pattern=r"queue|fail|\d+",
             meaning="queue, fail or a number",
         ),
-        Field("paths-expected", "A node with fewer paths reports the LUN as degraded.", INT, limits=(1, 2**31)),
+        Field("paths-expected", "Expected number of paths. With fewer, the LUN is degraded.", INT, limits=(1, 2**31)),
     )
 
     def problems(self, api: Api, changes: Sequence[Change]) -> Iterable[Finding]:

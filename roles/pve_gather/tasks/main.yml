@@ -1,6 +1,6 @@
 ---
 # The others are gathered without it, and the run fails at its end
-- name: Leave out a host that is off
+- name: Skip unreachable hosts
   baremetal.proxmox.step: {name: gather.reach}
   any_errors_fatal: false
 
