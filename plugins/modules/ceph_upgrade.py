@@ -22,7 +22,7 @@ options:
     description: Ceph release to upgrade to.
     type: str
     required: true
-    choices: [quincy, reef, squid, tentacle]
+    choices: [quincy, reef, squid, tentacle, umbrella]
   step:
     description:
       - V(check) fails if the upgrade is not possible, and changes nothing.

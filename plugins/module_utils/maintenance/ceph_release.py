@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
 ARGUMENTS: dict[str, Any] = {
-    "release": {"type": "str", "required": True, "choices": releases.UPGRADES},
+    "release": {"type": "str", "required": True, "choices": releases.CHOICES},
     "step": {
         "type": "str",
         "default": "check",
@@ -49,6 +49,8 @@ ARGUMENTS: dict[str, Any] = {
 # Health checks that the upgrade itself raises. An old manager may fail to load the new modules.
 _UNFINISHED = ("OSD_UPGRADE_FINISHED", "DAEMON_OLD_VERSION")
 _MEANWHILE = (*_UNFINISHED, "OSDMAP_FLAGS", "MGR_MODULE_DEPENDENCY", "MGR_MODULE_ERROR")
+# From this release on, old managers may drop out once the monitors are upgraded, and OSDs may warn of the size of BlueFS
+_UMBRELLA = releases.NUMBERS["umbrella"]
 # With these, a restarted OSD does not return or recover
 _BLOCKING_FLAGS = frozenset({"noup", "nodown", "norecover", "nobackfill", "pauserd", "pausewr"})
 
@@ -76,6 +78,7 @@ class Upgrade:
         self.target = releases.NUMBERS[self.release]
         self.packages = Packages(machine, self.target)
         self.record = Record.read(machine)
+        self.accept = [*self.params["accept"], *(["BLUESTORE_BLUEFS_OVERSIZED"] if self.target >= _UMBRELLA else [])]
         self.changes: list[str] = []
         self._restarts = Restarts(machine, ceph, away, self._deadline) if ceph else None
         self._lock = contextlib.ExitStack()
@@ -89,8 +92,8 @@ class Upgrade:
     def result(self) -> dict[str, Any]:
         step = self.params["step"]
         if step in ("check", "begin") and self._restarts:
-            self.cluster.settle("mgr")
-            self.cluster.settle("mds")
+            self._settle("mgr")
+            self._settle("mds")
         if problems := list(self._problems()):
             raise Refused([Finding("pve_ceph_release", text, host=self.machine.hostname) for text in problems])
         steps = {
@@ -109,7 +112,7 @@ class Upgrade:
             "changes": self.changes,
             "due": due,
             "turns": turns,
-            "accept": [*self.params["accept"], *_MEANWHILE],
+            "accept": [*self.accept, *_MEANWHILE],
             "diff": {"prepared": "\n".join(self.changes)},
         }
 
@@ -129,11 +132,28 @@ class Upgrade:
         found = running(self.cluster.ceph, *kinds) if self._restarts else []
         return [one for one in found if one.release < self.target]
 
+    def _dropped(self) -> list[Running]:
+        """Return the managers that ran at the beginning, and that Ceph no longer lists."""
+        if not (self._restarts and self.record and self.record.managers):
+            return []
+        known = {one.name for one in running(self.cluster.ceph, "mgr")}
+        return [Running("mgr", name, host, 0) for name, host in self.record.managers.items() if name not in known]
+
+    def _waiting(self, *kinds: str) -> list[Running]:
+        """Return the daemons that have to be restarted."""
+        dropped = self._dropped() if "mgr" in kinds else []
+        return sorted([*dropped, *self._old(*kinds)], key=lambda one: ORDER.index(one.kind))
+
+    def _settle(self, kind: str) -> None:
+        # a manager that has dropped out does not return by itself
+        if kind == "mds" or (kind == "mgr" and not (self.record and self.record.managers)):
+            self.cluster.settle(kind)
+
     def _reached(self, daemon: Running) -> bool:
         return self.params["hosts"] is None or daemon.host in self.params["hosts"]
 
     def _turns(self) -> list[dict[str, str]]:
-        old = [(one.kind, one.host) for one in self._old(*ORDER) if self._reached(one)]
+        old = [(one.kind, one.host) for one in self._waiting(*ORDER) if self._reached(one)]
         # a host with an active daemon and a standby has the later turn
         turns = reversed(dict.fromkeys(reversed(old)))
         return [{"step": kind, "host": (self.params["hosts"] or {}).get(host, host)} for kind, host in turns]
@@ -182,9 +202,11 @@ class Upgrade:
         if flags := self._flags() & _BLOCKING_FLAGS:
             raise InputError(f"Ceph: OSDs cannot be restarted while these flags are set: {listed(sorted(flags))}.")
         self.cluster.waits.quorum()
-        self.cluster.waits.health(
-            [*self.params["accept"], "OSDMAP_FLAGS", *(_MEANWHILE if self.record else _UNFINISHED)]
-        )
+        accept = [*self.accept, "OSDMAP_FLAGS", *(_MEANWHILE if self.record else _UNFINISHED)]
+        # without a manager, Ceph cannot tell whether it can spare an OSD
+        if self.params["step"] not in ("osd", "mds") and self._dropped():
+            accept.append("MGR_DOWN")
+        self.cluster.waits.health(accept)
 
     # Steps
 
@@ -192,7 +214,8 @@ class Upgrade:
         if not (self._restarts and self._due()):
             return
         self._healthy()
-        for one in self._old("mon", "osd"):
+        # Ceph asks a manager about OSDs. Their restart checks them again.
+        for one in self._old("mon") if self._dropped() else self._old("mon", "osd"):
             if one.host == self.machine.hostname:
                 self.cluster.spare([one])
         if self._old("mon") and len(running(self.cluster.ceph, "mon")) < REDUNDANT_MONITORS:
@@ -208,7 +231,8 @@ class Upgrade:
             return
         self._healthy()
         if not self.record and self._does(f"begin the upgrade to {self.release}"):
-            self.record = Record(self.release, noout)
+            managers = self._old("mgr") if self.target >= _UMBRELLA else []
+            self.record = Record(self.release, noout, managers={one.name: one.host for one in managers})
             self.record.save(self.machine)
         if not noout and self._does("set noout"):
             self.cluster.ceph.command("osd set", key="noout")
@@ -225,9 +249,12 @@ class Upgrade:
             self.packages.upgrade(Apt(self.machine, self._deadline()))
 
     def _own(self, kind: str) -> list[Running]:
-        if kind in ("mgr", "mds"):
-            self.cluster.settle(kind)
-        return [one for one in self._old(kind) if one.host == self.machine.hostname]
+        self._settle(kind)
+        own = [one for one in self._waiting(kind) if one.host == self.machine.hostname]
+        # a manager may have been removed since the beginning
+        return [
+            one for one in own if one not in self._dropped() or self.machine.lstat(f"/var/lib/ceph/mgr/ceph-{one.name}")
+        ]
 
     def _daemons(self) -> None:
         kind = self.params["step"]
@@ -269,7 +296,7 @@ class Upgrade:
             if self.record and not self.record.noout:
                 cluster.ceph.command("osd unset", key="noout")
             self.machine.path(ceph_record.PATH).unlink(missing_ok=True)
-            cluster.waits.health([*self.params["accept"], "OSDMAP_FLAGS"])
+            cluster.waits.health([*self.accept, "OSDMAP_FLAGS"])
         for one in self._old("rgw"):
             if not self._reached(one):
                 self.module.warn(f"{one.host}: {one} is not in the inventory. Upgrade it to {self.release} yourself.")

@@ -21,11 +21,15 @@ PATH = "/etc/pve/priv/baremetal-proxmox-ceph-upgrade.json"
 
 @dataclass
 class Record:
-    """C(noout): whether the flag was set before. C(filesystems): the settings to restore, by name."""
+    """C(noout): whether the flag was set before. C(filesystems): the settings to restore, by name.
+
+    C(managers): the host of each manager, if Ceph may stop listing them until they are restarted.
+    """
 
     release: str
     noout: bool
     filesystems: dict[str, dict[str, str]] = field(default_factory=dict)
+    managers: dict[str, str] = field(default_factory=dict)
 
     @classmethod
     def read(cls, machine: Machine) -> Record | None:
@@ -37,7 +41,11 @@ class Record:
             raise ProxmoxError(f"{machine.hostname}: {PATH} is damaged: {error}.", hint=hint) from error
 
     def save(self, machine: Machine) -> None:
-        write(machine.path(PATH), json.dumps(asdict(self)), 0o600)
+        stored = asdict(self)
+        if not self.managers:
+            # earlier releases of the collection refuse the key
+            del stored["managers"]
+        write(machine.path(PATH), json.dumps(stored), 0o600)
 
 
 def in_cluster(machine: Machine) -> bool:

@@ -18,9 +18,7 @@ NUMBERS = {
     "tentacle": 20,
     "umbrella": 21,
 }
-# The targets of ceph_upgrade. The way to Umbrella needs steps of its own, because managers may drop out.
-UPGRADES = ["quincy", "reef", "squid", "tentacle"]
-CHOICES = [*UPGRADES, "umbrella"]
+CHOICES = ["quincy", "reef", "squid", "tentacle", "umbrella"]
 # This pve-manager made Tentacle the default. Before, it was a preview at best.
 _TENTACLE_SINCE = (9, 1, 13)
 # It is optional

@@ -51,14 +51,14 @@ class Cluster:
         self.daemons = {kind: dict.fromkeys(map(str, range(6)) if kind == "osd" else HOSTS, 18) for kind in KINDS}
         self.fs = {"max_mds": "2", "allow_standby_replay": "true"}
         self.flags, self.checks, self.away, self.spare, self.reported = set(), [], [], 2, 9
-        self.store, self.simulation = "bluestore", ""
+        self.store, self.simulation, self.proxmox = "bluestore", "", "8.4.14"
         self.writes, self.warnings, self.kill_at = [], [], None
         mons = {"mons": [{"name": host} for host in HOSTS]}
         self.ceph = FakeCeph(
             {
                 **{f"{kind} metadata": lambda _given, kind=kind: list(self.metadata(kind)) for kind in KINDS},
                 "quorum_status": {"quorum_names": HOSTS, "quorum_leader_name": "pve2", "monmap": mons},
-                "mgr dump": {"active_name": "pve1", "available": True, "standbys": mons["mons"][1:]},
+                "mgr dump": self.mgr_dump,
                 "osd dump": self.osd_dump,
                 "fs dump": self.fs_dump,
                 "service dump": {"services": {}},
@@ -103,6 +103,9 @@ class Cluster:
             else:
                 yield row | {"name": name, "hostname": name}
 
+    def mgr_dump(self, _given):
+        return {"active_name": "pve1", "available": True, "standbys": [{"name": host} for host in HOSTS[1:]]}
+
     def osd_dump(self, _given):
         osds = [{"osd": number, "up": 1, "up_from": 9} for number in range(6)]
         return {"osds": osds, "flags": ",".join(self.flags), "require_osd_release": self.required}
@@ -138,7 +141,7 @@ class Cluster:
 
     def machine(self, host="pve1"):
         self.host, machine = host, Machine(self.root, self)
-        vars(machine).update(hostname=host, proxmox=lambda: {"version": "8.4.14"})
+        vars(machine).update(hostname=host, proxmox=lambda: {"version": self.proxmox})
         return machine
 
     def step(self, step, host="pve1", *, check=False, **given):
@@ -251,3 +254,59 @@ def test_a_step_out_of_order_is_refused(cluster, step):
 def test_a_missing_package_does_not_pull_in_the_next_release(cluster, name):
     with pytest.raises(ProxmoxError, match="would change Ceph from reef to squid"):
         packages.ensure(cluster.machine(), {"name": [name]}, check=False)
+
+
+class Tentacle(Cluster):
+    """With Umbrella in the repositories. Its monitors do not list older managers, and its OSDs warn."""
+
+    def __init__(self, root):
+        super().__init__(root)
+        self.installed, self.candidate, self.required, self.proxmox = dict.fromkeys(HOSTS, 20), 21, "tentacle", "9.3.1"
+        self.daemons = {kind: dict.fromkeys(daemons, 20) for kind, daemons in self.daemons.items()}
+        for host in HOSTS:
+            (root / f"var/lib/ceph/mgr/ceph-{host}").mkdir(parents=True)
+
+    def managers(self):
+        return [host for host, release in self.daemons["mgr"].items() if release >= min(self.daemons["mon"].values())]
+
+    def mgr_dump(self, _given):
+        active, *standbys = self.managers() or [""]
+        return {"active_name": active, "available": bool(active), "standbys": [{"name": host} for host in standbys]}
+
+    def health(self, given):
+        self.checks = [] if self.managers() else ["MGR_DOWN"]
+        self.checks += ["BLUESTORE_BLUEFS_OVERSIZED"] if 21 in self.daemons["osd"].values() else []
+        return super().health(given)
+
+    def ok_to_stop(self, given):
+        return super().ok_to_stop(given) if self.managers() else CephError("osd", 11, "no manager")
+
+    def machine(self, host="pve1"):
+        machine = super().machine(host)
+        machine.services = lambda units: dict.fromkeys(units, "active")
+        return machine
+
+    def step(self, step, host="pve1", **given):
+        return super().step(step, host, release="umbrella", **given)
+
+
+@pytest.mark.parametrize("moment", [None, *range(1, len(WRITES) + 1)])
+def test_managers_that_drop_out_are_restarted(tmp_path, moment):
+    cluster = Tentacle(tmp_path)
+    if moment:
+        cluster.kill_at = moment
+        with pytest.raises(Killed):
+            cluster.upgrade()
+    cluster.upgrade()
+    assert sorted(set(cluster.writes)) == sorted(one.replace("squid", "umbrella") for one in WRITES)
+    assert cluster.upgrade() == []
+
+
+def test_no_osd_is_restarted_without_a_manager(tmp_path):
+    cluster = Tentacle(tmp_path)
+    cluster.kill_at = WRITES.index("restart ceph-mon@pve2") + 1
+    with pytest.raises(Killed):
+        cluster.upgrade()
+    with pytest.raises(ProxmoxError, match="MGR_DOWN"):
+        cluster.step("osd")
+    assert len(cluster.writes) == cluster.kill_at
