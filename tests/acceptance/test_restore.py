@@ -13,29 +13,19 @@ import json
 import os
 import random
 import re
-import shlex
 import ssl
-import subprocess
-import sys
 
 import pytest
 import selfsigned
-from rack import processes
+from backups_under_test import NODES, Demo, drills
 from rack.rack import Rack
 from rack.spec import load_spec
-from site_under_test import ROOT, Run, Site
+from site_under_test import ROOT
 from watching import assert_unchanged, returned
 
-sys.path.append(str(ROOT / "tests/unit"))
-import documentation
-
-NODES = ("pve1", "pve2", "pve3")
-CONTAINERS = {vmid: f"10.99.0.{vmid}" for vmid in range(120, 126)}
-DISK = "/srv/guests/images/130/vm-130-disk-0.raw"
 JOURNAL = "/etc/pve/priv/baremetal-proxmox-restores.json"
 PLAN = "Check backups, keys, VMIDs and storages"
 REPORT = ROOT / "report.html"
-PAGE = list(documentation.commands(ROOT / "docs/backup.md", "ansible", "ansible-playbook"))
 # The module and Proxmox's task, as a crash ends them
 KILL_ON_NODE = """
 import json, os, subprocess
@@ -45,85 +35,6 @@ workers = [int(one.split()[1]) for one in holder["workers"] if one.split()[0] ==
 for pid in workers + [one["pid"] for one in tasks if one["type"].endswith("restore")]:
     os.kill(pid, 9)
 """
-
-
-class Demo(Site):
-    def get(self, path, *options, node="pve1"):
-        return json.loads(self.run(node, ["pvesh", "get", path, *options, "--output-format", "json"]))
-
-    def guests(self):
-        return {row["vmid"]: row for row in self.get("/cluster/resources", "--type", "vm")}
-
-    def path(self, vmid):
-        row = self.guests()[vmid]
-        return f"/nodes/{row['node']}/{row['type']}/{vmid}"
-
-    def inside(self, vmid, line):
-        def attempt():
-            command = self.rack.ssh_command(CONTAINERS[vmid], [line])
-            attempt.done = subprocess.run(command, capture_output=True, text=True, check=False)
-            return attempt.done.returncode != 255
-
-        processes.wait_until(attempt, 90, f"SSH of {vmid}")
-        assert attempt.done.returncode == 0, attempt.done.stderr
-        return attempt.done.stdout
-
-    def checksums(self):
-        found = {vmid: self.inside(vmid, "sha256sum /srv/data") for vmid in CONTAINERS}
-        return {**found, 130: self.run(self.guests()[130]["node"], ["sh", "-c", f"head -c 8M {DISK} | sha256sum"])}
-
-    def everything(self):
-        """Guests, their configuration files and volumes."""
-        files = self.run("pve1", ["sh", "-c", "cd /etc/pve/nodes && grep -r '' */lxc */qemu-server | sort"])
-        volumes = [
-            self.run(node, ["sh", "-c", "find /var/lib/vz/images /srv/guests/images -mindepth 2 -maxdepth 2 | sort"])
-            for node in NODES
-        ]
-        return files.splitlines(), volumes, self.run("pve1", ["ls", "/var/lib/lxc"])
-
-    def destroy(self, vmid):
-        path, node = self.path(vmid), self.guests()[vmid]["node"]
-        if self.get(f"{path}/status/current")["status"] == "running":
-            self.run(node, ["pvesh", "create", f"{path}/status/stop"])
-        self.run(node, ["pvesh", "delete", path])
-
-    def back_up(self, *vmids):
-        result = self.module("pve1", "guest_backup", guests=[{"vmid": one} for one in vmids], storage="pbs")
-        assert not result["failed"], result
-
-    def documented(self, *words, without=()):
-        """Runs the one command of the page with these words. Its output has the results of the tasks."""
-        (line,) = {
-            one for one in PAGE if all(word in one for word in words) and not any(word in one for word in without)
-        }
-        environment = {
-            **os.environ,
-            "RACK_NAME": self.rack.name,
-            "ANSIBLE_NOCOLOR": "1",
-            "ANSIBLE_VERBOSITY": "1",
-            "ANSIBLE_STDOUT_CALLBACK": "default",
-            "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
-        }
-        done = subprocess.run(
-            shlex.split(line),
-            cwd=ROOT,
-            env=environment,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        assert done.returncode == 0, done.stdout + done.stderr
-        return Run(done.returncode, done.stdout)
-
-    def refused(self, variables, *names, playbook="restore.yml", **where):
-        run = self.play("-e", json.dumps(variables), playbook=playbook)
-        run.assert_refused(*names, **where)
-        return run
-
-
-def drills(run):
-    return {one["vmid"]: one for one in returned(run, "drills")}
 
 
 def points_to_restore(run, guest):
@@ -142,12 +53,7 @@ def fixture_site():
             site = Demo(rack)
             site.converge()
         stack.callback(REPORT.unlink, missing_ok=True)
-        for vmid in CONTAINERS:
-            site.inside(vmid, "head -c 3M /dev/urandom > /srv/data; sync")
-        data = "(head -c 510 /dev/urandom; printf '\\125\\252'; head -c 5M /dev/urandom)"
-        write = f"mkdir -p {os.path.dirname(DISK)}; {data} > {DISK}; truncate -s 8G {DISK}"
-        site.run(site.guests()[130]["node"], ["sh", "-ec", write])
-        site.sums = site.checksums()
+        site.write_data()
         site.back_up(*site.guests())
         yield site
 

@@ -6,6 +6,8 @@ import ipaddress
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from standin.catalog import of_debian
+
 from rack.errors import RackError
 
 FIRST_SLOT = 18
@@ -125,7 +127,10 @@ class Node:
 
 @dataclass(frozen=True)
 class Spec:
-    """`installed`: the machines have Proxmox VE. `zfs`: their kernel has ZFS, as that of Proxmox VE."""
+    """`installed`: the machines have Proxmox VE. `zfs`: their kernel has ZFS, as that of Proxmox VE.
+
+    `proxmox`: the release in the stand-in's repository, if it is not the newest for this Debian.
+    """
 
     name: str
     release: str
@@ -134,6 +139,11 @@ class Spec:
     backend: str = "container"
     installed: bool = False
     zfs: bool = False
+    proxmox: str | None = None
+
+    @property
+    def proxmox_release(self) -> str:
+        return self.proxmox or of_debian(self.release)[0]
 
     def network(self, name: str) -> Network:
         return next(network for network in self.networks if network.name == name)
@@ -169,4 +179,5 @@ class Spec:
             data["backend"],
             data["installed"],
             data["zfs"],
+            data.get("proxmox"),
         )

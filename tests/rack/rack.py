@@ -201,7 +201,7 @@ class Rack:
         if real:
             archives["proxmox"] = real
         else:
-            releases = [spec.release, *repository.LATER.get(spec.release, ())]
+            releases = [spec.proxmox_release, *repository.LATER.get(spec.proxmox_release, ())]
             found = [repository.ensure(self.directory, release, state.cache_dir(), say) for release in releases]
             directories = [directory for directory in found if directory]
         config = {

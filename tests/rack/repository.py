@@ -12,6 +12,7 @@ from collections.abc import Callable
 from email.utils import formatdate
 from pathlib import Path
 
+from standin.catalog import RELEASES
 from standin.packages import build, of_backup_client, of_backup_server, of_virtual_environment
 
 from rack import kernel, processes, state
@@ -21,9 +22,9 @@ COMPONENTS = ("pve-no-subscription", "pve-enterprise", "pve-test")
 BACKUP_COMPONENTS = ("pbs-no-subscription", "pbs-enterprise", "pbs-test")
 KEYRING = "proxmox-archive-keyring.gpg"
 CEPH_COMPONENTS = ("no-subscription", "enterprise", "test")
-CEPH_RELEASES = {"trixie": ("squid", "tentacle"), "bookworm": ("quincy", "reef", "squid")}
+CEPH_RELEASES = {"trixie": ("squid", "tentacle", "umbrella"), "bookworm": ("quincy", "reef", "squid")}
 """Proxmox has a repository for each. Here they are empty: a machine's Ceph is the one in Debian's archive."""
-LATER = {"bookworm": ("trixie",)}
+LATER = {"8.4": ("9.3",)}
 """What a machine can be upgraded to."""
 STANDIN = Path(__file__).resolve().parents[1] / "standin"
 
@@ -164,7 +165,7 @@ def _suite(base: Path, codename: str, packages: str, components: tuple[str, ...]
 
 
 def ensure(rack_dir: Path, release: str, cache: Path, say: Callable[[str], None]) -> Path | None:
-    """Directory of the stand-in's repository for a release, built when its sources changed; None when it has none."""
+    """Directory of the stand-in's repository for a release such as 9.3, built when its sources changed. None if it has none."""
     if not (STANDIN / "packages.py").exists():
         say("tests/standin/packages.py is missing: the rack has no Proxmox repository")
         return None
@@ -194,7 +195,7 @@ def main(arguments: list[str]) -> int:
         shutil.rmtree(remains)
     debs = partial / "debs"
     debs.mkdir(parents=True)
-    assemble(partial / "tree", release, build(release, debs, signer.keyring), signer)
+    assemble(partial / "tree", RELEASES[release].codename, build(release, debs, signer.keyring), signer)
     os.replace(partial / "tree", target)
     shutil.rmtree(partial)
     return 0

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from standin.catalog import of_debian
 
 from rack.errors import RackError
 from rack.model import Disk, Guest, Network, Nic, Node, Spec
@@ -288,6 +289,14 @@ def _node(
     return Node(name, nics, disks, **_hardware(check, item, where))
 
 
+def proxmox_for(release: str, given: object = None, source: str = "RACK_PROXMOX") -> str | None:
+    """The release of the stand-in that the environment or a spec asks for."""
+    chosen = os.environ.get("RACK_PROXMOX") or given
+    if chosen is None:
+        return None
+    return _Checker(source).one_of(str(chosen), f"proxmox for {release}", tuple(of_debian(release)))
+
+
 def parse_spec(
     data: Any,
     source: str,
@@ -298,7 +307,8 @@ def parse_spec(
 ) -> Spec:
     """Check a loaded YAML document; name, release, nodes (a count) and backend override what it says."""
     check = _Checker(source)
-    top = check.mapping(data, "the spec", {"name", "release", "backend", "networks", "nodes", "defaults"} | METAL_RACK)
+    keys = {"name", "release", "proxmox", "backend", "networks", "nodes", "defaults"}
+    top = check.mapping(data, "the spec", keys | METAL_RACK)
     kind = check.one_of(
         backend or os.environ.get("RACK_BACKEND") or top.get("backend", "container"), "backend", BACKENDS
     )
@@ -306,6 +316,7 @@ def parse_spec(
     rack_release = release or top.get("release", "trixie")
     if rack_release not in RELEASES:
         raise check.refuse(f"release: {rack_release!r} is not known; known are {', '.join(RELEASES)}")
+    proxmox = proxmox_for(rack_release, top.get("proxmox"), source)
     check.metal_only(top, METAL_RACK, "the spec", kind)
     networks = _networks(check, top.get("networks"), kind)
     defaults = check.mapping(top.get("defaults", {}), "defaults", NODE_KEYS - {"machine_id", "guests"})
@@ -339,7 +350,7 @@ def parse_spec(
                 raise check.refuse(f"guest {guest.vmid} is given to both {seen_guests[guest.vmid]} and {node.name}")
             seen_guests[guest.vmid] = node.name
     flags = {key: check.boolean(top.get(key, False), key) for key in METAL_RACK}
-    return Spec(rack_name, rack_release, networks, parsed, kind, **flags)
+    return Spec(rack_name, rack_release, networks, parsed, kind, proxmox=proxmox, **flags)
 
 
 def _counted(items: list[Any], count: int) -> list[Any]:

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from rack import network
 from rack.errors import RackError
 from rack.model import Spec
+from rack.spec import proxmox_for
 
 from rehearsal import disks
 from rehearsal.addresses import Subnets, login_address, main_address, parsed
@@ -121,5 +122,6 @@ def derive(name: str, inventories: list[list[Host]], release: str, backend: str 
     named = (
         host.group == "pve" and host.values.get("pve_host_name") == names[key] for key, (host, *_) in versions.items()
     )
-    spec = Spec(name, release, networks, nodes, backend, installed=backend == "metal" and all(named), zfs=zfs)
+    installed = backend == "metal" and all(named)
+    spec = Spec(name, release, networks, nodes, backend, installed=installed, zfs=zfs, proxmox=proxmox_for(release))
     return Twin(spec, list(_routes(spec, cabling, machines, _controller(used[-1]))), notes)

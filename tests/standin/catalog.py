@@ -21,6 +21,8 @@ class Release:
     versions: dict[str, str]
     """Of single packages; everything else has `default`."""
     default: str
+    depends: dict[str, str] = field(default_factory=dict)
+    """What single packages need in this release only."""
 
     @property
     def major(self) -> int:
@@ -31,8 +33,33 @@ class Release:
         return ".".join(self.version.split(".")[:2])
 
 
+# Newest first
 RELEASES = {
-    "trixie": Release(
+    "9.3": Release(
+        "trixie",
+        "9.3.1",
+        "4cbab754deadbeef",
+        "7.0",
+        "7.0.14-30",
+        {
+            "proxmox-ve": "9.3.0",
+            "pve-manager": "9.3.1",
+            "pve-cluster": "9.1.17",
+            "libpve-storage-perl": "9.1.17",
+            "libpve-access-control": "9.1.2",
+            "pve-ha-manager": "5.2.7",
+            "qemu-server": "9.2.24",
+            "proxmox-archive-keyring": "4.0",
+            "proxmox-default-kernel": "2.1.0",
+            "proxmox-kernel-7.0": "7.0.14-30",
+            "pve-qemu-kvm": "10.1.2-3",
+            "pve-container": "6.1.10",
+            "libpve-common-perl": "9.1.22",
+        },
+        "9.1.1",
+        {"libpve-storage-perl": "multipath-tools, nvme-cli"},
+    ),
+    "9.2": Release(
         "trixie",
         "9.2.11",
         "14a22df3deadbeef",
@@ -55,7 +82,7 @@ RELEASES = {
         },
         "9.1.0",
     ),
-    "bookworm": Release(
+    "8.4": Release(
         "bookworm",
         "8.4.14",
         "b502d23c55afcba1",
@@ -81,6 +108,11 @@ RELEASES = {
 }
 
 
+def of_debian(codename: str) -> list[str]:
+    """The releases for one of Debian, newest first."""
+    return [name for name, release in RELEASES.items() if release.codename == codename]
+
+
 @dataclass(frozen=True)
 class Package:
     name: str
@@ -92,7 +124,7 @@ class Package:
     """systemd units that the package ships, enables and starts; with a leading - it only ships them."""
     extra: dict[str, str] = field(default_factory=dict)
     """More control fields."""
-    releases: tuple[str, ...] = tuple(RELEASES)
+    releases: tuple[str, ...] = ("trixie", "bookworm")
 
 
 _SAME_SOURCE = {
@@ -279,7 +311,7 @@ def packages(release: Release) -> list[tuple[str, str, Package]]:
         filled = Package(
             name,
             package.summary,
-            fill(package.depends),
+            ", ".join(filter(None, [fill(package.depends), release.depends.get(name)])),
             package.commands,
             package.units,
             {key: fill(value) for key, value in package.extra.items()},

@@ -46,7 +46,7 @@ sys.exit(main())
 
 
 def build(release: str, out: Path, keyring: Path | None = None) -> list[Path]:
-    """Build every package of the release (trixie or bookworm) into `out`.
+    """Build every package of the release, such as 9.3, into `out`.
 
     keyring: the public key of the repository, shipped by proxmox-archive-keyring as Proxmox's own does; without it that
     package is empty.

@@ -78,4 +78,4 @@ def test_variables_of_lae_proxmox_get_no_unrelated_proposal(validate):
 def test_one_warning_for_newer_releases():
     assert list(untested({"a": "9.2.41", "b": "8.4.1", "new": None})) == []
     (warning,) = untested({"a": "9.2.11", "b": "9.10.0", "c": "10.0.1"})
-    assert warning.startswith("Proxmox VE 10.0.1, 9.10.0 on b, c is newer than 9.2")
+    assert warning.startswith("Proxmox VE 10.0.1, 9.10.0 on b, c is newer than 9.3")

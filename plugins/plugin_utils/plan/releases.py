@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 
 from ...module_utils.core.findings import listed
 
-TESTED = (9, 2)
+TESTED = (9, 3)
 
 
 def untested(versions: Mapping[str, str | None]) -> Iterator[str]:

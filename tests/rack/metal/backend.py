@@ -42,9 +42,9 @@ class Metal:
             raise RackError("the spec has machines with UEFI, and the host no firmware: apt-get install ovmf")
 
     def _store(self, mirrors: host.Mirrors, say: Callable[[str], None] = lambda _text: None) -> ImageStore:
-        release = self.spec.release
+        release = self.spec.proxmox_release
         proxmox = repository.ensure(self.rack_dir, release, cache_dir(), say) if self.spec.installed else None
-        return ImageStore(cache_dir(), mirrors, image.flavour(release, self.spec.zfs, proxmox))
+        return ImageStore(cache_dir(), mirrors, image.flavour(self.spec.release, self.spec.zfs, proxmox))
 
     def ensure_image(self, mirrors: host.Mirrors, say: Callable[[str], None]) -> Path:
         return self._store(mirrors, say).ensure(self.spec.release, say)

@@ -164,6 +164,9 @@ def addresses(text: str) -> int | None:
 
 
 def ports(text: str, icmp: bool) -> None:
+    one_type = text in ICMP_TYPES | ICMP6_TYPES or re.fullmatch(r"0|[1-9]\d*", text)
+    if icmp and not one_type and paths.release() >= (9, 3):
+        raise ValueError(f"invalid ICMP type '{text}'")
     count = 0
     for item in text.split(","):
         match = re.fullmatch(r"(\d+)(?::(\d+))?", item)

@@ -7,7 +7,7 @@ import os
 import re
 import time
 
-from . import paths, pvefiles
+from . import paths, peers, pvefiles
 from .errors import Failure
 
 
@@ -45,6 +45,17 @@ def to_adopt(title: str, before: str, saved: str, *, allow_mismatch: bool) -> st
     if own != wanted and not allow_mismatch:
         raise Failure(f"backup belongs to another guest: {title} has the uid '{own}' - use 'allow-identity-mismatch'")
     return None
+
+
+def require_support(node: str) -> None:
+    """For the target of a clone or migration. One that does not tell its version is accepted."""
+    if paths.release() < (9, 3) or node == paths.node_name() or not paths.is_machine():
+        return
+    told = peers.ask("/version").get(node, {}).get("version")
+    if told and tuple(map(int, told.split("."))) < (9, 2, 33):
+        raise Failure(
+            f"node '{node}' has Proxmox VE {told}, and a guest identity needs 9.2.33 - upgrade the node first"
+        )
 
 
 def adopt(file: str, wanted: str | None) -> None:

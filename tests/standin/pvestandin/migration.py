@@ -9,7 +9,7 @@ import re
 import time
 from typing import Any
 
-from . import containers, devices, guests, paths, pvefiles
+from . import containers, devices, guests, identities, paths, pvefiles
 from .devices import Config
 from .errors import Failure
 from .guests import Guest
@@ -137,6 +137,8 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     """C(running): whether it has to run on its new node, after a moment for a container."""
     guest = guests.read(node, vmid, of)
     _log(f"starting migration of {'CT' if of == 'lxc' else 'VM'} {vmid} to node '{target}'")
+    if "uid=" in str(guest.current.get("meta")):
+        identities.require_support(target)
     job = _job(vmid, target)
     refusals = _refusals(guest, running, with_disks, bool(job)) if of == "qemu" else []
     if of == "qemu" and not storages:

@@ -78,7 +78,7 @@ def test_survives_the_state_file():
     [
         (
             {"nods": 3},
-            "unknown key 'nods'; known are backend, defaults, installed, name, networks, nodes, release, zfs",
+            "unknown key 'nods'; known are backend, defaults, installed, name, networks, nodes, proxmox, release, zfs",
         ),
         ({"nodes": [{"name": "a", "disk": []}]}, "nodes[0]: unknown key 'disk'"),
         ({"nodes": [{"name": "a", "disks": [{"sise": "1G"}]}]}, "node a: disks[0]: unknown key 'sise'"),
@@ -93,6 +93,7 @@ def test_survives_the_state_file():
         ({"nodes": "three"}, "nodes must be a number or a list, found 'three'"),
         ({"nodes": [{"name": "a", "cpu_flags": ["v m x"]}]}, "'v m x' is no flag"),
         ({"nodes": [{"name": "a", "cpu_flags": "vmx"}]}, "cpu_flags must be a list, found 'vmx'"),
+        ({"release": "bookworm", "proxmox": 9.3}, "proxmox for bookworm: '9.3' is not known; known are 8.4"),
         ({"release": "sarge"}, "'sarge' is not known; known are trixie, bookworm"),
         ({"networks": {"lan": {"cidr": "10.0.0.0/33"}}}, "is no IPv4 network"),
         ({"networks": {"lan": {"cidr": "10.0.0.4/24"}}}, "is no IPv4 network"),
@@ -169,3 +170,13 @@ def test_guests_of_the_first_machine(tmp_path):
 def test_guests_that_cannot_be(guests, message):
     with pytest.raises(RackError, match=message):
         parse({"nodes": [{"name": "a", "guests": guests}]})
+
+
+def test_release_of_the_stand_in(monkeypatch):
+    assert [parse(one).proxmox_release for one in ({}, {"proxmox": 9.2}, {"release": "bookworm"})] == [
+        "9.3",
+        "9.2",
+        "8.4",
+    ]
+    monkeypatch.setenv("RACK_PROXMOX", "9.2")
+    assert Spec.from_dict(parse({}).to_dict()).proxmox_release == "9.2"

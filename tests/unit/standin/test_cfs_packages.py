@@ -70,13 +70,13 @@ def test_who_ships_what(built: tuple[str, dict[str, Path]]) -> None:
     assert "/usr/bin/pvecm" in listing(debs["libpve-cluster-api-perl"])
     assert listing(debs["pve-manager"])["/usr/bin/pveproxy"] == "-rwxr-xr-x root/root"
     new, old = "/etc/apt/sources.list.d/pve-enterprise.sources", "/etc/apt/sources.list.d/pve-enterprise.list"
-    shipped, absent = (new, old) if release == "trixie" else (old, new)
+    shipped, absent = (new, old) if RELEASES[release].codename == "trixie" else (old, new)
     assert shipped in listing(debs["pve-manager"])
     assert absent not in listing(debs["pve-manager"])
     assert script(debs["pve-manager"], "conffiles") == f"{shipped}\n"
     keyring = (
         "/usr/share/keyrings/proxmox-archive-keyring.gpg"
-        if release == "trixie"
+        if RELEASES[release].codename == "trixie"
         else "/etc/apt/trusted.gpg.d/proxmox-release-bookworm.gpg"
     )
     assert keyring in listing(debs["proxmox-archive-keyring"])
@@ -104,7 +104,7 @@ def test_the_backup_server_stands_alone(built: tuple[str, dict[str, Path]]) -> N
     assert {f"{home}/{name}" for name in files} <= set(shipped)
     commands = ("/usr/sbin/proxmox-backup-manager", "/usr/lib/x86_64-linux-gnu/proxmox-backup/proxmox-backup-proxy")
     assert all(shipped[command].startswith("-rwxr-xr-x") for command in commands)
-    source = "pbs-enterprise.sources" if release == "trixie" else "pbs-enterprise.list"
+    source = "pbs-enterprise.sources" if RELEASES[release].codename == "trixie" else "pbs-enterprise.list"
     assert f"/etc/apt/sources.list.d/{source}" in shipped
     assert not set(shipped) & set(listing(debs["libpve-common-perl"])) - {
         "/",
@@ -141,7 +141,7 @@ def test_scripts_are_shell(built: tuple[str, dict[str, Path]], tmp_path: Path) -
 
 
 def test_an_unknown_release_is_refused(tmp_path: Path) -> None:
-    with pytest.raises(ValueError, match="known are trixie, bookworm"):
+    with pytest.raises(ValueError, match=r"known are 9\.3, 9\.2, 8\.4"):
         build("sid", tmp_path)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import tasks
+from .. import paths, tasks
 from ..ceph import node, rados, services
 from ..cluster import say, warn
 from ..errors import Failure
@@ -25,6 +25,10 @@ FLAGS = {
     "noup": "OSDs are not allowed to start.",
     "pause": "Pauses read and writes.",
 }
+
+
+def _flags() -> dict[str, str]:
+    return FLAGS | ({"noautoscale": "The number of PGs is not adjusted."} if paths.release() >= (9, 3) else {})
 
 
 @endpoint("GET", "/cluster/ceph")
@@ -67,7 +71,7 @@ def status(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 def _set_now(mon: rados.Rados) -> set[str]:
     """Flags that are set; Ceph says `pauserd,pausewr` for `pause`."""
     words = set(str(mon.mon_command("osd dump").get("flags", "")).split(","))
-    return {flag for flag in FLAGS if ("pauserd" if flag == "pause" else flag) in words}
+    return {flag for flag in _flags() if ("pauserd" if flag == "pause" else flag) in words}
 
 
 def set_flags_work(wanted: dict[str, bool]) -> None:
@@ -93,7 +97,7 @@ def flags(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     node.check_configured()
     with rados.connect() as mon:
         now = _set_now(mon)
-    return [{"name": flag, "description": FLAGS[flag], "value": int(flag in now)} for flag in sorted(FLAGS)]
+    return [{"name": flag, "description": text, "value": int(flag in now)} for flag, text in sorted(_flags().items())]
 
 
 @endpoint("PUT", "/cluster/ceph/flags")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import configs, copies, guests, pvefiles, tasks
+from .. import configs, copies, guests, identities, pvefiles, tasks, vmids
 from ..configs import CONTAINER, MACHINE, Sort
 from ..devices import Config
 from ..errors import Failure, bad_parameters, not_implemented
@@ -65,6 +65,8 @@ def _register(sort: Sort) -> None:
             _require_linked_clones(guest.current)
         if target != ctx.node:
             _require_shared(sort, guest.current, target)
+            identities.require_support(target)
+        vmids.take(new)
         _require_free(sort, new)
         return tasks.start(
             ctx,

@@ -12,6 +12,7 @@ class Release:
     version: str
     pve: tuple[int, ...]
     """Major releases of PVE that have packages of it."""
+    since: tuple[int, int] = (0, 0)
 
 
 RELEASES = {
@@ -21,13 +22,15 @@ RELEASES = {
     "reef": Release("18.2", (8,)),
     "squid": Release("19.2", (8, 9)),
     "tentacle": Release("20.2", (9,)),
+    "umbrella": Release("21.2", (9,), since=(9, 3)),
 }
 _DEFAULT = {8: "quincy", 9: "tentacle"}
 
 
 def available() -> list[str]:
     """Names of the releases for this node's PVE, sorted."""
-    return sorted(name for name, release in RELEASES.items() if paths.release()[0] in release.pve)
+    own = paths.release()
+    return sorted(name for name, release in RELEASES.items() if own[0] in release.pve and own >= release.since)
 
 
 def default() -> str:
