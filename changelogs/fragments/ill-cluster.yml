@@ -7,4 +7,5 @@ minor_changes:
   - pve_verify - The flags in ``pve_ceph_flags``, and ``noout`` of a node in maintenance, are no findings.
   - pve_gather - It writes the inventory without a host that is off, and fails afterwards.
   - vm, container - The option ``offline`` skips the guests of a node that is offline, and ``missing`` those that do not exist.
+  - resources - ``missing`` in ``ha`` skips guests that do not exist.
   - node_info - It returns the nodes in ``maintenance``.

@@ -21,7 +21,8 @@ options:
       - The options of each module, by the name of the module without its collection.
       - A module without C(config) is skipped if its C(state) needs one, so that a variable may be undefined.
       - C(ha) takes C(guests), C(placement) and C(state), as in the variables of the role C(pve_ha). They become HA groups on
-        Proxmox VE 8, and HA rules on Proxmox VE 9.
+        Proxmox VE 8, and HA rules on Proxmox VE 9. With C(missing=skip), guests that do not exist are left out with a warning,
+        and so are the rules that name them.
     type: dict
     required: true
 extends_documentation_fragment:

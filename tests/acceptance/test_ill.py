@@ -44,13 +44,13 @@ def until(condition, what):
     processes.wait_until(condition, 240, what)
 
 
-def change(site):
+def change(site, *arguments):
     """Adds a user, and changes the guest dns1 on pve1. Returns the run and its seconds."""
     mark = f"n{next(NUMBERS)}"
     guests = [{**one, "tags": [mark]} if one["name"] == "dns1" else one for one in GUESTS]
     variables = {"pve_access_users": [{"userid": f"{mark}@pve"}], "pve_guests": guests}
     begun = time.monotonic()
-    run = site.play("-e", json.dumps(variables))
+    run = site.play("-e", json.dumps(variables), *arguments)
     seconds = time.monotonic() - begun
     assert f"{mark}@pve" in [row["userid"] for row in get(site, "/access/users")], run.output
     assert get(site, "/nodes/pve1/lxc/120/config")["tags"] == mark, run.output
@@ -112,6 +112,14 @@ def test_an_osd_that_is_down(site, usual):
     until(lambda: not checks(site), "Ceph is healthy")
 
 
+def test_an_osd_that_is_stopped(site, usual):
+    number = json.loads(site.run("pve1", ["ceph", "osd", "ls-tree", "pve2", "-f", "json"]))[0]
+    site.run("pve2", ["systemctl", "stop", f"ceph-osd@{number}"])
+    until(lambda: "OSD_DOWN" in checks(site), "Ceph misses the OSD")
+    assert_changes(site, usual)
+    until(lambda: not checks(site), "Ceph is healthy")
+
+
 def test_a_backup_server_that_is_off(site, usual):
     site.rack.cut("pbs1")
     try:
@@ -128,6 +136,10 @@ def test_a_node_that_is_off(site, usual, tmp_path):
         until(lambda: "offline" in [row["status"] for row in get(site, "/nodes")], "the cluster misses pve3")
         until(lambda: {"MON_DOWN", "OSD_DOWN"} <= checks(site), "Ceph misses pve3")
         assert_changes(site, usual, "pve3 is off", waits=SSH_TIMEOUT)
+        limited, seconds = change(site, "--limit", "!pve3")
+        print(f"{seconds:.0f} s with --limit")
+        limited.assert_refused("pve3", task="Fail if a host is off, or the cluster is not healthy")
+        assert len(limited.failures) == 1, limited.output
         plan = site.play("-e", json.dumps({"pve_access_groups": [{"groupid": "night"}]}), playbook="plan.yml")
         plan.assert_refused("pve3")
         assert "create group night" in plan.output and "has to postpone pve3" in plan.output

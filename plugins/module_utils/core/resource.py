@@ -241,6 +241,7 @@ class Resource:
     reported      keys of its rows that are no settings: what Proxmox derives, or what C(rows) adds
     harmless      settings without a field, without which an item still means the same
     separable     each setting means the same without the others, so that an unknown one does not hide the whole item
+    awaited       other resources name these items, and have to wait for a new one that is postponed
     options       further options of the module, with their C(description); C(api.options) has their values
 
     Where it belongs:
@@ -276,6 +277,7 @@ class Resource:
     reported: ClassVar[Collection[str]] = ()
     harmless: ClassVar[Collection[str]] = ()
     separable: ClassVar[bool] = False
+    awaited: ClassVar[bool] = False
     options: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
 
     module: ClassVar[str] = ""

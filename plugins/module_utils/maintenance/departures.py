@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 from ..core.findings import Finding, listed
+from ..resources import versions
 from ..resources.guests import identity
 from ..resources.guests.actions import Named
 from ..resources.guests.migration import Cluster
@@ -52,7 +53,7 @@ class Departures:
             self.kept.append(guest.vmid)
             return
         reasons: list[Finding] = []
-        for target in sorted(self._free, key=lambda node: (-self._free[node], node)):
+        for target in sorted(self._free, key=lambda node: (self._one_way(node), -self._free[node], node)):
             moved = self._to(guest.row, target)
             wrong, options = self._ask(moved)
             # copying them to another node and back may take hours, and fill its storage
@@ -70,6 +71,11 @@ class Departures:
             self.steps.append(Step(guest, "stop"))
         else:
             self.findings += reasons or [guest.finding("", f"there is no other node for {guest.title}", _ALLOW)]
+
+    def _one_way(self, target: str) -> bool:
+        """Whether a guest gets an identity there, with which it can only return after this node is upgraded."""
+        api = self._guests.api
+        return api.client.version < identity.SINCE <= versions.of_node(api, target)
 
     def _place_managed(self, guest: Named, choice: Choice, harmless: Collection[str]) -> None:
         if guest.row["type"] == "lxc" and self._guests.rule(guest.row) == KEEP:

@@ -13,9 +13,11 @@ from typing import TYPE_CHECKING, Any
 from ansible.module_utils.common.arg_spec import ModuleArgumentSpecValidator
 
 from ..api.client import Client
+from ..api.connection import Api
 from ..core.changes import refuse
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, Refused, collected
 from ..core.findings import Finding, did_you_mean
+from . import postponing
 from .index import DEFINITIONS
 from .run import ResourceModule, as_dict, version_of
 
@@ -30,6 +32,7 @@ HA = {
     "guests": {"type": "list", "elements": "dict"},
     "placement": {"type": "list", "elements": "dict"},
     "state": {"type": "str", "choices": ["merged", "replaced", "overridden"], "default": "merged"},
+    "missing": {"type": "str", "choices": ["fail", "skip"], "default": "fail"},
 }
 
 
@@ -229,6 +232,9 @@ class Batch:
         else:
             rules = {str(row["rule"]) for row in client.get(HaRule.path)} if client.installed else set()
         found = placement.options(given, rules=rules)
+        if given["missing"] == "skip" and client.installed:
+            sids = [one["sid"] for one in given["guests"] or ()]
+            self.connections.skipped |= postponing.missing_guests(Api(client), sids)
         self.notes = placement.notes(given["placement"] or (), rules or ())
         return found
 

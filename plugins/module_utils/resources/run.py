@@ -26,6 +26,7 @@ from ..core.parsers import tidied
 from ..core.plan import Planner
 from ..core.reader import require_reader
 from ..core.resource import AtOnce, Item, Resource, Version, undocumented
+from . import postponing
 
 STATES = ("merged", "replaced", "overridden", "deleted", "gathered")
 
@@ -243,11 +244,7 @@ class Run:
         }
 
     def _without_postponed(self, wanted: Sequence[Wanted]) -> Sequence[Wanted]:
-        self.later = dict(self.resource.postponed(self.api, wanted))
-        for item in wanted if self.api.skipped else ():
-            for one in self.resource.references({**self.resource.head(item.key, item.label), **item.values}):
-                if (one.resource, one.name) in self.api.skipped:
-                    self.later.setdefault(item.key, f"it names the {one.resource.name} {one.name}")
+        self.later = postponing.reasons(self.resource, self.api, wanted)
         for key, reason in self.later.items():
             self.module.warn(f"{self.resource.name} {key} is postponed, because {reason}.")
         return [item for item in wanted if item.key not in self.later]

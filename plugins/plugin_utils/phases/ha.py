@@ -58,4 +58,6 @@ def resources(host: Host) -> Work:
     policy = datacenter_options(host)
     if policy or wanted(host):
         lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement", state="pve_ha_state")
+        if host.run.postponed:
+            lists["missing"] = "skip"
         yield Call({"config": {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}})

@@ -36,6 +36,7 @@ class Pool(Emptied):
     name = "pool"
     plural = "resource pools"
     module = "pool"
+    awaited = True
     variable = "pve_access_pools"
     description = (
         "Creates, changes and removes resource pools, which group guests, storages and VNets for permissions.",

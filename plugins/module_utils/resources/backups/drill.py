@@ -20,10 +20,10 @@ from ...core.errors import ProxmoxError
 from ...core.findings import Finding, Invalid, expected
 from ...node.machine import Machine
 from ..guests import located
+from ..new_vmids import VMIDS
 from . import choice, gaps, probes
 from .catalog import Catalog, reason
 from .journal import Drill
-from .new_vmids import VMIDS
 from .restorer import Restorer
 from .saved import Saved
 from .session import SPARE_VMID, Session, opened

@@ -18,11 +18,11 @@ from ...core.findings import Finding, Invalid, listed, missing
 from ..cluster import KINDS
 from ..guests import located, settling
 from ..guests.placement import Placement
+from ..new_vmids import VMIDS, NewVmids
 from . import choice
 from .catalog import Backup, Catalog
 from .choice import Item
 from .journal import Entry
-from .new_vmids import VMIDS, NewVmids
 from .restorer import Restorer
 from .saved import Saved
 from .space import Layout, Space, read_mapping

@@ -28,10 +28,10 @@ from ..content_types import generic
 from ..guests import located, settling
 from ..guests.drained import own_tags
 from ..guests.startup import Startup
+from ..new_vmids import NewVmids
 from . import isolation
 from .catalog import Backup, reason
 from .journal import Entry, Journal
-from .new_vmids import NewVmids
 from .saved import COPY_NOTE, Saved, is_on
 from .space import Layout
 

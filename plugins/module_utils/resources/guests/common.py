@@ -25,8 +25,9 @@ from ...core.plan import Planner
 from ...core.resource import Item, Reference, Resource
 from ...core.wait import Deadline
 from ...lease.away import HOME_TAG
+from .. import postponing
 from ..backups import guards
-from ..cluster import KINDS, Guest, Node
+from ..cluster import KINDS, Node
 from ..mappings import HardwareMapping
 from ..run import ResourceModule
 from ..sdn.objects import Vnet
@@ -187,19 +188,7 @@ class ManagedGuest(ExistingGuests):
         return {"restart": True} if due else {}
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
-        offline, new = (api.options.get(name) == "skip" for name in ("offline", "missing"))
-        if not (items and (offline or new)):
-            return {}
-        away = {row["node"] for row in api.get("/nodes") if offline and row["status"] == "offline"}
-        nodes = {str(row["vmid"]): row["node"] for row in api.get("/cluster/resources", type="vm")}
-        found = {}
-        for item in items:
-            if (node := nodes.get(item.key, item.values.get("node"))) in away:
-                found[item.key] = f"its node {node} is offline"
-            elif new and item.key not in nodes and not self.gone(item.values):
-                found[item.key] = "this run creates no guests"
-        api.skipped.update((Guest, vmid) for vmid in found if vmid not in nodes)
-        return found
+        return postponing.guests(self, api, items)
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         drained = DrainedNodes(api)
@@ -443,6 +432,8 @@ class ManagedGuest(ExistingGuests):
         files = Files(api, {volume_id(one) for one in api.expected(GuestImage)})
         yield from drained.divert_clones(new, rows)
         yield from newcomers.place(self, api, new, Placement(rows, drained.reasons), files)
+        yield from newcomers.outside_next_id(api, [one for one in new if one.key not in guests])
+        yield from newcomers.clones_to_older_nodes(api, new, rows)
         own = {vmid for vmid, row in guests.items() if row["type"] == self.type} | {change.key for change in new}
         for change in new:
             if change.key in guests:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether new guests are really new, and on which nodes they are created."""
+"""Whether new guests are really new, whether Proxmox accepts them, and on which nodes they are created."""
 
 from __future__ import annotations
 
@@ -13,6 +13,10 @@ from typing import TYPE_CHECKING, Any
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding
+from ...node.machine import Machine
+from .. import versions
+from ..new_vmids import NewVmids
+from . import identity
 from .located import offline
 from .placement import Files, Placement
 from .reading import on_offline_node
@@ -38,6 +42,27 @@ def namesakes(
             problem = f"the {guest.name} {name} already exists with the VMID {row['vmid']}"
             hint = f"Set vmid: {row['vmid']} to change it, or unique_name: false to create a second one"
             yield change.finding("vmid", problem, hint)
+
+
+def outside_next_id(api: Api, new: Sequence[Change]) -> Iterator[Finding]:
+    limits = NewVmids.read(api, Machine())
+    for change in new:
+        if objection := limits.objection(int(change.key)):
+            hint = "Choose another VMID, or turn enforce off first"
+            yield change.finding("vmid", f"the datacenter option next-id {objection}", hint)
+
+
+def clones_to_older_nodes(api: Api, new: Sequence[Change], rows: Sequence[Mapping[str, Any]]) -> Iterator[Finding]:
+    """The node of the source gives a clone its identity. C(rows): the answer of C(/cluster/resources)."""
+    online = {row["node"] for row in rows if row["type"] == "node" and row.get("status") == "online"}
+    homes = {str(row["vmid"]): row["node"] for row in rows if "vmid" in row}
+    for change in new:
+        source, target = homes.get(str(change.goal.values.get("clone"))), change.goal.values.get("node")
+        if not (source and target and source != target and {source, target} <= online):
+            continue
+        if versions.of_node(api, source) >= identity.SINCE > (version := versions.of_node(api, target)):
+            problem = f"{target} has Proxmox VE {versions.dotted(version)}, which would erase the identity of the clone"
+            yield change.finding("node", problem, f"Upgrade {target} first")
 
 
 def place(

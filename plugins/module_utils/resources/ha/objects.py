@@ -121,6 +121,7 @@ class HaResource(Resource):
     name = "HA resource"
     plural = "HA resources"
     module = "ha_resource"
+    awaited = True
     variable = "pve_ha_guests"
     state_variable = "pve_ha_state"
     # gathered together with its rules

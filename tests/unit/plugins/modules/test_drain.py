@@ -329,3 +329,11 @@ def test_guests_stop_and_start_in_their_startup_order(api, monkeypatch):
     run(api, state="absent")
     assert actions() == [("120/migrate", "300"), ("111/status/start", None), ("110/migrate", None)]
     assert delays == [(1, 20)]
+
+
+@pytest.mark.parametrize(("newer", "same"), [("pve2", "pve3"), ("pve3", "pve2")])
+def test_guests_avoid_a_newer_node_from_which_they_could_not_return(api, newer, same):
+    send = api.send
+    api.send = lambda *call: {"version": "9.3.1"} if call[1] == f"/nodes/{newer}/version" else send(*call)
+    result = run(api, **LONG)
+    assert (target(result, 110), target(result, 120)) == (same, same)

@@ -59,3 +59,29 @@ def test_what_names_a_skipped_new_guest_waits_for_it(api, monkeypatch):
     assert not result["failed"], result["msg"]
     assert [path for _method, path, _sent in api.writes] == ["/nodes/pve1/qemu/110/config", "/pools"]
     assert sum("it names the guest 131" in text for text in result["warnings"]) == 3
+
+
+def test_ha_waits_for_a_guest_that_is_missing(api, monkeypatch):
+    ha = {
+        "guests": [{"sid": "vm:110"}, {"sid": "vm:131"}],
+        "placement": [{"name": "pair", "how": "apart", "guests": ["vm:110", "vm:131"]}],
+    }
+    assert "131" in run(api, {"ha": ha}, monkeypatch)["msg"]
+    result = run(api, {"ha": {**ha, "missing": "skip"}}, monkeypatch)
+    assert [(path, sent["sid"]) for _method, path, sent in api.writes] == [("/cluster/ha/resources", "vm:110")]
+    assert result["warnings"] == [
+        "HA resource vm:131 is postponed, because it names the guest 131.",
+        "HA rule pair is postponed, because it names the HA resource vm:131.",
+    ]
+
+
+@pytest.mark.parametrize(("existing", "writes"), [("", []), ("pool:later::::\n", ["/cluster/backup"])])
+def test_a_job_only_waits_for_a_postponed_pool_that_is_new(api, monkeypatch, existing, writes):
+    api.write("user.cfg", existing)
+    config = {
+        "vm": {"config": [{"vmid": 131, "name": "new"}], "missing": "skip"},
+        "pool": {"config": [{"poolid": "later", "vms": [131]}]},
+        "backup_job": {"config": [{"id": "nightly", "schedule": "21:00", "pool": "later"}]},
+    }
+    result = run(api, config, monkeypatch)
+    assert (result["failed"], [path for _method, path, _sent in api.writes]) == (False, writes), result

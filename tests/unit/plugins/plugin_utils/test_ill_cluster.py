@@ -6,7 +6,7 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest, ha
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, SEEN, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
@@ -114,6 +114,8 @@ def test_guests_are_only_skipped_by_a_run_that_says_so(variables, options):
     storages = [{"storage": "pbs", "host": "pbs1", "datastore": "store1"}]
     given = guest.modules(run(WELL, pve_backup_storages=storages, **variables).own)["vm"]
     assert {name: given[name] for name in ("offline", "missing") if name in given} == options
+    (call,) = ha.resources(run(WELL, pve_ha_guests=[{"sid": "vm:110"}], **variables).own)
+    assert call.arguments["config"]["ha"].get("missing") == ("skip" if POSTPONED in variables else None)
 
 
 def test_no_address_is_released_while_a_node_is_off():

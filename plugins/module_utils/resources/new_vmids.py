@@ -10,10 +10,9 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ...api.connection import Api
-from ...core.kinds import parse_property_string
-from ...node.machine import Machine
-from .saved import is_on
+from ..api.connection import Api
+from ..core.kinds import parse_property_string, read_bool
+from ..node.machine import Machine
 
 SINCE = (9, 2, 30)
 VMIDS = range(100, 1_000_000_000)
@@ -31,9 +30,9 @@ class NewVmids:
     def read(cls, api: Api, machine: Machine) -> NewVmids:
         stored = api.get("/cluster/options").get("next-id") if api.client.version >= SINCE else None
         option = parse_property_string(stored) if isinstance(stored, str) else stored or {}
-        if not is_on(option.get("enforce")):
+        if not read_bool(option.get("enforce", 0)):
             return cls()
-        text = machine.read(_USED) if is_on(option.get("unique")) else None
+        text = machine.read(_USED) if read_bool(option.get("unique", 0)) and not api.host else None
         lines = re.findall(r"(?m)^(\d+)(?:-(\d+))?$", text or "")
         return cls(
             range(max(int(option.get("lower", 100)), 100), int(option.get("upper", 1_000_000))),

@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The items that a run leaves to a later one, because a host is off.
+
+C(api.skipped) has those that do not exist yet. Whatever names one of them waits for it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from ..api.connection import Api
+from ..core.changes import Wanted
+from ..core.resource import Resource
+from .cluster import Guest
+
+
+def reasons(resource: Resource, api: Api, wanted: Sequence[Wanted]) -> dict[str, str]:
+    """Return the identities of the postponed items, each with the reason."""
+    found = dict(resource.postponed(api, wanted))
+    waiting: dict[str, str] = {}
+    for item in wanted if api.skipped else ():
+        for one in resource.references({**resource.head(item.key, item.label), **item.values}):
+            if (one.resource, one.name) in api.skipped:
+                waiting.setdefault(item.key, f"it names the {one.resource.name} {one.name}")
+    if waiting and resource.awaited:
+        api.skipped.update((type(resource), key) for key in waiting.keys() - resource.names(api))
+    return waiting | found
+
+
+def guests(resource: Resource, api: Api, items: Sequence[Wanted]) -> dict[str, str]:
+    """By the options C(offline) and C(missing) of a module for guests."""
+    offline, new = (api.options.get(name) == "skip" for name in ("offline", "missing"))
+    if not (items and (offline or new)):
+        return {}
+    away = {row["node"] for row in api.get("/nodes") if offline and row["status"] == "offline"}
+    nodes = {str(row["vmid"]): row["node"] for row in api.get("/cluster/resources", type="vm")}
+    found = {}
+    for item in items:
+        if (node := nodes.get(item.key, item.values.get("node"))) in away:
+            found[item.key] = f"its node {node} is offline"
+        elif new and item.key not in nodes and not resource.gone(item.values):
+            found[item.key] = "this run creates no guests"
+    api.skipped.update((Guest, vmid) for vmid in found if vmid not in nodes)
+    return found
+
+
+def missing_guests(api: Api, sids: Iterable[str]) -> set[tuple[type, str]]:
+    """For C(api.skipped): the guests of these HA resources that do not exist."""
+    return {(Guest, vmid) for vmid in {sid.partition(":")[2] for sid in sids} - Guest().names(api)}
