@@ -79,7 +79,8 @@ class NetworkChange:
 
     def _run(self, *, check_mode: bool) -> dict[str, Any]:
         known = devices(self.node.machine)
-        invalid = check_interfaces(self.config)
+        # the plan decides about what the list does not define, because it knows the file
+        invalid = [one for one in check_interfaces(self.config, partial=not self.overridden) if not one.warning]
         if self.overridden and not self.config:
             invalid.append(Finding("", "an empty list would leave this host without network"))
         self._refuse(invalid)

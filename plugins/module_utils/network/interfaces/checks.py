@@ -22,7 +22,6 @@ from . import address_checks
 
 MTU = range(1280, 65521)
 PCI = re.compile(r"[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]", re.IGNORECASE)
-_UNLISTED = re.compile(r"no (?:interface|OVS bridge) `[\w.:-]+`")
 ALLOWED_BELOW = {
     "slaves": ("eth", "bond"),
     "bridge_ports": ("eth", "bond", "vlan", "unknown"),
@@ -59,9 +58,8 @@ def check_interfaces(
         findings += [finding.inside(f"[{item['name']}]") for finding in _single(item)]
     names = [str(item["name"]) for item in interfaces]
     findings += [Finding(f"[{name}]", "listed twice") for name in by_name if names.count(name) > 1]
-    for finding in (*_ports(by_name, known), *_parents(by_name, known)):
-        unlisted = partial and _UNLISTED.match(finding.problem)
-        findings.append(replace(finding, hint="It has to exist on the node", warning=True) if unlisted else finding)
+    findings += _ports(by_name, known, partial)
+    findings += _parents(by_name, known, partial)
     findings += _circles(by_name)
     findings += _mtu(by_name)
     findings += address_checks.across(by_name, vrfs or {})
@@ -272,7 +270,13 @@ def _missing(path: str, name: str, by_name: Mapping[str, Any], known: Collection
     return Finding(path, f"no interface `{name}`{did_you_mean(name, names)}", hint)
 
 
-def _ports(by_name: Mapping[str, Any], known: Collection[str] | None) -> Iterator[Finding]:
+def _unlisted(finding: Finding, name: str, partial: bool) -> Finding:
+    """Return the finding about a name that the list lacks, as a warning if the machine may have that interface."""
+    possible = partial and re.fullmatch(r"[\w.:-]+", name)
+    return replace(finding, hint="It has to exist on the node", warning=True) if possible else finding
+
+
+def _ports(by_name: Mapping[str, Any], known: Collection[str] | None, partial: bool) -> Iterator[Finding]:
     used: dict[str, str] = {}
     for name, item in by_name.items():
         for field in terms.PORT_FIELDS:
@@ -288,10 +292,10 @@ def _ports(by_name: Mapping[str, Any], known: Collection[str] | None) -> Iterato
                 if port == name:
                     yield Finding(path, f"{name} cannot contain itself")
                 elif not _exists(port, by_name, known):
-                    yield _missing(path, port, by_name, known)
+                    yield _unlisted(_missing(path, port, by_name, known), port, partial)
                 elif port in by_name:
                     yield from _port(name, field, by_name[port])
-    yield from _ovs_bridges(by_name)
+    yield from _ovs_bridges(by_name, partial)
 
 
 def _port(owner: str, field: str, port: Mapping[str, Any]) -> Iterator[Finding]:
@@ -303,7 +307,7 @@ def _port(owner: str, field: str, port: Mapping[str, Any]) -> Iterator[Finding]:
         yield Finding(f"[{name}].addresses", f"not valid on a port of {owner}", f"Move them to {owner}")
 
 
-def _ovs_bridges(by_name: Mapping[str, Any]) -> Iterator[Finding]:
+def _ovs_bridges(by_name: Mapping[str, Any], partial: bool) -> Iterator[Finding]:
     listed = {port for item in by_name.values() for port in terms.name_list(item.get("ovs_ports"))}
     for name, item in by_name.items():
         if terms.type_of(item) not in ("OVSIntPort", "OVSBond", "OVSPort"):
@@ -312,17 +316,18 @@ def _ovs_bridges(by_name: Mapping[str, Any]) -> Iterator[Finding]:
         if not bridge and name not in listed:
             yield Finding(f"[{name}].ovs_bridge", "required unless an OVS bridge lists this port")
         elif bridge and (bridge not in by_name or terms.type_of(by_name[bridge]) != "OVSBridge"):
-            yield Finding(f"[{name}].ovs_bridge", f"no OVS bridge `{bridge}`")
+            finding = Finding(f"[{name}].ovs_bridge", f"no OVS bridge `{bridge}`")
+            yield finding if bridge in by_name else _unlisted(finding, str(bridge), partial)
 
 
-def _parents(by_name: Mapping[str, Any], known: Collection[str] | None) -> Iterator[Finding]:
+def _parents(by_name: Mapping[str, Any], known: Collection[str] | None, partial: bool) -> Iterator[Finding]:
     for name, item in by_name.items():
         parent = terms.parent_of(item)
         if not parent:
             continue
         path = f"[{name}]" + (".vlan_raw_device" if "vlan_raw_device" in item else "")
         if not _exists(parent, by_name, known):
-            yield _missing(path, parent, by_name, known)
+            yield _unlisted(_missing(path, parent, by_name, known), parent, partial)
         elif terms.type_of(item) == "vlan" and parent in by_name:
             kind = terms.type_of(by_name[parent])
             if kind not in ALLOWED_BELOW["vlan"]:
