@@ -23,7 +23,7 @@ _MODULES = frozenset({"iostat", "nfs", "restful"})
 
 
 def osds(machine: Machine, ceph: Ceph, found: Found) -> None:
-    entries, notes = gathered(DiskSafety(machine, Disks(machine), OsdMap.read(ceph)))
+    entries, notes = gathered(DiskSafety(machine, Disks(machine), OsdMap.read(ceph)), machine.hostname)
     found.add("pve_ceph_osds", entries)
     found.notes += [f"pve_ceph_osds: {note}" for note in notes]
 

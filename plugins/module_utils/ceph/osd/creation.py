@@ -18,6 +18,8 @@ from .options import GIB, OsdEntry
 from .steps import Clean, Complete, Configure, Create, Destroy, Forget, Plan, Purge, Start, Step, Wipe
 
 ORDER = (Start, Purge, Clean, Destroy, Forget, Wipe, Create, Configure)
+# The metadata of a new physical volume takes the room of one extent
+_LVM_OVERHEAD = 4 << 20
 
 
 class Creation(Plan):
@@ -202,7 +204,7 @@ class Creation(Plan):
                 continue
             if disk.path in seen:
                 self.refuse(where, f"{disk.path} is also the {seen[disk.path]}.")
-            seen[disk.path] = f"{kind}_device"
+            seen |= dict.fromkeys((one.path for one in (disk, *self.disks.other_paths(disk))), f"{kind}_device")
             if not self._usable(disk, interrupted):
                 self.refuse(
                     where,
@@ -239,13 +241,16 @@ class Creation(Plan):
             group = self.safety.groups.get(disk.groups[0]) if disk.groups else None
             free = group.free + self._reclaimed(disk, group) if group else disk.size if disk.empty else None
             needed = gib + sum(defaults.get(path, ()))
-            if free is None or needed * GIB <= free:
+            overhead = 0 if group else _LVM_OVERHEAD
+            if free is None or needed * GIB + overhead <= free:
                 continue
             where = f"in the volume group {group.name}" if group else "on the disk"
             problem = f"DBs and WALs need {needed:g} GiB together, but only {free / GIB:.1f} GiB are free {where}."
+            if needed * GIB <= free:
+                problem += " LVM needs a few MiB of these."
             if path in defaults:
                 problem += f" Without db_size or wal_size, Proxmox takes up to {max(defaults[path]):g} GiB for each."
-            if self.sizes.certain or gib * GIB > free:
+            if self.sizes.certain or gib * GIB + overhead > free:
                 self.refuse(disk.name, problem)
             else:
                 self.warnings.append(f"{disk.name}: {problem}")

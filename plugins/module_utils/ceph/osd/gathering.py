@@ -6,42 +6,66 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Any
 
 from ..osd_map import Osd
 from .disk_safety import DiskSafety
-from .disks import Disk
+from .disks import VOLUME, Disk
 
 
-def gathered(safety: DiskSafety) -> tuple[list[dict[str, Any]], list[str]]:
+def gathered(safety: DiskSafety, node: str) -> tuple[list[dict[str, Any]], list[str]]:
     """Return the entries without defaults, and a note for each OSD that no entry can describe."""
-    found, notes = [], {}
+    found = []
+    reasons = {
+        osd.number: "no disk of this node holds its data"
+        for osd in safety.osd_map.of_host(node)
+        if not safety.data_disks(osd)
+    }
     for disk in sorted(safety.disks.all.values(), key=lambda disk: disk.name):
         here = safety.osds(disk)
-        reason = next(filter(None, (_obstacle(safety, osd) for osd in here)), None)
-        for osd in here if reason else ():
-            notes[osd.number] = f"{osd.name} is left out and stays as it is: {reason}"
-        if here and not reason:
+        own = {osd.number: reason for osd in here if (reason := next(_obstacles(safety, disk, osd), None))}
+        if own:
+            reasons |= {osd.number: own.get(osd.number, f"it shares its disk with osd.{min(own)}") for osd in here}
+        elif here:
             found.append(_entry(safety, disk, here))
-    return found, [notes[number] for number in sorted(notes)]
+    return found, [f"osd.{number} is left out and stays as it is: {reasons[number]}" for number in sorted(reasons)]
 
 
-def _obstacle(safety: DiskSafety, osd: Osd) -> str | None:
+def _obstacles(safety: DiskSafety, data: Disk, osd: Osd) -> Iterator[str]:
     for disk in safety.disks.holding(osd.uuid):
         if partitions := disk.partitions_with(osd.uuid):
-            return f"it uses the partition {partitions[0]}, not a whole disk"
+            yield f"it uses the partition {partitions[0]}, not a whole disk"
         if disk.multipath or safety.disks.other_paths(disk):
-            return f"its disk {disk.path} is reached through multipath"
-    return None
+            yield f"its disk {disk.path} is reached through multipath"
+    if safety.disks.copies(data, osd.uuid):
+        yield "its data is on several disks"
+    if len(data.volumes) > len(data.labels) and not all(map(VOLUME.fullmatch, data.volumes)):
+        yield f"its disk {data.path} has other volumes, too"
+    beside = _beside(safety, data, osd)
+    for kind, disk in beside.items():
+        if others := safety.osds(disk):
+            yield f"its {kind.upper()} is on {disk.path}, which holds the data of {others[0].name}"
+    if len(beside) > len({disk.path for disk in beside.values()}):
+        yield "its DB and its WAL are separate volumes on the same disk"
+    if beside and len(safety.osds(data)) > 1:
+        yield f"it has a separate DB or WAL, and {data.path} has several OSDs"
+
+
+def _beside(safety: DiskSafety, data: Disk, osd: Osd) -> dict[str, Disk]:
+    """Return the disks of its C(db) and C(wal), unless these are on its data disk."""
+    return {
+        kind: disk
+        for kind in ("db", "wal")
+        for disk in safety.disks.holding(osd.uuid)
+        if disk is not data and any(one.uuid == osd.uuid and one.role == kind for one in disk.labels)
+    }
 
 
 def _entry(safety: DiskSafety, disk: Disk, osds: list[Osd]) -> dict[str, Any]:
     first = osds[0]
     entry: dict[str, Any] = {"device": disk.name}
-    for kind in ("db", "wal"):
-        for other in safety.disks.holding(first.uuid):
-            if other is not disk and any(one.uuid == first.uuid and one.role == kind for one in other.labels):
-                entry.setdefault(f"{kind}_device", other.name)
+    entry |= {f"{kind}_device": other.name for kind, other in _beside(safety, disk, first).items()}
     entry |= {"device_class": first.device_class} if first.device_class else {}
     entry |= {"encrypted": True} if _encrypted(disk, safety) else {}
     entry |= {"osds_per_device": len(osds)} if len(osds) > 1 else {}

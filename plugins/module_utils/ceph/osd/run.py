@@ -78,7 +78,7 @@ class OsdRun:
     def _main(self, entries: list[OsdEntry]) -> dict[str, Any]:
         self._read()
         if self.params["state"] == "gathered":
-            found, notes = gathered(self.safety)
+            found, notes = gathered(self.safety, self.node)
             for note in notes:
                 self.module.warn(f"{note}.")
             return {"changed": False, "gathered": found, "osds": osds(self.safety, self.node)}
