@@ -26,6 +26,7 @@ from .machine import Machine, require_root, resolve
 if TYPE_CHECKING:
     from ..core.options import Options
 
+_Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 HOSTS = "/etc/hosts"
 CLOUD = "/etc/cloud/cloud.cfg.d"
 ZONES = "/usr/share/zoneinfo"
@@ -54,6 +55,8 @@ def host_name(fqdn: str, address: str, on: Context) -> Iterable[Setting]:
         raise InputError(f"fqdn: expected a host name such as pve1.example.org, found '{fqdn}'.")
     if not identifiers.HOST.fullmatch(address):
         raise InputError(f"address: expected an IP address, found '{address}'.")
+    # in the notation of the resolver
+    address = str(_ip(address) or address)
     name, old = fqdn.partition(".")[0], on.machine.hostname
     files: dict[str, str | Symlink | None] = {
         "/etc/hostname": f"{name}\n",
@@ -89,7 +92,7 @@ def _require_address(name: str, address: str) -> None:
         )
 
 
-def _ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
+def _ip(text: str) -> _Address | None:
     try:
         return ipaddress.ip_address(text)
     except ValueError:
@@ -97,20 +100,28 @@ def _ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
 
 
 def _without_former(machine: Machine, fqdn: str, address: str) -> str:
-    """/etc/hosts without the node's names at addresses that it no longer has, of the same IP version as C(address)."""
-    name, own, lines = fqdn.partition(".")[0], _ip(address), []
+    """/etc/hosts without the node's names at addresses that it no longer has."""
+    name, own, lines = fqdn.partition(".")[0].lower(), _ip(address), []
     for line in (machine.read(HOSTS) or "").splitlines():
         entry, sign, comment = line.partition("#")
         first, *names = entry.split() or [""]
-        other = _ip(first)
-        elsewhere = own and other and other != own and other.version == own.version and not other.is_loopback
-        if elsewhere and {name, fqdn} & set(names) and other not in map(_ip, machine.addresses()):
-            rest = [one for one in names if one.partition(".")[0] != name]
+        named = {name, fqdn.lower().rstrip(".")} & {one.lower().rstrip(".") for one in names}
+        if named and own and (other := _ip(first)) and _is_former(machine, other, own):
+            rest = [one for one in names if one.partition(".")[0].lower() != name]
             if not rest:
                 continue
             line = " ".join([first, *rest, sign + comment]).rstrip()
         lines.append(line)
     return "".join(f"{line}\n" for line in lines)
+
+
+def _is_former(machine: Machine, other: _Address, own: _Address) -> bool:
+    """A node without any IPv6 address may still get this one, and the resolver ranks it last until then (RFC 6724)."""
+    if other == own or other.is_loopback:
+        return False
+    present = [own, *filter(None, map(_ip, machine.addresses()))]
+    has_six = any(one.version == 6 and not (one.is_loopback or one.is_link_local) for one in present)
+    return other not in present and (other.version == 4 or has_six)
 
 
 def _hosts(text: str, fqdn: str, address: str, names: set[str]) -> str:
