@@ -2516,6 +2516,13 @@
   errors:
     - >-
       pve1: pve_certificate_domains: cannot be combined with pve_certificate_absent
+- name: an empty ACME domain
+  set:
+    pve.pve_certificate_accounts: [{name: default, contact: [a@example.org]}]
+    pve1.pve_certificate_domains: [{domain: ""}]
+  errors:
+    - >-
+      pve1: pve_certificate_domains[].domain: expected a domain name such as pve1.example.org, found ''
 - name: accounts, plugins and names for ACME that do not go together
   set:
     pve.pve_certificate_state: overridden

@@ -27,17 +27,19 @@ from ..api.connection import Api
 from ..api.session import PMXCFS, local_address
 from ..core import unknown
 from ..core.changes import read_present
-from ..core.errors import ConnectionLost, InputError, ProxmoxError
+from ..core.errors import ApiError, ConnectionLost, InputError, ProxmoxError
 from ..core.wait import Deadline
 from ..node.certificates import fingerprint, presented_fingerprint
 from ..node.pem import KeyPair, blocks
-from .acme import ACCOUNTS, Configured, configured
+from .acme import ACCOUNTS, LETS_ENCRYPT, Configured, configured
 from .datacenter import NodeOptions
 
 CUSTOM = "pveproxy-ssl.pem"
 CLUSTER_SIGNED = "pve-ssl.pem"
 FIELDS = ("subject", "issuer", "san", "notbefore", "notafter", "fingerprint")
 DAY = 86400
+# In the name of each issuer of Let's Encrypt's staging environment
+_STAGING = "(STAGING)"
 SET_DOMAINS = "Set acme and acmedomain0 with baremetal.proxmox.node_options first."
 # pveproxy starts slowly on a busy machine
 RESTART_SECONDS = 120.0
@@ -148,10 +150,19 @@ class NodeCertificate:
             )
         if (previous := params["previous_account"] or found.account) != account:
             return CertificateChange("order", f"the certificate is from the account {previous}", after)
+        if _STAGING in before.get("issuer", "") and self._directory(account) == LETS_ENCRYPT:
+            return CertificateChange("order", "the certificate is from the staging CA of Let's Encrypt", after)
         left = (before["notafter"] - now) / DAY
         if left < params["min_days"]:
             return CertificateChange("renew", f"it expires in {max(0, int(left))} days", after)
         return CertificateChange("renew", "force is set", after) if params["force"] else None
+
+    def _directory(self, account: str) -> str | None:
+        """None for an API token, which may not read accounts, and for an account that check mode has not registered."""
+        try:
+            return self._client.get(f"{ACCOUNTS}/{account}").get("directory")
+        except ApiError:
+            return None
 
     def _configured(self, expected: list[str] | None, check: bool) -> Configured:
         found = configured(self._client.get(f"/nodes/{self._client.node}/config"))

@@ -68,7 +68,9 @@ def domains(inventory: Inventory) -> Iterator[Finding]:
         for row in rows:
             name = str(row.get("domain", ""))
             place = Place(host.name, f"{DOMAINS}[{name}]")
-            if name.lower() in seen:
+            if row.get("domain") == "":
+                yield place.inside("domain").wrong("a domain name such as pve1.example.org", name)
+            elif name.lower() in seen:
                 yield place.inside("domain").finding(f"`{name}` is listed twice")
             seen.add(name.lower())
             yield from missing(host, place.inside("plugin"), AcmePlugin(), str(row.get("plugin") or "standalone"))

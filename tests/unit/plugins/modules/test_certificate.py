@@ -463,3 +463,23 @@ def test_failed_order_returns_to_the_previous_account(switched: Machine) -> None
         ("POST", ORDER, {"force": "1"}),
         ("PUT", "/nodes/pve1/config", {"acme": "account=default"}),
     ]
+
+
+@pytest.mark.parametrize(("directory", "ordered"), [("acme-v02", True), ("acme-staging-v02", False)])
+def test_staging_certificate_is_replaced_under_a_production_account(
+    ready: Machine, directory: str, ordered: bool
+) -> None:
+    ready.run(state="acme")
+    send = ready.api.send
+
+    def staged(method: str, path: str, params: Any, timeout: float) -> Any:
+        answer = send(method, path, params, timeout)
+        if path.endswith("/certificates/info"):
+            return [{**row, "issuer": "/C=US/O=(STAGING) Let's Encrypt/CN=(STAGING) E5"} for row in answer]
+        if path == "/cluster/acme/account/default":
+            return {**answer, "directory": f"https://{directory}.api.letsencrypt.org/directory"}
+        return answer
+
+    ready.api.send = staged
+    result = ready.run(state="acme", check=True)
+    assert (result["failed"], result["changed"]) == (False, ordered)
