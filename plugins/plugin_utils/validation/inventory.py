@@ -11,10 +11,11 @@ from dataclasses import dataclass, field, replace
 from typing import Any, TypeVar
 
 from ...module_utils.core import deprecated
-from ...module_utils.core.findings import Finding, did_you_mean
+from ...module_utils.core.findings import Finding
 from ...module_utils.resources.all import RESOURCES
 from ..common.findings import Place, looks_secret
 from . import lae
+from .proposals import proposal
 from .specs import Specs
 from .values import Shared, Values, without_secrets
 
@@ -149,6 +150,6 @@ def unknown_variables(name: str, variables: Iterable[str], specs: Specs, prefixe
         elif hint := lae.WITHOUT_COUNTERPART.get(variable):
             yield Finding(variable, "unknown variable, of lae.proxmox", hint, host=name, pending=True)
         elif variable.startswith(tuple(prefixes)) and variable not in known:
-            yield Finding(variable, f"unknown variable{did_you_mean(variable, specs.options)}", host=name, pending=True)
+            yield Finding(variable, f"unknown variable{proposal(variable, specs.options)}", host=name, pending=True)
         elif variable not in known and (meant := variable.lower().replace("-", "_")) in specs.options:
             yield Finding(variable, f"ignored (did you mean `{meant}`?)", host=name, warning=True)

@@ -9,7 +9,10 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import pytest
+import yaml
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.inventory import other_names
+from validate_in_process import judge
 
 DOCS = Path(__file__).parents[5] / "docs"
 
@@ -22,3 +25,23 @@ def test_the_table_for_those_who_move_is_complete() -> None:
 def test_their_names_here_exist() -> None:
     known = set(re.findall(r"^\| `(p\w+)` \|", (DOCS / "variables.md").read_text(), re.MULTILINE))
     assert set(other_names().values()) <= known
+
+
+@pytest.mark.parametrize(
+    ("variable", "proposal"),
+    [
+        ("pve_cluster_ring0_addr", "pve_cluster_links"),
+        ("pve_ceph_default_version", "pve_ceph_release"),
+        ("pve_zfs_arc_max", "pve_host_zfs_arc_max"),
+        ("pve_hostname", "pve_host_name"),
+        ("pve_base_dir", None),
+        ("pve_cluster_ssh_addrs", None),
+        ("pve_zfs_compression", None),
+        ("pve_ssh_ciphers", None),
+    ],
+)
+def test_proposal_is_related_to_the_unknown_variable(tmp_path: Path, variable: str, proposal: str | None) -> None:
+    group = {"hosts": {"oak": {"ansible_host": "192.0.2.5", variable: "x"}}}
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"pve": group}))
+    (error,) = judge(tmp_path / "hosts.yml").errors
+    assert re.findall(r"did you mean `(\w+)`", error) == ([proposal] if proposal else [])
