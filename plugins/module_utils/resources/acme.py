@@ -118,6 +118,7 @@ class AcmeAccount(Resource):
 """
 
     path = ACCOUNTS
+    reported = ("account", "location", "tos")
     key = Field("name", "Name of the account. Nodes use V(default) unless their options name another one.", **_ID)
     fields = (
         Field(
@@ -149,7 +150,7 @@ class AcmeAccount(Resource):
                 answer = api.get(f"{self.path}/{name}")
                 contact = (answer.get("account") or {}).get("contact") or ()
                 addresses = [str(one).removeprefix("mailto:") for one in contact]
-                yield {"name": name, "directory": answer.get("directory"), "contact": addresses}
+                yield {**answer, "name": name, "contact": addresses}
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         api.put(self.address(change.key), contact=form["contact"])

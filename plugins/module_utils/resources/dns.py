@@ -88,7 +88,7 @@ class NodeDns(Settings):
 """
 
     path = "/nodes/{node}/dns"
-    reported = ("ungathered",)
+    reported = ("ungathered", *SLOTS)
     fields = (
         Field("search", "Search domains, in order.", LIST, pattern=_DOMAIN, meaning="a domain name", generated=True),
         Field(
@@ -105,7 +105,7 @@ class NodeDns(Settings):
         # the last line counts
         search = [split_list(row.get("search") or ""), *_lines(api, "search|domain")][-1]
         servers = [row[slot] for slot in SLOTS if _address(row.get(slot) or "")]
-        return [{"search": search, "servers": servers, "ungathered": bool(list(self.unreadable(api)))}]
+        return [{**row, "search": search, "servers": servers, "ungathered": bool(list(self.unreadable(api)))}]
 
     def foreign(self, row: Mapping[str, object]) -> bool:
         return bool(row.get("ungathered"))

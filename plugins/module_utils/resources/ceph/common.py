@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -14,7 +14,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ...api.client import Client
 from ...ceph.connection import Ceph
 from ...core.findings import Finding
-from ...core.resource import Resource
+from ...core.resource import Resource, Variant
 from ..run import ResourceModule
 
 
@@ -41,8 +41,29 @@ class CephModule(CephApiModule):
 
 
 class CephResource(Resource):
+    """Its rows are assembled from Ceph's answers. Their key C(unsupported) names what no field describes of these."""
+
     runner = "resources.ceph.common.CephModule"
     part = "ceph"
+
+    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
+        """A name such as C(quota.max_objects) belongs to the option that it begins with."""
+        yield from super().unknown({**row, "unsupported": None}, variant)
+        options = {one.option for one in self.fields}
+        for name in row.get("unsupported", ()):
+            option = name.partition(".")[0]
+            yield option if option in options else "", name
+
+
+def other_keys(
+    answer: Mapping[str, Any], known: Collection[str], usual: Mapping[str, Collection[Any]] | None = None
+) -> list[str]:
+    """Return the keys that are set, except the C(known) ones and those with one of their C(usual) values."""
+    return [
+        key
+        for key, value in sorted(answer.items())
+        if key not in known and value not in (None, "", [], {}, *(usual or {}).get(key, ()))
+    ]
 
 
 def name_taken(api: Any, change: Any, option: str, uses: Callable[[Mapping[str, Any], str], bool]) -> Iterator[Finding]:

@@ -22,12 +22,17 @@ from ...core.changes import refuse
 from ...core.findings import Finding, Invalid, expected, listed
 from ...core.kinds import Kind, read_bool
 from ...core.resource import Field, Item
-from .common import CephResource
+from .common import CephResource, other_keys
 
 # Names of secrets, in Ceph itself and in the modules of its manager
 _SECRET = re.compile(r"password|passwd|secret|token|credential|private|(?:^|[_/])(?:key|pwd)$", re.IGNORECASE)
 # Set with the first monitor (PVE/API2/Ceph/MON.pm)
 _OF_PROXMOX = {("mon", "auth_allow_insecure_global_id_reclaim")}
+# MaskedOption::dump in src/mon/ConfigMap.cc. The last three repeat the mask
+_DUMPED = (
+    *("section", "name", "value", "level", "can_update_at_runtime", "mask"),
+    *("location_type", "location_value", "device_class"),
+)
 
 _SI = {"": 1, "K": 10**3, "M": 10**6, "G": 10**9, "T": 10**12, "P": 10**15, "E": 10**18}
 _IEC = {"": 1, "B": 1} | {
@@ -181,7 +186,10 @@ class CephSetting(CephResource):
             name, value = str(row["name"]), str(row["value"])
             who = f"{row['section']}/{row['mask']}" if row.get("mask") else str(row["section"])
             shown = {} if _SECRET.search(name) else {"value": value}
-            yield {"who": who, "name": name, "secret_value": value, **shown}
+            others = other_keys(row, _DUMPED) + (
+                [] if re.fullmatch(str(self.scope[0].pattern), who) else [f"who={who}"]
+            )
+            yield {"who": who, "name": name, "secret_value": value, **shown, "unsupported": others}
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         settings: dict[str, Mapping[str, Any] | None] = {}

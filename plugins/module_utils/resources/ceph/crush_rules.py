@@ -16,12 +16,15 @@ from typing import Any
 from ...core.changes import refuse
 from ...core.findings import Finding, expected, listed, missing
 from ...core.resource import Field, Item, Variant
-from .common import CephResource
+from .common import CephResource, other_keys
 
 _TYPES = {1: "replicated", 3: "erasure"}
 _CUSTOM = "custom"
 _CHOOSE = {"replicated": ("choose_firstn", "chooseleaf_firstn"), "erasure": ("choose_indep", "chooseleaf_indep")}
 _TUNING = ("set_choose_tries", "set_chooseleaf_tries")
+# CrushWrapper::dump_rule in src/crush/CrushWrapper.cc
+_RULE_KEYS = ("rule_id", "rule_name", "type", "steps")
+_STEP_KEYS = ("op", "item", "item_name", "num", "type")
 _PARTS = "root failure_domain device_class"
 
 
@@ -107,7 +110,11 @@ class CrushRule(CephResource):
             return custom
         root, _tilde, device_class = take["item_name"].partition("~")
         parts = {"root": root, "failure_domain": choose["type"], "device_class": device_class or None}
-        return {"name": rule["rule_name"], "type": kind, **parts}
+        others = [
+            *other_keys(rule, _RULE_KEYS),
+            *(key for step in rule["steps"] for key in other_keys(step, _STEP_KEYS)),
+        ]
+        return {"name": rule["rule_name"], "type": kind, **parts, "unsupported": others}
 
     def names(self, api: Any) -> set[str]:
         return set(api.command("osd crush rule ls"))

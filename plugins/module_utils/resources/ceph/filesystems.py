@@ -24,13 +24,14 @@ from ...core.kinds import BOOL, INT, SET
 from ...core.resource import Field, Item
 from ...core.wait import Deadline
 from ...node import ceph_keys
-from .common import CephResource, name_taken
+from .common import CephResource, name_taken, other_keys
 from .pool_defaults import completed, default_sizes
 from .pools import CephPool
 
 ACTIVE_SECONDS = 120
 # Ceph counts a client for some seconds after it has unmounted
 UNMOUNTED_SECONDS = 20
+_LISTED = ("name", "metadata_pool", "metadata_pool_id", "data_pools", "data_pool_ids")
 
 
 class CephFs(CephResource):
@@ -65,6 +66,7 @@ class CephFs(CephResource):
 
     path = "/nodes/{node}/ceph/fs"
     reported = ("pools", "storages")
+    harmless = ("max_mds",)
     key = Field(
         "name",
         "Name of the file system.",
@@ -99,18 +101,21 @@ class CephFs(CephResource):
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         filesystems = api.command("fs ls")
-        default = self._default(api) if filesystems else None
+        dump = api.command("fs dump") if filesystems else {"filesystems": []}
+        default = self._default(dump)
+        ranks = {one["mdsmap"]["fs_name"]: one["mdsmap"].get("max_mds", 1) for one in dump["filesystems"]}
         storages = [one for one in api.get("/storage", type="cephfs") if not one.get("monhost")]
         for one in filesystems:
             first, *more = one["data_pools"]
             found = [entry for entry in storages if entry.get("fs-name", default) == one["name"]]
             row = {"name": one["name"], "data_pools": more, "pools": [one["metadata_pool"], first, *more]}
+            row |= {"max_mds": ranks[one["name"]]} if ranks.get(one["name"], 1) != 1 else {}
+            row["unsupported"] = other_keys(one, _LISTED)
             yield {**row, "storages": found, **({"add_storage": True} if found else {})}
 
     @staticmethod
-    def _default(api: Any) -> str | None:
+    def _default(dump: Mapping[str, Any]) -> str | None:
         """The file system of storages that name none."""
-        dump = api.command("fs dump")
         known = {one["id"]: one["mdsmap"]["fs_name"] for one in dump["filesystems"]}
         return known.get(dump.get("default_fscid"))
 

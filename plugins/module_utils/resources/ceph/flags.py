@@ -16,9 +16,9 @@ from typing import Any
 from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, listed
 from ...core.kinds import BOOL
-from ...core.resource import AtOnce, Field, Item, Resource, Variant
+from ...core.resource import AtOnce, Field, Item, Resource
 from ..versions import dotted
-from .common import CephResource
+from .common import CephResource, other_keys
 from .filesystems import CephFs
 from .pools import CephPool
 
@@ -82,10 +82,11 @@ class Flag(CephResource, AtOnce):
         return {CephPool, CephFs}
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
-        return [{"name": row["name"], "value": True} for row in api.get(self.path) if int(row["value"] or 0)]
-
-    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
-        return [] if row["name"] in KNOWN else [("", f"the flag {row['name']}")]
+        for row in api.get(self.path):
+            if row["value"] and row["value"] != "0":
+                others = other_keys(row, ("name", "description"), {"value": [1, "1"]})
+                others += [] if row["name"] in KNOWN else [f"the flag {row['name']}"]
+                yield {"name": row["name"], "value": True, "unsupported": others}
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)

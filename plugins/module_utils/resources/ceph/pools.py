@@ -31,7 +31,7 @@ from ...core.kinds import BOOL, INT, NUMBER, STR, Kind, properties
 from ...core.parsers import read_bytes, size_text
 from ...core.resource import Field, Item
 from ...node import ceph_keys
-from .common import CephResource, name_taken
+from .common import CephResource, name_taken, other_keys
 from .crush_rules import CrushRule
 from .pool_defaults import API_SIZES, AUTOSCALER_HINTS, completed, default_sizes
 
@@ -80,6 +80,20 @@ _TUNING = (
     ),
     *("recovery_priority", "scrub_max_interval", "scrub_min_interval", "scrub_priority"),
 )
+_QUOTAS = ("quota_max_bytes", "quota_max_objects")
+# Of the pools that Ceph's own daemons create
+_OF_DAEMONS = frozenset({"cephfs", "mgr", "mgr_devicehealth", "nfs", "rgw"})
+# What Proxmox sets in its profile (PVE/Ceph/Tools.pm, create_ecprofile), and what Ceph adds to that
+_PROFILE_KEYS = ("k", "m", "crush-failure-domain", "crush-device-class")
+_PROFILE_DEFAULTS = {
+    "crush-num-failure-domains": ["0"],
+    "crush-osds-per-failure-domain": ["0"],
+    "crush-root": ["default"],
+    "jerasure-per-chunk-alignment": ["false"],
+    "plugin": ["isa", "jerasure"],
+    "technique": ["reed_sol_van"],
+    "w": ["8"],
+}
 CODING = properties(
     "erasure coding",
     {"k": _chunks(2), "m": _chunks(1), "failure-domain": STR.read, "device-class": STR.read, "profile": STR.read},
@@ -132,7 +146,7 @@ class CephPool(CephResource):
 """
 
     path = "/nodes/{node}/ceph/pool"
-    harmless = _TUNING
+    harmless = (*_TUNING, *_QUOTAS)
     reported = ("pools", "metadata_hints", "storages", "applications", "half")
     key = Field(
         "name",
@@ -277,7 +291,7 @@ class CephPool(CephResource):
         found = sorted(
             one["storage"] for one in storages if {one.get("pool", "rbd"), one.get("data-pool")} & set(names)
         )
-        row = {
+        row: dict[str, Any] = {
             "name": name,
             "pg_num": data.get("pg_num_target", data["pg_num"]),
             "pg_num_min": options.get("pg_num_min"),
@@ -295,25 +309,44 @@ class CephPool(CephResource):
             "storages": found,
             "applications": sorted(applications),
             "half": name not in names and len(pools) == 1,
+            "unsupported": self._unsupported(pools),
+            **{quota: data[quota] for quota in _QUOTAS if data.get(quota)},
         }
         row |= {option: value for option, value in options.items() if option not in (*row, "target_size_bytes")}
-        if metadata["type"] == _REPLICATED:
+        if metadata["type"] != _ERASURE:
             row |= {"size": metadata["size"], "min_size": metadata["min_size"]}
             row["crush_rule"] = rules.get(metadata["crush_rule"])
         if data["type"] == _ERASURE:
-            row["erasure-coding"] = self._coding(api, name, data["erasure_code_profile"])
+            row["erasure-coding"], others = self._coding(api, name, data["erasure_code_profile"])
+            row["unsupported"] += [f"erasure_coding.{key}" for key in others]
         if found or name not in names:
             row["add_storages"] = bool(found)
         return row
 
     @staticmethod
-    def _coding(api: Any, name: str, profile: str) -> dict[str, Any]:
-        """A profile in the form of the option, without the name that Proxmox gave it."""
+    def _unsupported(pools: Sequence[Mapping[str, Any]]) -> list[str]:
+        """The other keys of an entry in the OSD map are mostly its state, and each release has more of them."""
+        data = pools[-1]
+        found = [] if data["type"] in (_REPLICATED, _ERASURE) else [f"type={data['type']}"]
+        found += [
+            f"application={one}" for one in data.get("application_metadata", {}) if one not in {"rbd", *_OF_DAEMONS}
+        ]
+        known = (*_TUNING, *AUTOSCALER_HINTS, "target_size_bytes")
+        return found + [key for metadata in pools[:-1] for key in other_keys(metadata.get("options", {}), known)]
+
+    @staticmethod
+    def _coding(api: Any, name: str, profile: str) -> tuple[dict[str, Any], list[str]]:
+        """A profile in the form of the option, without the name that Proxmox gave it, and the keys that this form misses."""
         values = api.command("osd erasure-code-profile get", name=profile)
-        coding = {"k": values["k"], "m": values["m"], "failure-domain": values.get("crush-failure-domain", "host")}
+        coding = {key: values[key] for key in ("k", "m") if key in values}
+        # a plugin can describe its chunks in another way, as lrc does with layers
+        others = [] if len(coding) == 2 else ["plugin"]
+        coding["failure-domain"] = values.get("crush-failure-domain", "host")
         if values.get("crush-device-class"):
             coding["device-class"] = values["crush-device-class"]
-        return coding if profile == f"pve_ec_{name}" else {**coding, "profile": profile}
+        if profile != f"pve_ec_{name}":
+            return {**coding, "profile": profile}, others
+        return coding, others or other_keys(values, _PROFILE_KEYS, _PROFILE_DEFAULTS)
 
     def broken(self, row: Mapping[str, Any]) -> bool:
         return bool(row["half"])
@@ -321,6 +354,10 @@ class CephPool(CephResource):
     def foreign(self, row: Mapping[str, Any]) -> bool:
         """CephFS, the manager and the object gateway create their own pools."""
         return bool(row["applications"]) and "rbd" not in row["applications"]
+
+    def not_adopted(self, row: Mapping[str, Any]) -> str | None:
+        others = sorted(set(row["applications"]) - _OF_DAEMONS) if self.foreign(row) else []
+        return f"the application {listed(others)} is not supported by this collection" if others else None
 
     # -- planning
 

@@ -29,13 +29,33 @@ from ...core.kinds import PATH
 from ...core.resource import Field
 from ...node.commands import Cli, Command
 from ...node.files import write
-from .common import CephResource
+from .common import CephResource, other_keys
 from .pools import BYTES
 
 _ADMIN = Command(("radosgw-admin", "--conf", conf.PATH), rest="words")
 # The gateways create it first
 _ROOT_POOL = ".rgw.root"
 _CREDENTIALS = "[default]\naws_access_key_id = {access_key}\naws_secret_access_key = {secret_key}\n"
+# RGWUserInfo::dump in src/rgw/rgw_common.cc, and the values of a new user
+_USER_KEYS = ("user_id", "full_user_id", "display_name", "keys", "create_date", "user_quota", "bucket_quota")
+_NEW_USER: Mapping[str, Sequence[Any]] = {
+    "admin": [False],
+    "default_storage_class": ["STANDARD"],
+    "max_buckets": [1000],
+    "op_mask": ["read, write, delete"],
+    "path": ["/"],
+    "suspended": [0],
+    "system": [False],
+    "type": ["rgw"],
+}
+# The settings among the statistics of a bucket (bucket_stats in src/rgw/driver/rados/rgw_bucket.cc), as a new one has them
+_NEW_BUCKET: Mapping[str, Sequence[Any]] = {
+    "mfa_enabled": [False],
+    "object_lock_enabled": [False],
+    "placement_rule": ["default-placement"],
+    "tenant": [],
+    "versioning": ["off"],
+}
 
 
 def _ask(*words: str) -> Any:
@@ -51,6 +71,10 @@ def _tell(api: Any, *words: str) -> Any:
 
 def _has_gateway(api: Any) -> bool:
     return _ROOT_POOL in api.command("osd pool ls")
+
+
+def _bucket_quota(about: Mapping[str, Any]) -> list[str]:
+    return ["bucket_quota"] if about.get("bucket_quota", {}).get("enabled") else []
 
 
 class _OfGateway(CephResource):
@@ -86,6 +110,7 @@ class S3User(_OfGateway):
 """
 
     path = "radosgw-admin user"
+    harmless = ("email", "max_buckets")
     key = Field("name", "ID of the user.", pattern=r"[A-Za-z0-9][A-Za-z0-9_.@-]*", meaning="letters, digits and _.@-")
     fields = (
         Field("display_name", "Full name. The default is the ID.", generated=True),
@@ -111,12 +136,20 @@ class S3User(_OfGateway):
         known = self.names(api)
         return [self._row(name) for name in identities if name in known]
 
-    @staticmethod
-    def _row(name: str) -> Mapping[str, Any]:
+    def _row(self, name: str) -> Mapping[str, Any]:
         about = _ask("user", "info", f"--uid={name}")
         quota = about["user_quota"]
         size = quota["max_size"] if quota["enabled"] and quota["max_size"] > 0 else None
-        return {"name": name, "display_name": about["display_name"], "quota": size}
+        usual = {"max_objects": [-1], "check_on_raw": [False]}
+        limits = other_keys(quota, ("enabled", "max_size", "max_size_kb"), usual) if quota["enabled"] else []
+        others = [*other_keys(about, _USER_KEYS, _NEW_USER), *_bucket_quota(about), *(f"quota.{one}" for one in limits)]
+        return {
+            "name": name,
+            "display_name": about["display_name"],
+            "quota": size,
+            **{key: about[key] for key in others if key in self.harmless},
+            "unsupported": [key for key in others if key not in self.harmless],
+        }
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         """Without files that have the keys already."""
@@ -206,7 +239,8 @@ class S3Bucket(_OfGateway):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         for one in _ask("bucket", "stats") if _has_gateway(api) else ():
             objects = sum(part.get("num_objects", 0) for part in one["usage"].values())
-            yield {"name": one["bucket"], "owner": one["owner"], "objects": objects}
+            others = other_keys({key: one.get(key) for key in _NEW_BUCKET}, (), _NEW_BUCKET) + _bucket_quota(one)
+            yield {"name": one["bucket"], "owner": one["owner"], "objects": objects, "unsupported": others}
 
     def names(self, api: Any) -> set[str]:
         return {str(row["name"]) for row in self.rows(api)}

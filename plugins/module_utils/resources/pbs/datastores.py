@@ -368,6 +368,7 @@ class Namespace(BackupServerResource):
 """
 
     path = "/admin/datastore"
+    harmless = ("comment",)
     key = Field("ns", "Namespace, such as V(site/rack). Its parent has to exist or to be in O(config).", **NAMESPACE)
     scope = (Field("store", "Datastore that contains the namespace.", refers=Datastore),)
     recreatable = False
@@ -388,7 +389,7 @@ class Namespace(BackupServerResource):
                     if state.get("maintenance") or state.get("mount-status") == "notmounted":
                         self._closed[store] = error.reason.rstrip(": ")
                     continue
-                yield from ({"store": store, "ns": row["ns"]} for row in rows if row["ns"])
+                yield from ({**row, "store": store} for row in rows if row["ns"])
 
     def unreadable(self, api: Any) -> Iterable[str]:
         return [f"the namespaces of {store} cannot be read: {reason}" for store, reason in self._closed.items()]

@@ -18,6 +18,8 @@ _PATHS = {
     "container": r"/nodes/[^/]+/lxc/\d+/pending",
     "guest_firewall": r"/nodes/[^/]+/(qemu|lxc)/\d+/firewall/.+",
     "guest_snapshot": r"/nodes/[^/]+/(qemu|lxc)/\d+/snapshot",
+    "guest_image": r"/nodes/[^/]+/storage/[^/]+/content",
+    "guest_snippet": r"/nodes/[^/]+/storage/[^/]+/content",
     "pbs_namespace": r"/admin/datastore/[^/]+/namespace",
     "fabrics": "/cluster/sdn/fabrics/all",
     "fabric_nodes": "/cluster/sdn/fabrics/all",

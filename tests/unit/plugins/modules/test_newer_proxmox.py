@@ -8,11 +8,20 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.sdn.objects import TABLES
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import contract, rich_cluster, test_contract
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
+    contract,
+    newer_ceph,
+    rich_cluster,
+    test_contract,
+)
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract import Case
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.newer_proxmox import VALUE, WAYS, WORD, Newer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_certificate import TERMS
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_inventory import Cluster, read, written
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_single import DATACENTER_FULL, NODE_FULL
 from validate_in_process import judge
@@ -41,6 +50,23 @@ SINGLES = {
     "firewall_rule": (RULES, [{"type": "out", "action": "ACCEPT"}]),
     "firewall_node_rule": (RULES, [{"type": "out", "action": "ACCEPT"}]),
 }
+# Without a case of the contract: an item, and an unrelated edit
+PLAIN = {
+    "acme_account": (
+        [{"name": "first", "contact": ["a@example.org"], "tos_url": TERMS}],
+        [{"name": "first", "contact": ["b@example.org"]}],
+    ),
+    "node_dns": ({"search": ["example.org"], "servers": ["192.0.2.53"]}, {"servers": ["192.0.2.54"]}),
+    "pbs_namespace": ([{"store": "main", "ns": "first"}], [{"store": "main", "ns": "second"}]),
+}
+# Their answers are listings of a storage, which describe files and have no settings
+FILES = {"guest_image": "template/iso/debian.iso", "guest_snippet": "snippets/user.yml"}
+
+
+def test_every_resource_is_covered():
+    covered = {*test_contract.CASES, *SINGLES, *PLAIN, *FILES, *newer_ceph.CASES}
+    names = {f"sdn.{one.option}" if one.module == "sdn" else one.module for one in RESOURCES}
+    assert names - covered == set()
 
 
 def each_way(api, resource):
@@ -127,6 +153,47 @@ def test_settings_keep_what_is_unknown(name, state, tmp_path, monkeypatch):
     assert len(tried) > 1
 
 
+@pytest.mark.parametrize("name", PLAIN)
+def test_plain_item_keeps_an_unknown_key(name, tmp_path, monkeypatch):
+    resource, (config, edit) = contract.table(name), PLAIN[name]
+    if name == "pbs_namespace":
+        api = BackupStandIn(tmp_path, monkeypatch, test_contract.CASES["pbs_datastore"].releases[-1])
+        assert_quiet(api.module(contract.table("pbs_datastore"), config=[{"name": "main", "path": "/srv/main"}]))
+    else:
+        api = StandIn(tmp_path, monkeypatch, "9.2")
+        (tmp_path / "etc/resolv.conf").write_text("")
+    assert_quiet(api.module(resource, config=config))
+    newer = Newer(api, resource, "key", 0)
+    found = api.module(resource, state="gathered")
+    assert_quiet(found)
+    assert found["gathered"] == (config if resource.single else [])
+    assert any(WORD in text for text in found["warnings"])
+    assert not api.module(resource, config=found["gathered"], state="overridden")["changed"]
+    edited = api.module(resource, config=edit)
+    assert_quiet(edited)
+    assert (edited["changed"], newer.lost) == (True, [])
+
+
+@pytest.mark.parametrize("name", FILES)
+def test_file_is_the_same_with_an_unknown_key(name, tmp_path, monkeypatch):
+    api, resource, file = (
+        StandIn(tmp_path, monkeypatch, "9.2"),
+        contract.table(name),
+        tmp_path / "var/lib/vz" / FILES[name],
+    )
+    api.write("storage.cfg", "dir: local\n\tpath /var/lib/vz\n\tcontent iso,snippets\n")
+    monkeypatch.setattr(NodeFiles, "read", lambda _files, _node, _path: file.read_text())
+    file.parent.mkdir(parents=True)
+    file.write_text("content")
+    whole = api.module(resource, state="gathered")["gathered"]
+    newer = Newer(api, resource, "key", 0)
+    found = api.module(resource, state="gathered")
+    assert_quiet(found)
+    assert newer.changed
+    assert [one["name"] for one in whole] == [file.name]
+    assert found["gathered"] == whole
+
+
 def items_of(found):
     variables = {**found["cluster"], **found["host"]}
     for variable, value in variables.items():
@@ -149,7 +216,7 @@ def test_gathered_items_are_whole_or_noted(seed, tmp_path, monkeypatch):
     notes = [one["text"] for one in found["notes"]]
     assert WORD not in json.dumps([found["cluster"], found["host"]])
     assert VALUE not in json.dumps(found)
-    affected = [one.resource for one in newer if one.changed and one.name not in {"node_dns", *WITHOUT_SETTINGS}]
+    affected = [one.resource for one in newer if one.changed and one.name not in WITHOUT_SETTINGS]
     assert affected
     for resource in affected:
         variable = resource.variable or "pve_ha_placement"
