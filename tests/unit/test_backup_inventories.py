@@ -14,7 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
     file_backup,
     guest_system,
 )
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import LAST, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from validate_in_process import judge
 
 STORE = {"name": "store1", "path": "/srv/store1", "gc_schedule": "daily"}
@@ -73,7 +73,9 @@ def test_guest_gets_its_own_secret_and_the_current_fingerprint():
     (read,) = file_backup.tokens(host("wiki-120", jobs))
     assert read.arguments == {"src": f"/etc/proxmox-backup/{TOKEN}.token"}
     results = {
-        LAST: {"results": [{"item": read.key, "content": base64.b64encode(b"secret\n").decode()}]},
+        "__pve_guest_files_tokens": {
+            "results": [{"item": read.key, "content": base64.b64encode(b"secret\n").decode()}]
+        },
         "__pve_backup_servers": {"results": [{"item": "pbs1", "fingerprint": "AA"}]},
     }
     (call,) = file_backup.timers(host("wiki-120", jobs, results))
@@ -104,9 +106,14 @@ def test_empty_datastore_is_not_synced_over_its_copy(direction, found, removes, 
     job = {"id": "copy", "store": "store1", "remote": "far", "remote_store": "store1", "sync_direction": direction}
     job |= {"remove_vanished": removes, "ns" if direction == "pull" else "remote_ns": "a/b"}
     servers[owner] |= {"pbs_server_remotes": [{"name": "far", "host": peer}], "pbs_server_sync_jobs": [job]}
-    keys = [call.key for call in backup_server.copies(host("pbs1", **servers))]
+    listed = [{"item": key, "stdout": "x" if key[:4] in found else ""} for key in keys]
+    results = {"__pve_backup_server_copies": {"results": listed}}
     assert keys == (["pbs1 /srv/store1/.chunks", "pbs2 /srv/store1/ns/a/ns/b"] if removes else [])
-    results = {LAST: {"results": [{"item": key, "stdout": "x" if key[:4] in found else ""} for key in keys]}}
+    results = {
+        "__pve_backup_server_copies": {
+            "results": [{"item": key, "stdout": "x" if key[:4] in found else ""} for key in keys]
+        }
+    }
     problems = list(backup_server.vanishing(host("pbs1", None, results, **servers)))
     assert [one.split(": ")[:2] for one in problems] == [[owner, "pbs_server_sync_jobs[copy].remove_vanished"]] * stops
     assert all("would be new and empty, and the job would remove the backups on" in one for one in problems)
@@ -197,7 +204,7 @@ def test_guest_reaches_the_server_at_another_address():
     (job,) = call.arguments["config"]
     assert (job["repository"], job["test"]) == (f"{TOKEN}@[2001:db8::31]:443:store1", True)
     assert not {"server", "port"} & set(job)
-    (cleanup,) = file_backup.cleanup(host("wiki-120", jobs, {LAST: {"tested": ["data"]}}))
+    (cleanup,) = file_backup.cleanup(host("wiki-120", jobs, {"__pve_guest_files_timers": {"tested": ["data"]}}))
     assert (cleanup.on, cleanup.arguments) == (
         "pbs1",
         {"namespaces": [{"store": "store1", "ns": "rack/files/wiki-120"}]},

@@ -4,7 +4,7 @@ import base64
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup_recovery, backup_server
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import LAST, READ
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ
 from test_backup_inventories import STORAGE, STORE, host
 
 PULL = {"id": "copy", "store": "far", "ns": "one", "remote": "main", "remote_store": "store1", "remove_vanished": True}
@@ -22,7 +22,7 @@ SHARED = {
         "copies": [{"snapshots": 4, "namespaces": ["", "rack", "rack/files", "rack/files/gone-7"]}]
     },
     "__pve_recovery_access": {"content": base64.b64encode(b"secret").decode()},
-    LAST: {"fingerprint": "AA"},
+    "__pve_recovery_certificate": {"fingerprint": "AA"},
 }
 JOBS = {
     "pull": {"pbs2": {"pbs_server_remotes": [{"name": "main", "host": "192.0.2.31"}], "pbs_server_sync_jobs": [PULL]}},
@@ -92,7 +92,7 @@ def test_refusals(options, problem):
 
 @pytest.mark.parametrize("result", [{}, {"failed": True}, {"skipped": True, "compared": True}, {"compared": True}])
 def test_jobs_are_only_released_after_the_comparison(result):
-    (work,) = backup_recovery.release(server("pbs2", **{LAST: result}))
+    (work,) = backup_recovery.release(server("pbs2", __pve_recovery_copy=result))
     assert ("stay held" in str(work)) == (result != {"compared": True})
 
 

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import registry
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import variable_of
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks as known
 
 ROOT = Path(__file__).parents[2]
@@ -99,7 +100,21 @@ def test_all_names_exist_and_are_used():
     assert {name.split()[0] for step in known.STEPS.values() for name in step.after} <= steps
 
 
+def answers():
+    """The steps whose task registers the result under their name."""
+    tasks = re.split(r"(?m)^ *- name: ", SOURCES)
+    found = (re.search(r"(?s)proxmox\.step: {name: ([\w.]+).*?register: (\w+)", task) for task in tasks)
+    return {one[1] for one in found if one and one[2] == variable_of(one[1])}
+
+
+def test_each_answer_has_a_task_and_a_reader():
+    python = "\n".join(path.read_text() for path in ROOT.glob("plugins/plugin_utils/**/*.py"))
+    read = set(re.findall(r'\.answer\("([\w.]+)"\)', python))
+    assert read <= answers()
+    assert [name for name in answers() if f'"{name}"' not in python and f'"{variable_of(name)}"' not in python] == []
+
+
 def test_few_private_variables():
-    names = set(re.findall(r"\b__[a-z]\w+", SOURCES))
+    names = set(re.findall(r"\b__[a-z]\w+", SOURCES)) - set(map(variable_of, answers()))
     assert len(names) <= 80
     assert [name for name in names if name.endswith("_steps")] == []

@@ -16,7 +16,7 @@ from ..decisions.backup_definitions import backup_definitions
 from ..decisions.backup_plan import backup_plan, read
 from ..decisions.backup_stagger import backup_stagger
 from ..storage.backups import Storage
-from .context import LAST, Data, Host, cached
+from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 
 PHASE = Phase("backup", title="resources")
@@ -168,7 +168,7 @@ def tests(host: Host) -> Work:
 
 @PHASE.step("pbs_test_cleanup", part_of="backup.tests")
 def cleanup(host: Host) -> Work:
-    tested = {name for one in host.result(LAST).get("results", ()) for name in one.get("tested", ())}
+    tested = {name for one in host.answer("backup.tests").get("results", ()) for name in one.get("tested", ())}
     places: dict[str, list[Data]] = {}
     for one in (one for one in read(**inventory_of(host)) if one.name in tested):
         places.setdefault(one.server.name, []).append({"store": one.get("datastore"), "ns": one.get("namespace")})

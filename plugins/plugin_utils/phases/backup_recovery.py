@@ -20,7 +20,7 @@ from ..storage import sync_copies
 from ..storage.backups import Storage
 from ..storage.file_backups import Account
 from . import backup, backup_server
-from .context import LAST, Data, Host, cached
+from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("recovery", hosts="servers")
@@ -142,7 +142,7 @@ def _source(host: Host, copy: sync_copies.Copy, keeper: Host, seen: Data) -> Dat
         "ns": copy.ns,
         "host": address,
         **({"port": copy.remote["port"]} if copy.remote.get("port") else {}),
-        "fingerprint": keeper.result(LAST)["fingerprint"],
+        "fingerprint": keeper.answer("recovery.certificate")["fingerprint"],
         "secret": base64.b64decode(keeper.result(_ACCESS)["content"]).decode().strip(),
         "remote_store": copy.kept_store,
         "remote_ns": copy.kept_ns,
@@ -189,7 +189,7 @@ def copy(host: Host) -> Work:
 
 @PHASE.step("pbs_recovery")
 def release(host: Host) -> Work:
-    if _lost(host).result(LAST).get("compared") is not True:
+    if _lost(host).answer("recovery.copy").get("compared") is not True:
         yield Problem(f"{host.name}: {_lost(host).name} has not been compared with its copies, so all jobs stay held.")
     elif lost(host) or _kept(host):
         yield _call(host, "released")

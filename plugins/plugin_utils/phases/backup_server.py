@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from ...module_utils.core.effects import Change
 from ..storage import sync_copies
 from . import debian, resources
-from .context import LAST, READ, SEEN, Data, Host
+from .context import READ, SEEN, Data, Host
 from .debian import PBS
 from .model import Call, Phase, Problem, Unknown, Work
 
@@ -106,7 +106,7 @@ def repositories(host: Host) -> Work:
 @PHASE.step("packages")
 def packages(host: Host) -> Work:
     if not _unfinished(host):
-        yield from debian.installing(host, debian.missing(host, _wanted(host)))
+        yield from debian.installing(debian.missing(host, _wanted(host)), host.answer("backup_server.repositories"))
 
 
 @PHASE.step("packages", founds=True)
@@ -162,7 +162,7 @@ def fstab(host: Host) -> Work:
 
 @PHASE.step("ansible.builtin.systemd_service", part_of="backup_server.mounts", checkable=False)
 def reload(host: Host) -> Work:
-    if host.result(LAST).get("changed"):
+    if host.answer("backup_server.fstab").get("changed"):
         yield Call({"daemon_reload": True}, ())
 
 
@@ -179,7 +179,7 @@ def mounts(host: Host) -> Work:
     """Without the mount, the datastore would fill the root file system."""
     if host.run.planning:
         return (Unknown(f"mount {one['path']}") for one in host.values["pbs_server_mounts"])
-    paths = [one["item"] for one in host.result(LAST).get("results", ()) if one["rc"]]
+    paths = [one["item"] for one in host.answer("backup_server.mounted").get("results", ()) if one["rc"]]
     return (Call({"argv": ["mount", "--mkdir", path]}, [Change("mount", path)]) for path in paths)
 
 
@@ -218,7 +218,7 @@ def copies(host: Host) -> Work:
 
 @PHASE.step(reads=True)
 def vanishing(host: Host) -> Work:
-    found = {one["item"] for one in host.result(LAST).get("results", ()) if one.get("stdout")}
+    found = {one["item"] for one in host.answer("backup_server.copies").get("results", ()) if one.get("stdout")}
     for one, source, target in _copies(host):
         # a server that is off may have copies
         kept = one.keeper in host.run.postponed or f"{one.keeper} {target}" in found

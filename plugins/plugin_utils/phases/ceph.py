@@ -13,7 +13,7 @@ from ...module_utils.core.findings import Finding
 from ..storage import ceph_checks
 from . import ceph_cluster
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
-from .context import LAST, SEEN, Data, Host
+from .context import SEEN, Data, Host
 from .model import Call, Note, Phase, Problem, Unknown, Work
 
 PHASE = Phase("ceph", applies=described, asks=lambda _host: {"packages": PACKAGES})
@@ -80,7 +80,7 @@ def repository(host: Host) -> Work:
 @PHASE.step("packages")
 def install(host: Host) -> Work:
     """Without recommended packages, like `pveceph install`. The API loads Ceph's library only after a reload."""
-    node, moved = nodes(host)[host.name], bool(host.result(LAST).get("changed"))
+    node, moved = nodes(host)[host.name], bool(host.answer("ceph.repository").get("changed"))
     due = not all(map(node["packages"].get, PACKAGES)) or node["unfinished"]["ceph"] or node["dpkg_unfinished"]
     changes = [Change("install", "Ceph")] if due else []
     changes += [Change("stop", "until upgrade.yml has run")] if node.get("ceph_key_rejected") else []
@@ -243,7 +243,7 @@ def health(host: Host) -> Work:
 @END.step("ceph_health", reads=True)
 def recovered(host: Host) -> Work:
     """The entry point health."""
-    ceph = host.result(LAST)["node"]["ceph"]
+    ceph = host.answer("ceph.read")["node"]["ceph"]
     if ceph["installed"] and ceph["mons"]:
         yield Call({**_health(host), "require": ["mons_quorum", "osds_up", "pgs_clean"]})
 

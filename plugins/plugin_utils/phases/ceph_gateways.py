@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from . import ceph_cluster
 from .ceph_cluster import administered, described, nodes, plan, satellites
-from .context import LAST, Host
+from .context import Host
 from .model import Call, Phase, Problem, Unknown, Work
 
 PHASE = Phase("gateways", tags=["ceph"], title="ceph", applies=described)
@@ -54,8 +54,8 @@ def _owners(host: Host) -> list[str]:
 def gateway(host: Host) -> Work:
     names = {name: f"pve_ceph_rgw_{name}" for name in ("port", "memory", "certificate", "key", "address")}
     options = host.values.pick(timeout="pve_ceph_timeout", **names)
-    for option, variable in () if host.run.planning else (("ceph_key", "__pve_ceph_key"), ("monitors", LAST)):
-        options |= {option: text} if (text := host.result(variable).get("stdout")) else {}
+    for option, step in () if host.run.planning else (("ceph_key", "gateways.key"), ("monitors", "gateways.monitors")):
+        options |= {option: text} if (text := host.answer(step).get("stdout")) else {}
     yield from (Unknown(f"the object gateway on {name}") for name in satellites(host))
     for number, (name, daemon) in enumerate(plan(host)["rgw"].items()):
         yield Call(

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from . import ceph_cluster, gate
 from .ceph_cluster import nodes
-from .context import LAST, Data, Host
+from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
 PHASE = Phase("ceph_upgrade")
@@ -39,7 +39,7 @@ def wanted(host: Host) -> bool:
 
 @PHASE.decision
 def turns(host: Host) -> list[Data]:
-    return list(host.run.host(_answering(host)[0]).result(LAST)["turns"])
+    return list(host.run.host(_answering(host)[0]).answer("ceph_upgrade.stage")["turns"])
 
 
 @PHASE.decision

@@ -11,7 +11,7 @@ from typing import Any
 from ...module_utils.core.effects import Change
 from ..decisions.cluster_plan import cluster_plan
 from . import gate
-from .context import LAST, READ, Data, Host, cached
+from .context import READ, Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 
 PHASE = Phase("cluster")
@@ -100,7 +100,7 @@ def link_survey(host: Host) -> Work:
 @PHASE.step("cluster_gate", part_of="cluster.links", checkable=False)
 def enter(host: Host) -> Work:
     """No node leaves, and a dead link must not block its replacement. cluster_links checks members and links at each step."""
-    if host.result(LAST).get("differs"):
+    if host.answer("cluster.link_survey").get("differs"):
         yield gate.call(host, "locked", reason=_REASON)
         yield gate.call(host, "entered", step="network", force=True)
 
@@ -108,7 +108,7 @@ def enter(host: Host) -> Work:
 @PHASE.step("cluster_links")
 def links(host: Host) -> Work:
     """Before the joins, because new nodes need the links of the cluster."""
-    if host.run.planning or host.result(LAST).get("differs"):
+    if host.run.planning or host.answer("cluster.link_survey").get("differs"):
         yield from link_survey(host)
 
 
@@ -130,7 +130,7 @@ def qdevice(host: Host) -> Work:
     if not joiners(host):
         return
     known = host.run.host(seed(host)).node["cluster"]["qdevice"]
-    if not (known if host.run.planning else host.result(LAST).get("differs")):
+    if not (known if host.run.planning else host.answer("cluster.qdevice_survey").get("differs")):
         return
     if "pve_cluster_qdevice" in host.values:
         yield Call({"state": "absent"}, [Change("remove", "the QDevice while nodes join")], on=seed(host))
@@ -154,5 +154,9 @@ def join(host: Host) -> Work:
             "password": host.values.pick(password="pve_cluster_root_password"),
             "ssh": {"use_ssh": True},
         }
-        peer = {} if host.run.planning else {**host.result(LAST)["join"], **ways[host.values["pve_cluster_join"]]}
+        peer = (
+            {}
+            if host.run.planning
+            else {**host.answer("cluster.invitation")["join"], **ways[host.values["pve_cluster_join"]]}
+        )
         yield Call({**_options(host), "peer": peer})

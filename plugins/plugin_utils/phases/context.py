@@ -21,8 +21,6 @@ Data = Mapping[str, Any]
 Result = TypeVar("Result")
 # Registered results of node_info: by the comparison, by the current phase, and by its first host for hosts outside the play
 SEEN, READ, OTHERS = "__pve_seen", "__pve_read", "__pve_others"
-# A result that only the next few tasks use
-LAST = "__pve_result"
 POSTPONED = "__pve_postponed"
 # What the hosts of a play have in common, and hostvars lacks
 _OF_PLAY = ("hostvars", "omit", "ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "ansible_limit")
@@ -102,6 +100,10 @@ class Run:
         return decrypted(path, self.loader).decode()
 
 
+def variable_of(step: str) -> str:
+    return f"__pve_{step.replace('.', '_')}"
+
+
 def _lists_members(variable: str) -> bool:
     return variable.startswith("pve_") and variable.endswith("_members")
 
@@ -121,6 +123,10 @@ class Host:
             found = plain(self._variables.get(variable))
             self.memory[variable] = found if isinstance(found, dict) and not found.get("skipped") else {}
         return dict(self.memory[variable])
+
+    def answer(self, step: str) -> Data:
+        """The result of a step whose task registers it under the name of that step."""
+        return self.result(variable_of(step))
 
     @property
     def node(self) -> Data:

@@ -13,7 +13,7 @@ from typing import Any
 from ...module_utils.core.effects import Change
 from ...module_utils.node import secure_boot
 from ..decisions.host_findings import host_findings
-from .context import LAST, Host
+from .context import Data, Host
 from .model import Call, Problem, Work
 
 PYTHON = ("proxmoxer", "requests")
@@ -132,12 +132,12 @@ def missing(host: Host, names: Sequence[str]) -> list[str]:
     return [name for name in dict.fromkeys(names) if not host.node["packages"].get(name)]
 
 
-def installing(host: Host, names: Sequence[str]) -> Work:
-    """Right after the repositories, because a new one is tried at once.
+def installing(names: Sequence[str], repositories: Data) -> Work:
+    """C(repositories): the answer of their step, because a new one is tried at once.
 
     The installer enables the enterprise repositories, and many hosts keep them without a subscription.
     """
-    new = bool(host.result(LAST).get("changed"))
+    new = bool(repositories.get("changed"))
     if names or new:
         changes = [Change("install", name, new={"package": name}) for name in names]
         yield Call({"name": names, "update": True, "subscribed": new}, changes)

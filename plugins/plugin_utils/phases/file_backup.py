@@ -16,7 +16,7 @@ from ..storage import file_backups
 from ..storage.backups import Storage
 from ..storage.file_backups import VARIABLE, Account, Job
 from . import debian, guest
-from .context import LAST, SEEN, Data, Host, cached
+from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
 
@@ -95,7 +95,7 @@ def _login(host: Host, job: Job, account: Account) -> Data:
     """A comparison does not read the secret, and the module then keeps the one that the guest has."""
     server = account.storage.server.name
     answers = {one["item"]: one for one in host.result("__pve_backup_servers").get("results", ())}
-    files = {one["item"]: one.get("content") for one in host.result(LAST).get("results", ())}
+    files = {one["item"]: one.get("content") for one in host.answer("guest_files.tokens").get("results", ())}
     seen = host.run.host(server).result(SEEN).get("node", {}).get("api", {}).get("backup_fingerprint")
     fingerprint = answers.get(server, {}).get("fingerprint") or seen if account.storage.pinned else ""
     content = files.get(f"{server} {account.secret_file}")
@@ -142,7 +142,7 @@ def timers(host: Host) -> Work:
 
 @GUESTS.step("pbs_test_cleanup", part_of="guest_files.timers")
 def cleanup(host: Host) -> Work:
-    tested = host.result(LAST).get("tested", ())
+    tested = host.answer("guest_files.timers").get("tested", ())
     places: dict[str, list[Data]] = {}
     for own in (account.own for job, account in _own(host) if account and job["name"] in tested):
         places.setdefault(own.server.name, []).append({"store": own.get("datastore"), "ns": own.get("namespace")})

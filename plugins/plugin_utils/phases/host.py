@@ -150,7 +150,9 @@ def repositories(host: Host) -> Work:
 def packages(host: Host) -> Work:
     if not unfinished(host):
         names = debian.missing(host, [*host.values.get("pve_host_packages", ()), *_microcode(host), *_tools(host)])
-        yield from debian.installing(host, [*([] if _key_first(host) else _libraries(host)), *names])
+        yield from debian.installing(
+            [*([] if _key_first(host) else _libraries(host)), *names], host.answer("host.repositories")
+        )
 
 
 @PHASE.step("ansible.builtin.command", part_of="host.install", checkable=False)

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ...module_utils.core.effects import Change
 from ...module_utils.core.errors import InputError
-from .context import LAST, Data, Host
+from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("install")
@@ -107,7 +107,7 @@ def machine(host: Host) -> Work:
 @PHASE.step(reads=True)
 def check(host: Host) -> Work:
     """Only our own image proves an interrupted installation."""
-    found = host.result(LAST)
+    found = host.answer("install.machine")
     if not (_again(host) or found["machine"]["power"] == "off" or found["already_inserted"]):
         yield Problem(
             f"{host.name} is on, but does not answer on SSH, so it may have an operating system."
@@ -134,10 +134,10 @@ def boot(host: Host) -> Work:
 
 @PHASE.step("ansible.builtin.wait_for", reads=True)
 def asked(host: Host) -> Work:
-    seconds = host.values["pve_install_boot_timeout"]
+    seconds, url = host.values["pve_install_boot_timeout"], host.answer("install.offer")["url"]
     message = (
         f"{host.name}: the installer has not asked for its answer file within {seconds} s. The console shows whether the"
-        f" machine has booted the image, got an address by DHCP, and reaches {host.result(LAST)['url']}. Machines with other"
+        f" machine has booted the image, got an address by DHCP, and reaches {url}. Machines with other"
         f" serial numbers or MAC addresses are in {_path(host, 'directory')}/strangers. Run the playbook again to start over."
     )
     yield Call({"path": str(_file(host, "asked")), "timeout": seconds, "msg": message})
@@ -167,7 +167,7 @@ def ssh_name(host: Host) -> Work:
 
 @PHASE.step("ansible.builtin.known_hosts")
 def trust(host: Host) -> Work:
-    name, key = host.result(LAST)["known_as"], _file(host, "report").read_text().strip()
+    name, key = host.answer("install.ssh_name")["known_as"], _file(host, "report").read_text().strip()
     options = {"path": str(_path(host, "known_hosts")), "name": name, "key": f"{name} {key}"}
     yield Call(options, [Change("trust", f"the SSH host key of {name}")])
 
@@ -179,7 +179,7 @@ def media(host: Host) -> Work:
 
 @PHASE.step("bmc")
 def start(host: Host) -> Work:
-    wait = {} if host.result(LAST)["machine"]["media"] is None else {"wait_for": "off"}
+    wait = {} if host.answer("install.media")["machine"]["media"] is None else {"wait_for": "off"}
     options = bmc_options(host, eject=True, power="on", timeout=host.values["pve_install_boot_timeout"], **wait)
     yield Call(options, [Change("start", "the installed system")])
 

@@ -10,7 +10,7 @@ from ...module_utils.core.effects import Change
 from ..decisions.host_findings import foreign_member
 from ..decisions.network_pings import network_pings
 from . import gate
-from .context import LAST, Data, Host
+from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
 PHASE = Phase("network")
@@ -139,7 +139,7 @@ def change(host: Host) -> Work:
 
 @PHASE.step("node_network_confirm", part_of="network.change")
 def confirm(host: Host) -> Work:
-    if transaction := host.result(LAST).get("transaction"):
+    if transaction := host.answer("network.change").get("transaction"):
         yield Call(
             {"transaction": transaction, "pings": pings(host), "cluster": host.values["pve_network_confirm_cluster"]},
             (),

@@ -10,7 +10,7 @@ import base64
 
 from ...module_utils.core.effects import DESTROYS, Change
 from . import cluster
-from .context import LAST, Host
+from .context import Data, Host
 from .model import Call, Phase, Work
 
 PHASE = Phase("qdevice")
@@ -27,9 +27,9 @@ def needed(host: Host) -> bool:
     return bool(server(host)) and len(host.values["pve_cluster_members"]) % 2 == 0
 
 
-def _key(host: Host) -> list[str]:
+def _key(answer: Data) -> list[str]:
     """Type, key and comment. One line, whatever the host has answered."""
-    return base64.b64decode(host.result(LAST).get("content", "")).decode().strip().partition("\n")[0].split()
+    return base64.b64decode(answer.get("content", "")).decode().strip().partition("\n")[0].split()
 
 
 @PHASE.step("packages", part_of="qdevice.vote")
@@ -51,7 +51,8 @@ def node_key(_host: Host) -> Work:
 @PHASE.step("ansible.builtin.lineinfile", part_of="qdevice.vote", checkable=False)
 def login(host: Host) -> Work:
     """'pvecm qdevice setup' logs in there."""
-    yield Call({"path": "/root/.ssh/authorized_keys", "line": " ".join(_key(host)), "create": True, "mode": "0600"}, ())
+    line = " ".join(_key(host.answer("qdevice.node_key")))
+    yield Call({"path": "/root/.ssh/authorized_keys", "line": line, "create": True, "mode": "0600"}, ())
 
 
 @PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)
@@ -62,7 +63,8 @@ def server_key(_host: Host) -> Work:
 @PHASE.step("ansible.builtin.known_hosts", part_of="qdevice.vote", checkable=False)
 def trust(host: Host) -> Work:
     address = host.values["pve_cluster_qdevice_address"]
-    yield Call({"path": "/root/.ssh/known_hosts", "name": address, "key": " ".join([address, *_key(host)[:2]])}, ())
+    key = _key(host.answer("qdevice.server_key"))[:2]
+    yield Call({"path": "/root/.ssh/known_hosts", "name": address, "key": " ".join([address, *key])}, ())
 
 
 @PHASE.step("cluster_qdevice", once=True, leaf=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ...module_utils.core.effects import INTERRUPTS, Change
 from . import debian, gate
-from .context import LAST, Host
+from .context import Host
 from .host import KERNEL_MARK, config, may_reboot, unfinished, upgrade
 from .model import Call, Note, Phase, Problem, Work
 
@@ -63,7 +63,11 @@ def kernels(host: Host) -> Work:
 @PHASE.step(leaf=True)
 def check(host: Host) -> Work:
     start = f"{host.name}: pve_host_reboot:"
-    if _switches(host) and not host.run.check_mode and not host.result(LAST)["node"]["kernel"]["installed_proxmox"]:
+    if (
+        _switches(host)
+        and not host.run.check_mode
+        and not host.answer("reboot.kernels")["node"]["kernel"]["installed_proxmox"]
+    ):
         hint = "None is installed in /boot. Reinstall the package proxmox-default-kernel."
         yield Problem(f"{start} cannot reboot into the Proxmox kernel. {hint}")
     elif _switches(host) and not (may_reboot(host) or host.node["kernel"]["proxmox"]):
@@ -106,7 +110,7 @@ def leave(host: Host) -> Work:
 
 @PHASE.step(reads=True)
 def booted(host: Host) -> Work:
-    kernel = host.result(LAST).get("node", {}).get("kernel")
+    kernel = host.answer("reboot.kernels").get("node", {}).get("kernel")
     if kernel and not kernel["proxmox"]:
         yield Problem(
             f"{host.name}: booted the kernel {kernel['running']} instead of {' or '.join(kernel['installed_proxmox'])}."
@@ -135,7 +139,7 @@ def settings(host: Host) -> Work:
 
 @PHASE.step(reads=True)
 def applied(host: Host) -> Work:
-    result = host.result(LAST)
+    result = host.answer("reboot.settings")
     if lacking := [*result.get("reboot_required", ()), *result.get("not_in_force", ())]:
         yield Problem(
             f"{host.name}: pve_host_cmdline: still not active after the reboot: {'; '.join(lacking)}."

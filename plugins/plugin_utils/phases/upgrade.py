@@ -10,7 +10,7 @@ from typing import Any
 
 from ...module_utils.core.effects import INTERRUPTS, Change
 from . import debian, gate
-from .context import LAST, Host
+from .context import Host
 from .model import Call, Note, Phase, Work
 
 PHASE, SERVER = Phase("upgrade"), Phase("server_upgrade", hosts="servers")
@@ -78,7 +78,7 @@ def obstacles(host: Host) -> Work:
 
 @PHASE.decision
 def wanted(host: Host) -> bool:
-    return _has_packages(host) or host.result(LAST).get("kept") == []
+    return _has_packages(host) or host.answer("upgrade.obstacles").get("kept") == []
 
 
 @PHASE.step("node_maintenance")
@@ -125,7 +125,7 @@ def restore(host: Host) -> Work:
 
 @PHASE.step()
 def pending(host: Host) -> Work:
-    kept = (host.result(_EMPTIED) or host.result(LAST)).get("kept")
+    kept = (host.result(_EMPTIED) or host.answer("upgrade.obstacles")).get("kept")
     if _reasons(host) and (kept or not _automatic(host)):
         why = f" (guests {', '.join(map(str, kept))} kept running)" if kept else ""
         yield Note(f"{host.name} still has to be rebooted: {'; '.join(_reasons(host))}{why}")

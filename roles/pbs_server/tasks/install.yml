@@ -21,7 +21,7 @@
 
 - name: Enable the selected repository and disable the others
   baremetal.proxmox.step: {name: backup_server.repositories}
-  register: __pve_result
+  register: __pve_backup_server_repositories
 
 - name: Install missing packages
   baremetal.proxmox.step: {name: backup_server.packages}

@@ -28,8 +28,8 @@
       delegate_to: "{{ item.split(' ') | first }}"
       changed_when: false
       # 1: the directory does not exist
-      failed_when: __pve_result.rc not in [0, 1]
-      register: __pve_result
+      failed_when: __pve_backup_server_copies.rc not in [0, 1]
+      register: __pve_backup_server_copies
 
     - name: Check that no sync job would remove them
       baremetal.proxmox.step: {name: backup_server.vanishing}

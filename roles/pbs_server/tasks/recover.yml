@@ -42,7 +42,7 @@
   block:
     - name: Gather the fingerprints of the servers with copies
       baremetal.proxmox.step: {name: recovery.certificate}
-      register: __pve_result
+      register: __pve_recovery_certificate
 
     - name: Read their tokens
       baremetal.proxmox.step: {name: recovery.secret}
@@ -51,7 +51,7 @@
 
     - name: Copy and compare the backups, and set their owners
       baremetal.proxmox.step: {name: recovery.copy}
-      register: __pve_result
+      register: __pve_recovery_copy
 
     - name: Release backups and jobs
       baremetal.proxmox.step: {name: recovery.release}

@@ -13,8 +13,8 @@
         argv: [proxmox-backup-manager, task, list, --output-format, json]
       check_mode: false
       changed_when: false
-      register: __pve_result
-      until: __pve_result.stdout | from_json | length == 0
+      register: __pve_server_tasks
+      until: __pve_server_tasks.stdout | from_json | length == 0
       retries: 360
       delay: 10
 

@@ -37,7 +37,7 @@
   loop: "{{ query('baremetal.proxmox.decided', 'backup.tests') }}"
   delegate_to: "{{ item }}"
   run_once: true
-  register: __pve_result
+  register: __pve_backup_tests
 
 - name: Remove the test backups
   baremetal.proxmox.step: {name: backup.cleanup, item: "{{ item }}"}

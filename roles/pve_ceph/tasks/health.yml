@@ -5,7 +5,7 @@
   block:
     - name: Gather Ceph information
       baremetal.proxmox.step: {name: ceph.read}
-      register: __pve_result
+      register: __pve_ceph_read
 
     - name: Wait until Ceph is healthy
       baremetal.proxmox.step: {name: ceph_end.recovered}

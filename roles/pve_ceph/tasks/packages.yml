@@ -1,7 +1,7 @@
 ---
 - name: Configure the Ceph repository
   baremetal.proxmox.step: {name: ceph.repository}
-  register: __pve_result
+  register: __pve_ceph_repository
 
 - name: Install Ceph
   baremetal.proxmox.step: {name: ceph.install}

@@ -12,7 +12,7 @@
 - name: Begin the upgrade
   baremetal.proxmox.step: {name: ceph_upgrade.stage, item: begin}
   when: lookup('baremetal.proxmox.due', 'ceph_upgrade.leads')
-  register: __pve_result
+  register: __pve_ceph_upgrade_stage
 
 - name: Install the packages
   baremetal.proxmox.step: {name: ceph_upgrade.stage, item: packages}

@@ -5,7 +5,7 @@
     - name: Fetch the join information from a member
       baremetal.proxmox.step: {name: cluster.invitation, item: "{{ __pve_turn }}"}
       delegate_to: "{{ lookup('baremetal.proxmox.decided', 'cluster.seed') }}"
-      register: __pve_result
+      register: __pve_cluster_invitation
       no_log: true
   rescue:
     - name: Report why the join information is missing
@@ -18,4 +18,4 @@
 
 - name: Discard the ticket
   ansible.builtin.set_fact:
-    __pve_result: {}
+    __pve_cluster_invitation: {}

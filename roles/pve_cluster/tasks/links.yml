@@ -2,7 +2,7 @@
 - name: Compare the corosync links with the inventory
   baremetal.proxmox.step: {name: cluster.link_survey}
   check_mode: true
-  register: __pve_result
+  register: __pve_cluster_link_survey
 
 - name: Change the links while this run holds the cluster
   block:

@@ -31,7 +31,7 @@
   delegate_to: "{{ lookup('baremetal.proxmox.decided', 'cluster.seed') }}"
   run_once: true
   check_mode: true
-  register: __pve_result
+  register: __pve_cluster_qdevice_survey
 
 - name: Remove the QDevice before nodes join
   baremetal.proxmox.step: {name: cluster.qdevice}

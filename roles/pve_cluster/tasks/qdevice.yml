@@ -13,7 +13,7 @@
     - name: Read the SSH key of the node
       baremetal.proxmox.step: {name: qdevice.node_key}
       run_once: true
-      register: __pve_result
+      register: __pve_qdevice_node_key
 
     - name: Allow the node to log in to the QNetd host
       baremetal.proxmox.step: {name: qdevice.login}
@@ -24,7 +24,7 @@
       baremetal.proxmox.step: {name: qdevice.server_key}
       delegate_to: "{{ lookup('baremetal.proxmox.decided', 'qdevice.server') }}"
       run_once: true
-      register: __pve_result
+      register: __pve_qdevice_server_key
 
     - name: Trust the QNetd host
       baremetal.proxmox.step: {name: qdevice.trust}

@@ -17,7 +17,7 @@
 
 - name: Enable the selected repository and disable the others
   baremetal.proxmox.step: {name: host.repositories}
-  register: __pve_result
+  register: __pve_host_repositories
 
 - name: Install missing packages
   baremetal.proxmox.step: {name: host.packages}

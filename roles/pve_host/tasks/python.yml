@@ -10,8 +10,8 @@
         export DEBIAN_FRONTEND=noninteractive; dpkg --force-confdef --force-confold --configure -a;
         apt-get update -q && apt-get install -yq --fix-broken --no-remove && apt-get install -yq python3
         && echo baremetal.proxmox installed python3
-  register: __pve_result
+  register: __pve_python_found
   # Otherwise, a hanging SSH login blocks the run
   timeout: 600
   check_mode: false
-  changed_when: "'baremetal.proxmox installed python3' in __pve_result.stdout"
+  changed_when: "'baremetal.proxmox installed python3' in __pve_python_found.stdout"

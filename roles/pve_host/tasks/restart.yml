@@ -4,7 +4,7 @@
 
 - name: Gather kernel information
   baremetal.proxmox.step: {name: reboot.kernels}
-  register: __pve_result
+  register: __pve_reboot_kernels
 
 - name: Check whether the node can reboot
   baremetal.proxmox.step: {name: reboot.check}
@@ -28,7 +28,7 @@
 
 - name: Gather the running kernel
   baremetal.proxmox.step: {name: reboot.kernels}
-  register: __pve_result
+  register: __pve_reboot_kernels
 
 - name: Check that the Proxmox kernel is running
   baremetal.proxmox.step: {name: reboot.booted}
@@ -41,7 +41,7 @@
 
 - name: Check the active settings
   baremetal.proxmox.step: {name: reboot.settings}
-  register: __pve_result
+  register: __pve_reboot_settings
 
 - name: Check that the reboot applied all settings
   baremetal.proxmox.step: {name: reboot.applied}

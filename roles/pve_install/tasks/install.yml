@@ -4,7 +4,7 @@
   check_mode: true
   diff: false
   delegate_to: localhost
-  register: __pve_result
+  register: __pve_install_machine
 
 - name: Check that the machine is off and that there is an image
   baremetal.proxmox.step: {name: install.check}
@@ -14,7 +14,7 @@
   block:
     - name: Offer the answer file
       baremetal.proxmox.step: {name: install.offer}
-      register: __pve_result
+      register: __pve_install_offer
 
     - name: Boot the installer
       baremetal.proxmox.step: {name: install.boot}

@@ -7,7 +7,7 @@
 
 - name: Apply the network change
   baremetal.proxmox.step: {name: network.change}
-  register: __pve_result
+  register: __pve_network_change
 
 - name: Reconnect, test connectivity and confirm the change
   baremetal.proxmox.step: {name: network.confirm}

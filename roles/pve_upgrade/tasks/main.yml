@@ -7,7 +7,7 @@
 - name: Look for guests that keep the node from a reboot
   baremetal.proxmox.step: {name: upgrade.obstacles}
   check_mode: true
-  register: __pve_result
+  register: __pve_upgrade_obstacles
 
 - name: Upgrade the node
   when: lookup('baremetal.proxmox.due', 'upgrade.wanted')

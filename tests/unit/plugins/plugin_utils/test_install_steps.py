@@ -44,14 +44,14 @@ def test_why_a_machine_is_left_alone(found, reason):
 
 
 def test_a_machine_that_is_on_is_refused():
-    given = run(__pve_result={"machine": {"power": "on"}, "already_inserted": False})
+    given = run(__pve_install_machine={"machine": {"power": "on"}, "already_inserted": False})
     (problem,) = task(given, "install.check").problems
     assert problem.startswith("pve1 is on, but does not answer on SSH, so it may have an operating system.")
 
 
 def test_check_mode_names_the_disks():
     disks = ["/dev/disk/by-id/ata-A", "/dev/disk/by-id/ata-B"]
-    given = run(__pve_result={"machine": {"power": "off"}}, pve_install_iso="pve.iso", pve_install_disks=disks)
+    given = run(__pve_install_machine={"machine": {"power": "off"}}, pve_install_iso="pve.iso", pve_install_disks=disks)
     given.check_mode = True
     assert task(given, "install.check").notes == [f"Would install pve1 on {disks[0]} and {disks[1]}"]
 
@@ -64,7 +64,7 @@ def test_check_mode_names_the_disks():
     ],
 )
 def test_a_wait_in_vain_says_what_to_do(step, text):
-    (call,) = task(run(__pve_result={"url": "https://controller.example:8443"}), f"install.{step}").calls
+    (call,) = task(run(__pve_install_offer={"url": "https://controller.example:8443"}), f"install.{step}").calls
     assert call.arguments["msg"].startswith(text)
     assert call.arguments["msg"].endswith("Run the playbook again to start over.")
 

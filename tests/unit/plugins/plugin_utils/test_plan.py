@@ -171,5 +171,5 @@ def test_libraries_of_a_backup_server_wait_for_the_first_change(packages):
 
 @pytest.mark.parametrize("changed", [False, True])
 def test_only_a_new_repository_requires_a_subscription(changed):
-    (call,) = debian.installing(run(__pve_result={"changed": changed}).own, ["python3-proxmoxer"])
+    (call,) = debian.installing(["python3-proxmoxer"], {"changed": changed})
     assert call.arguments.get("subscribed", True) is changed

@@ -21,7 +21,7 @@ def step(name, policy="fresh", installed=False, member=False, pending=(), kernel
         "ansible_play_hosts": ["pve1"],
         "pve_host_reboot": policy,
         "__pve_read": {"node": node},
-        "__pve_result": {"skipped": True} if check else {"node": {"kernel": kernel}},
+        "__pve_reboot_kernels": {"skipped": True} if check else {"node": {"kernel": kernel}},
         "__pve_host_settings": {"reboot_required": list(pending)},
     }
     return task(Run(variables, DataLoader(), check_mode=check), f"reboot.{name}")
