@@ -1,6 +1,8 @@
-"""Writes what is derived from the resource definitions in plugins/module_utils/resources (make generate).
+"""Writes what is derived from the definitions of resources and operations in plugins/module_utils (make generate).
 
-    plugins/modules/*.py                         the modules that manage resources, with their documentation
+    plugins/modules/*.py                         their modules, with documentation
+    plugins/module_utils/operations/planned.py   the operations that the plan compares
+    plugins/module_utils/operations/locking.py   those that take the lock
     plugins/module_utils/resources/all.py        the list of all definitions, in the order of their references
     plugins/module_utils/resources/index.py      the same by module, for runs that import only a few
     roles/*/meta/argument_specs.yml              the variables that hold resources
@@ -17,72 +19,25 @@ from __future__ import annotations
 
 import importlib
 import math
-import pkgutil
 import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+import operation_modules
 import yaml
 from doc_tables import cell, markdown, with_modules, with_variables
+from generated import AUTHOR, HEADER, PLUGINS, ROOT, dump, module_file, of_spec, subclasses, version_added
 from plan_picture import picture
-
-ROOT = Path(__file__).resolve().parents[1]
-PLUGINS = "ansible_collections.baremetal.proxmox.plugins"
-HEADER = """\
-# Copyright (c) 2026, the baremetal.proxmox authors
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
-"""
-
-
-class Dumper(yaml.SafeDumper):
-    """Lists are indented, as everywhere in the collection."""
-
-    def increase_indent(self, flow: bool = False, indentless: bool = False) -> None:
-        super().increase_indent(flow, False)
-
-
-class Row(list[Any]):
-    """A list that is written on one line."""
-
-
-Dumper.add_representer(
-    Row, lambda dumper, row: dumper.represent_sequence("tag:yaml.org,2002:seq", row, flow_style=True)
-)
-
-
-def dump(value: Any, width: int = 118) -> str:
-    text = ""
-    # PyYAML breaks a line after the word that is too much; the linters allow 130 characters
-    for narrower in range(width, width // 2, -8):
-        text = yaml.dump(value, Dumper=Dumper, sort_keys=False, allow_unicode=True, width=narrower)
-        if all(len(line) <= width + 12 for line in text.splitlines()):
-            break
-    return text
-
 
 # -- the definitions
 
 
 def definitions() -> list[Any]:
     """All resources that a module manages; what others refer to comes first."""
-    package = importlib.import_module(f"{PLUGINS}.module_utils.resources")
     base = importlib.import_module(f"{PLUGINS}.module_utils.core.resource").Resource
-    found = []
-    for one in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
-        if not one.name.endswith(("resources.all", "resources.batch", "resources.index")):
-            module = importlib.import_module(one.name)
-            found += [
-                value
-                for value in vars(module).values()
-                if isinstance(value, type)
-                and issubclass(value, base)
-                and value.__module__ == module.__name__
-                and value.module
-                and value.path
-            ]
+    found = [one for one in subclasses("resources", base, ("all", "batch", "index")) if one.module and one.path]
     return in_order(sorted(found, key=lambda one: (one.module, one.__name__)))
 
 
@@ -132,13 +87,10 @@ COMMON = {
 }
 
 
-SHOWN = ("type", "elements", "required", "choices", "default", "aliases")
-
-
 def documented(option: Mapping[str, Any], source: Mapping[str, Any], text: Sequence[str]) -> dict[str, Any]:
     """An option of an argument spec, as documentation has it."""
     result: dict[str, Any] = {"description": list(text) if len(text) > 1 else text[0]}
-    result |= {key: Row(value) if isinstance(value, list) else value for key, value in option.items() if key in SHOWN}
+    result |= of_spec(option)
     if "options" in option:
         inner = source.get("options", {})
         result["suboptions"] = {
@@ -224,13 +176,6 @@ ALLOW_REMOVE = {
 }
 
 
-def version_added(name: str) -> str:
-    """A module keeps the one in its file. A new one gets that of galaxy.yml."""
-    path = ROOT / f"plugins/modules/{name}.py"
-    found = re.search(r"(?m)^version_added: (\S+)$", path.read_text()) if path.exists() else None
-    return found[1] if found else str(yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"])
-
-
 def documentation(resources: Sequence[Any], runner: Any) -> str:
     first = resources[0]
     lists = {"config": config(first)} if len(resources) == 1 else {one.option: config(one) for one in resources}
@@ -249,7 +194,7 @@ def documentation(resources: Sequence[Any], runner: Any) -> str:
             "short_description": f"Manage {plural}{where}",
             "version_added": version_added(first.module),
             "description": list(first.description),
-            "author": ["The baremetal.proxmox authors (@baremetal-proxmox)"],
+            "author": [AUTHOR],
             "extends_documentation_fragment": [f"baremetal.proxmox.{one}" for one in runner.fragments],
             **({"notes": notes} if notes else {}),
             "options": {**lists, **further, **allow},
@@ -303,25 +248,7 @@ def module(resources: Sequence[Any]) -> str:
     argument = first.__name__ if len(resources) == 1 else ""
     parts = {"DOCUMENTATION": documentation(resources, runner), "EXAMPLES": first.examples.strip("\n") + "\n"}
     parts["RETURN"] = returned(resources)
-    text = "\n".join(f'{name} = r"""\n{part}"""\n' for name, part in parts.items())
-    return f"""\
-#!/usr/bin/python
-{HEADER}
-# Generated by "make generate" from plugins/module_utils/{source.replace(".", "/")}.py: edit that file instead.
-
-from __future__ import annotations
-
-{text}
-{chr(10).join(sorted(imports))}
-
-
-def main() -> None:
-    {name}({argument}).run()
-
-
-if __name__ == "__main__":
-    main()
-"""
+    return module_file(source, parts, imports, f"{name}({argument})")
 
 
 def modules(resources: Sequence[Any]) -> dict[str, str]:
@@ -388,7 +315,8 @@ DEFINITIONS = {{
 
 
 def runtime(generated: Mapping[str, str]) -> str:
-    names = {path.stem for path in (ROOT / "plugins/modules").glob("*.py")} | {Path(path).stem for path in generated}
+    names = {path.stem for path in (ROOT / "plugins/modules").glob("*.py")}
+    names |= {Path(path).stem for path in generated if path.startswith("plugins/modules/")}
     texts = {
         name: generated.get(f"plugins/modules/{name}.py") or (ROOT / f"plugins/modules/{name}.py").read_text()
         for name in names
@@ -526,6 +454,7 @@ def readmes(generated: Mapping[str, str]) -> dict[str, str]:
 def main() -> None:
     resources = definitions()
     files = modules(resources)
+    files |= operation_modules.files()
     files["meta/runtime.yml"] = runtime(files)
     files["plugins/module_utils/resources/all.py"] = registry(resources)
     files["plugins/module_utils/resources/index.py"] = index(resources)

@@ -11,6 +11,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.module_utils.basic import env_fallback
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
 from ..module_utils.core.findings import Invalid
 from ..plugin_utils.guests.items import Site, absent, reserved, used
@@ -99,5 +100,7 @@ def _unused(allow_remove: Sequence[str], leaving: Collection[str]) -> Iterator[d
 
 
 def _result(action: str, addresses: Mapping[str, str], **diff: Any) -> dict[str, Any]:
-    changes = [{"action": action, "item": f"{address} for {name}"} for name, address in addresses.items()]
-    return {"changed": bool(changes), "changes": changes, "diff": {"before": {}, "after": {}, **diff}}
+    changes = [wording.item(action, f"{address} for {name}") for name, address in addresses.items()]
+    return wording.with_done(
+        {"changed": bool(changes), "changes": changes, "diff": {"before": {}, "after": {}, **diff}}
+    )

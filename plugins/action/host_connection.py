@@ -13,6 +13,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.core.errors import Timeout
 from ..module_utils.core.wait import Deadline
+from ..plugin_utils.common import login
 
 SPEC = {
     "wait_for": {"type": "str", "choices": ["up", "down"]},
@@ -46,12 +47,12 @@ class ActionModule(ActionBase):
 
     def _login(self) -> dict[str, Any]:
         try:
-            answer = self._low_level_execute_command(f"echo host $(uname -n) $(cat {_BOOT})", sudoable=False)
+            answer = login.shell(self._connection, f"echo host $(uname -n) $(cat {_BOOT})")
         except AnsibleConnectionFailure as error:
             return {"up": False, "error": _last_line(str(error))}
-        found = re.search(r"^host ([\w-]+)\S* ([0-9a-f-]+)\s*$", answer["stdout"], re.MULTILINE)
+        found = re.search(r"^host ([\w-]+)\S* ([0-9a-f-]+)\s*$", answer.stdout, re.MULTILINE)
         if not found:
-            return {"up": False, "error": _last_line(answer["stderr"])}
+            return {"up": False, "error": _last_line(answer.stderr)}
         # a container shares it with the machine that runs it
         own = _BOOT.read_text().strip() if _BOOT.exists() else None
         return {"up": True, "hostname": found[1], "controller": found[2] == own}

@@ -11,7 +11,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.common import awx
+from ..plugin_utils.common import awx, login
 
 SPEC = {
     "known_hosts": {"type": "path", "required": True},
@@ -40,14 +40,14 @@ class ActionModule(ActionBase):
 
     def _answer(self, interrupted: bool) -> str | None:
         try:
-            told = self._low_level_execute_command("ls /etc/pve/nodes", sudoable=False)
+            told = login.shell(self._connection, "ls /etc/pve/nodes")
         except AnsibleConnectionFailure as error:
             text = " ".join(str(error).split())
             # the installer has an address, but no SSH
             if _NOBODY.search(text) or (interrupted and "Connection refused" in text):
                 return None
             return text
-        self.members = told["stdout"].split() if told["rc"] == 0 else []
+        self.members = told.stdout.split() if told.returncode == 0 else []
         return "it answers on SSH"
 
     def _known(self, known_hosts: str) -> str | None:

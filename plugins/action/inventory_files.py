@@ -85,6 +85,7 @@ class ActionModule(ActionBase):
         result |= {
             "changed": bool(changed),
             "files": changed,
+            "done": [f"change {name}" for name in changed],
             "others": others,
             "notes": [*(f"{name}: not in the inventory, because it cannot be read" for name in lost), *notes, *refused],
             "diff": [

@@ -9,6 +9,7 @@ import time
 from collections.abc import Sequence
 from typing import Any
 
+from ..plugin_utils.common import login
 from ..plugin_utils.common.untrusted_results import WithoutFacts
 
 Sample = tuple[float, float, float]
@@ -36,9 +37,9 @@ class ActionModule(WithoutFacts):
         """(time before, time of the machine, time after), or None on failure."""
         before = time.time()
         # without become, which would only take longer
-        answer = self._low_level_execute_command("date +%s.%N", sudoable=False)
+        answer = login.shell(self._connection, "date +%s.%N")
         after = time.time()
-        found = re.search(r"^(\d+\.\d+)\s*$", answer.get("stdout", ""), re.MULTILINE)
+        found = re.search(r"^(\d+\.\d+)\s*$", answer.stdout, re.MULTILINE)
         return (before, float(found[1]), after) if found else None
 
 

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import gc
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
@@ -27,8 +26,6 @@ class ActionModule(ActionBase):
     TRANSFERS_FILES = False
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        # This worker ends with the task. A collection would walk, and so copy, all that it has inherited.
-        gc.freeze()
         given, variables = plain(self.validate_argument_spec(SPEC)[1]), task_vars or {}
         run = Run(variables, self._loader, check_mode=self._task.check_mode, only=given["only"])
         try:
@@ -98,7 +95,7 @@ def _done(step: Step, call: Call, answer: Data) -> list[str]:
     if not answer.get("changed") or step.reads:
         return []
     if answer.get("failed"):
-        return list(wording.changes(answer, step.module)) if "modules" in answer or "changes" in answer else []
+        return wording.done(answer)
     if call.changes is not None:
         return list(map(str, call.changes))
-    return list(wording.changes(answer if step.module == "resources" else {"modules": {step.module: answer}}))
+    return wording.done(answer) or [f"change {step.module.replace('_', ' ')}"]

@@ -41,7 +41,7 @@ from ansible import constants as C
 from ansible import context
 from ansible.plugins.callback.default import CallbackModule as Default
 
-from ..module_utils.core.wording import changes
+from ..module_utils.core import wording
 from ..plugin_utils.validation.files import unreadable
 
 # Seconds after which a running task is shown
@@ -275,7 +275,7 @@ class CallbackModule(Default):
         elif task.action == STEP and "done" in told:
             lines = [f"{line} ({told['progress']})" if "progress" in told else line for line in told["done"]]
         else:
-            lines = list(changes(told, task.action.rpartition(".")[2])) or [title(task)]
+            lines = wording.done(told) or [title(task)]
         if told.get("changed"):
             self.state = "changed" if self.state == "ok" else self.state
         if told.get("changed") or task.action in DEBUG:

@@ -383,9 +383,6 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-import
-
-# isort: split
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
 from ..module_utils.lease.record import Record

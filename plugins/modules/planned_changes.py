@@ -30,13 +30,7 @@ options:
       modules:
         description:
           - The options of each module, by the name of the module without its collection.
-          - These are all modules of M(baremetal.proxmox.resources), and M(baremetal.proxmox.apt_repositories),
-            M(baremetal.proxmox.ceph_init), M(baremetal.proxmox.ceph_mgr_module), M(baremetal.proxmox.ceph_osd),
-            M(baremetal.proxmox.ceph_rgw), M(baremetal.proxmox.cluster), M(baremetal.proxmox.cluster_links),
-            M(baremetal.proxmox.certificate), M(baremetal.proxmox.cluster_gate), M(baremetal.proxmox.guest_system),
-            M(baremetal.proxmox.file_backup), M(baremetal.proxmox.node_network),
-            M(baremetal.proxmox.node_settings), M(baremetal.proxmox.node_storage), M(baremetal.proxmox.pbs_disk),
-            M(baremetal.proxmox.storage_shared_lvm) and M(baremetal.proxmox.subscription).
+          - These are all modules of M(baremetal.proxmox.resources), and those whose notes say that this module can compare them.
         type: dict
         default: {}
       work:
@@ -137,18 +131,16 @@ planned:
 """
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, NamedTuple
 
-from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-import
-
-# isort: split
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
 from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
 from ..module_utils.core.masking import Module, secrets
 from ..module_utils.core.wording import changes_in
+from ..module_utils.operations import planned as operations
 from ..module_utils.resources import batch
 
 TEXTS = {"type": "list", "elements": "str", "default": []}
@@ -163,77 +155,13 @@ STEP: dict[str, Any] = {
     "new": {"type": "bool", "default": False},
 }
 WORK = {"change": {"type": "str", "required": True}, "effects": {**TEXTS, "choices": list(EFFECTS)}}
-# Modules that work on the node itself, and whether they need no API
-NODE = {
-    "apt_repositories": True,
-    "node_network": True,
-    "cluster_gate": True,
-    "subscription": False,
-    "node_settings": True,
-    "cluster": True,
-    "certificate": False,
-    "guest_system": True,
-    "file_backup": True,
-    "cluster_links": True,
-    "ceph_init": True,
-    "ceph_mgr_module": False,
-    "ceph_osd": False,
-    "ceph_rgw": True,
-    "node_storage": False,
-    "pbs_disk": False,
-    "storage_shared_lvm": False,
-}
-
-
-def node_module(name: str) -> tuple[dict[str, Any], Callable[[Any], dict[str, Any]]]:
-    """Arguments and function of a module in C(NODE), imported when it is needed."""
-    if name == "apt_repositories":
-        from ..module_utils.node.repositories import ARGUMENTS, converge
-    elif name == "node_network":
-        from ..module_utils.network.change import ARGUMENTS, converge
-    elif name == "cluster_gate":
-        from ..module_utils.gate.converge import ARGUMENTS, converge
-    elif name == "subscription":
-        from ..module_utils.api.subscription import ARGUMENTS, converge
-    elif name == "node_settings":
-        from ..module_utils.node.settings import ARGUMENTS, converge
-    elif name == "cluster":
-        from ..module_utils.cluster.converge import ARGUMENTS, converge
-    elif name == "cluster_links":
-        from ..module_utils.cluster.links import ARGUMENTS, converge
-    elif name == "certificate":
-        from ..module_utils.resources.certificate import ARGUMENTS
-        from ..module_utils.resources.certificate import compare as converge
-    elif name == "guest_system":
-        from ..module_utils.node.guest_system import ARGUMENTS, converge
-    elif name == "file_backup":
-        from ..module_utils.node.file_backup import ARGUMENTS, converge
-    elif name == "ceph_init":
-        from ..module_utils.ceph.init import ARGUMENTS, converge
-    elif name == "ceph_mgr_module":
-        from ..module_utils.ceph.mgr_modules import ARGUMENTS
-        from ..module_utils.ceph.mgr_modules import compare as converge
-    elif name == "ceph_osd":
-        from ..module_utils.ceph.osd.options import ARGUMENTS
-        from ..module_utils.ceph.osd.run import converge
-    elif name == "ceph_rgw":
-        from ..module_utils.ceph.rgw import ARGUMENTS, converge
-    elif name == "node_storage":
-        from ..module_utils.resources.disks import STORAGE_ARGUMENTS as ARGUMENTS
-        from ..module_utils.resources.disks import converge_storages as converge
-    elif name == "storage_shared_lvm":
-        from ..module_utils.resources.shared_lvm import ARGUMENTS, converge
-    else:
-        from ..module_utils.resources.disks import DATASTORE_ARGUMENTS as ARGUMENTS
-        from ..module_utils.resources.disks import converge_datastores as converge
-    return ARGUMENTS, converge
 
 
 class _Module(Module):
     """Remembers what the user wrote, by step and module."""
 
     # The modules whose options are masked. A run imports only those that its steps name.
-    used: AbstractSet[str] = NODE.keys() | batch.DEFINITIONS.keys()
+    used: AbstractSet[str] = operations.NAMES | batch.DEFINITIONS.keys()
 
     def prepare(self) -> None:
         self.used = used = set[str]()
@@ -250,8 +178,8 @@ class _Module(Module):
     @property
     def masked_spec(self) -> dict[str, Any]:
         modules = batch.spec(self.used)
-        for name in self.used & NODE.keys():
-            modules["options"][name] = {"type": "dict", "options": node_module(name)[0]}
+        for name in self.used & operations.NAMES:
+            modules["options"][name] = {"type": "dict", "options": operations.named(name).arguments}
         return {**self.argument_spec, "steps": {"type": "list", "options": {**STEP, "modules": modules}}}
 
 
@@ -298,9 +226,9 @@ def _changes(
     modules = step["modules"]
     failures: list[errors.ProxmoxError] = []
     problems: list[str] = []
-    own = [name for name in NODE if name in modules]
+    own = [name for name in modules if name in operations.NAMES]
     for name in own:
-        if NODE[name] or not module.params["stopped"]:
+        if not (operations.named(name).api and module.params["stopped"]):
             refusals: list[errors.ProxmoxError] = []
             with errors.collected(refusals):
                 yield from _on_node(module, name, modules[name], reboots=step["reboots"])
@@ -325,8 +253,8 @@ def _texts(failures: list[errors.ProxmoxError]) -> list[str]:
 
 
 def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots: bool) -> Iterator[Line]:
-    arguments, converge = node_module(name)
-    result = converge(View(module, batch.checked(name, options, arguments)))
+    operation = operations.named(name)
+    result = operation.converge(View(module, batch.checked(name, options, operation.arguments)))
     yield from map(Line, changes_in({"modules": {name: result}}))
     for reason in result.get("reboot_required") or ():
         by_hand = Line(Change("reboot", f"for {reason}, by hand"), "unknown")

@@ -77,9 +77,6 @@ notes:
 from collections.abc import Container
 from typing import Any
 
-from ..module_utils.core import startup  # noqa: F401  # pylint: disable=unused-import
-
-# isort: split
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
 from ..module_utils.core.masking import Module, secrets

@@ -2,8 +2,10 @@
 
 import inspect
 import json
+import re
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 from ansible.executor import module_common
@@ -59,8 +61,13 @@ def test_step_can_apply_module_defaults():
 
 def test_actions_can_override_the_execution():
     assert "module_name" in inspect.signature(ActionBase._execute_module).parameters
-    assert "in_data" in inspect.signature(ActionBase._low_level_execute_command).parameters
     assert "self._discovered_interpreter_key = " in inspect.getsource(ActionBase)
+
+
+def test_neither_python_nor_ansible_is_patched():
+    patches = re.compile(r"meta_path|zipimport|\bgc\.|_low_level_execute_command")
+    plugins = Path(__file__).parents[2] / "plugins"
+    assert [file.name for file in plugins.rglob("*.py") if patches.search(file.read_text())] == []
 
 
 def test_callback_can_suppress_the_task_banner():

@@ -106,8 +106,7 @@ def test_empty_datastore_is_not_synced_over_its_copy(direction, found, removes, 
     job = {"id": "copy", "store": "store1", "remote": "far", "remote_store": "store1", "sync_direction": direction}
     job |= {"remove_vanished": removes, "ns" if direction == "pull" else "remote_ns": "a/b"}
     servers[owner] |= {"pbs_server_remotes": [{"name": "far", "host": peer}], "pbs_server_sync_jobs": [job]}
-    listed = [{"item": key, "stdout": "x" if key[:4] in found else ""} for key in keys]
-    results = {"__pve_backup_server_copies": {"results": listed}}
+    keys = [call.key for call in backup_server.copies(host("pbs1", **servers))]
     assert keys == (["pbs1 /srv/store1/.chunks", "pbs2 /srv/store1/ns/a/ns/b"] if removes else [])
     results = {
         "__pve_backup_server_copies": {

@@ -12,7 +12,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import Client, local_session
-from ..core import errors
+from ..core.effects import Change, Declared
 from ..core.errors import InputError, NotInstalled
 from ..core.wait import Deadline
 from ..node.machine import Machine, require_root
@@ -39,23 +39,13 @@ def node(module: AnsibleModule) -> CephNode:
     )
 
 
-def run(
-    title: str,
-    options: Mapping[str, dict[str, Any]],
-    daemon: Callable[[CephNode, str, Mapping[str, Any]], Daemon],
-    connect: Callable[[AnsibleModule], CephNode] = node,
-) -> None:
-    """Runs a module. The state of C(daemon(node, ident, params)) is in the result under C(title)."""
-    module = AnsibleModule(argument_spec={**SPEC, **options}, supports_check_mode=True)
-    errors.run(module, lambda module: _converge(module, title, daemon, connect))
-
-
-def _converge(
+def converge(
     module: AnsibleModule,
     title: str,
     daemon: Callable[[CephNode, str, Mapping[str, Any]], Daemon],
     connect: Callable[[AnsibleModule], CephNode],
 ) -> dict[str, Any]:
+    """The state of C(daemon(node, ident, params)) is in the result under C(title)."""
     require_root()
     here = connect(module)
     ident, present = module.params["name"], module.params["state"] == "present"
@@ -95,9 +85,10 @@ def _missing(here: CephNode, title: str) -> tuple[str, str] | None:
 
 
 def _result(title: str, before: Any, after: Any, steps: list[str]) -> dict[str, Any]:
-    return {
+    result = {
         "changed": bool(steps),
         title: after,
         "actions": steps,
         "diff": {"before": {title: before}, "after": {title: after if steps else before}},
     }
+    return Declared(result, *(Change(action, "MDS" if title == "mds" else title) for action in steps))

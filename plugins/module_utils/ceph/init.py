@@ -20,6 +20,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from ..api.client import Client, local_session
+from ..core.effects import Change, Declared
 from ..core.errors import InputError, NotInstalled, ProxmoxError
 from ..node.machine import Machine, require_root
 from . import conf, connection
@@ -203,12 +204,13 @@ def converge(module: Options, connect: Callable[[], Client] = local) -> dict[str
     elif lacking:
         with contextlib.closing(connect()) as client:
             after = initialize(params, before, machine, client).view()
-    return {
+    result = {
         "changed": bool(lacking),
         "ceph": after,
         "missing": lacking,
         "diff": {"before": {"ceph": before.view()}, "after": {"ceph": after}},
     }
+    return Declared(result, Change("initialize", "Ceph")) if lacking else result
 
 
 def _check_options(params: Mapping[str, Any]) -> None:

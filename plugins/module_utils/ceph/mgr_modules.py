@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any
 from ..core.errors import InputError
 from ..lease.lock import held
 from ..node.machine import Machine
-from . import connection
 from .connection import Ceph
 from .health import CephWait
 
@@ -112,8 +111,3 @@ def converge(module: Options, ceph: Ceph | None) -> dict[str, Any]:
         "modules": after,
         "diff": {"before": {"modules": before.enabled}, "after": {"modules": after}},
     }
-
-
-def compare(module: Options) -> dict[str, Any]:
-    """The same with a connection of its own."""
-    return connection.asking(module, Ceph.from_module, converge)

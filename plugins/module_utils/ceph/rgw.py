@@ -16,6 +16,7 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
+from ..core import wording
 from ..core.effects import INTERRUPTS, Declared, effects_of
 from ..core.errors import InputError, ProxmoxError
 from ..core.parsers import read_bytes
@@ -81,11 +82,16 @@ ExecStart=/usr/bin/systemctl try-restart {unit}
 """
 
 
+def _declared(result: dict[str, Any], *, interrupts: bool) -> Declared:
+    effects = [INTERRUPTS] if interrupts else []
+    return Declared(result, *(wording.files(result, effects) or [wording.whole(result, "ceph rgw", effects)]))
+
+
 def converge(module: Options) -> dict[str, Any]:
     require_root()
     machine = Machine()
 
-    def work(*, check: bool) -> dict[str, Any]:
+    def work(*, check: bool) -> Declared:
         gateway = Gateway(machine, module.params, check=check)
         return gateway.present() if module.params["state"] == "present" else gateway.absent()
 
@@ -109,7 +115,7 @@ class Gateway:
         # whether keepalived shares an address for this gateway
         self.shares = self.unit in (machine.read(keepalived.CONF) or "")
 
-    def present(self) -> dict[str, Any]:
+    def present(self) -> Declared:
         pem, frontend, served = self._certificate()
         files = {CONF: self._conf(frontend), self.limits: self._limits()}
         shared, keyring = self._shared() if self.address else None, self._keyring()
@@ -137,9 +143,9 @@ class Gateway:
             "shared": bool(keepalived.shared(self.machine, addresses, self.port, changed=configured["changed"])),
             "diff": [packages["diff"], *configured["diff"]],
         }
-        return Declared(result, [INTERRUPTS] if state == "active" and "radosgw" in configuration.commands else [])
+        return _declared(result, interrupts=state == "active" and "radosgw" in configuration.commands)
 
-    def absent(self) -> dict[str, Any]:
+    def absent(self) -> Declared:
         state, disabled = self.machine.units([self.unit])[self.unit]
         running = state not in ("missing", "inactive") or not (disabled or state == "missing")
         stop = Refresh("stop-radosgw", Command(("systemctl", "disable", "--now", self.unit)))
@@ -156,7 +162,7 @@ class Gateway:
             "shared": False,
             "diff": configured["diff"],
         }
-        return Declared(result, [INTERRUPTS] if state == "active" else [])
+        return _declared(result, interrupts=state == "active")
 
     # -- the parts
 

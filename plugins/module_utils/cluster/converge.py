@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from ..core import errors, identifiers
+from ..core.effects import Change, Declared
 from ..core.wait import Deadline
 from ..node.machine import Machine, require_root
 from .join import Enrollment
@@ -120,7 +121,7 @@ def _result(
 ) -> dict[str, Any]:
     conf = after.known_conf
     nodes = sorted({*(conf.nodes if conf else members), *([after.hostname] if step is not Action.NONE else [])})
-    return {
+    result = {
         "changed": changed,
         "cluster": {
             "name": wanted.name,
@@ -135,6 +136,7 @@ def _result(
             "after": {"cluster": wanted.name, "nodes": nodes, "ready": True} if changed else _view(before, nodes),
         },
     }
+    return result if step is Action.NONE else Declared(result, Change(step.value, f"cluster {wanted.name}"))
 
 
 def _view(local: Membership, nodes: list[str]) -> dict[str, Any]:

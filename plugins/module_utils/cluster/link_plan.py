@@ -15,7 +15,8 @@ import ipaddress
 import re
 from collections.abc import Iterator, Mapping
 
-from ..core.effects import DESTROYS, INTERRUPTS, Declared
+from ..core import wording
+from ..core.effects import DESTROYS, INTERRUPTS, Change, Declared
 from ..core.errors import Refused
 from ..core.findings import Finding, listed
 from .conf_edit import Edit
@@ -36,6 +37,8 @@ class ClusterLink:
     priority: int | None = None
 
 
+# In the lines of a plan
+KIND = "cluster_links"
 Links = Mapping[int, ClusterLink]
 
 
@@ -118,9 +121,11 @@ def changes(conf: Conf, wanted: Links) -> Iterator[Declared]:
         }
         if options := [name for name, found in differs.items() if found]:
             action = "update" if number in conf.links else "create"
-            yield Declared({"action": action, "item": f"link {number}", "set": options}, [INTERRUPTS])
+            shown = tuple(options) if action == "update" else ()
+            change = Change(action, f"{KIND} link {number}", (INTERRUPTS,), new={"set": options}, options=shown)
+            yield Declared({"action": action, "item": f"link {number}", "set": options}, change)
     for number in sorted(conf.links - set(wanted)):
-        yield Declared({"action": "remove", "item": f"link {number}"}, [DESTROYS, INTERRUPTS])
+        yield wording.item("remove", f"link {number}", [DESTROYS, INTERRUPTS], kind=KIND)
 
 
 def versions(conf: Conf, wanted: Links, original: Conf) -> Iterator[Conf]:

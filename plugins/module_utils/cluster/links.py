@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from ..core import identifiers
-from ..core.effects import INTERRUPTS, Declared
+from ..core import identifiers, wording
+from ..core.effects import INTERRUPTS
 from ..core.errors import InputError, ProxmoxError, Refused
 from ..core.findings import Finding
 from ..core.wait import Deadline
@@ -65,7 +65,7 @@ def _run(
     changes = list(link_plan.changes(conf, wanted))
     original = machine.read(ORIGINAL)
     if original and not changes and all(nodes.get(name) for name in conf.nodes):
-        changes = [Declared({"action": "finish", "item": "interrupted change"}, [INTERRUPTS])]
+        changes = [wording.item("finish", "interrupted change", [INTERRUPTS], kind=link_plan.KIND)]
     if not changes:
         return {"changed": False, "changes": []}
     if predict:

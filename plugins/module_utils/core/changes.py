@@ -10,7 +10,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import unknown
+from . import unknown, wording
+from .effects import Declared
 from .errors import Refused
 from .findings import Finding, Invalid, listed
 from .identifiers import has_dot_segment
@@ -243,6 +244,12 @@ def judge(module: Any, findings: Iterable[Finding]) -> None:
         else:
             stopping.append(finding)
     refuse(stopping)
+
+
+def declared(resource: Resource, change: Change, **more: str) -> Declared:
+    """The entry of C(changes) in the result."""
+    values = {**more, **change.summary()}
+    return wording.settings(values, resource.module, outcome(resource, change), resource.effects(change))
 
 
 def outcome(resource: Resource, change: Change) -> tuple[Item, Item]:

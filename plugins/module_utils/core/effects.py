@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 DESTROYS = "destroys"
 INTERRUPTS = "interrupts"
@@ -15,21 +16,6 @@ MOVES_DATA = "moves data"
 EFFECTS = (DESTROYS, INTERRUPTS, MOVES_DATA)
 
 Values = Mapping[str, object]
-
-
-class Declared(dict[str, object]):
-    """An entry of C(changes), or a whole result without such a list, with its effects. Playbooks get a plain dict."""
-
-    def __init__(
-        self,
-        values: Mapping[str, object] | None = None,
-        effects: Iterable[str] = (),
-        sides: tuple[Values, Values] | None = None,
-    ) -> None:
-        """C(sides): the item before and after, without secrets."""
-        super().__init__(values or {})
-        self.effects = tuple(sorted(set(effects), key=EFFECTS.index))
-        self.sides = sides
 
 
 @dataclass(frozen=True)
@@ -56,5 +42,17 @@ class Change:
         return {"change": str(self), "action": self.action, "subject": self.subject, "name": self.name, **values}
 
 
-def effects_of(change: object) -> tuple[str, ...]:
-    return change.effects if isinstance(change, Declared) else ()
+class Declared(dict[str, Any]):
+    """A result, or an entry of its list C(changes), with the changes that it stands for. Playbooks get a plain dict."""
+
+    def __init__(self, values: Values, *changes: Change) -> None:
+        super().__init__(values)
+        self.changes = changes
+
+
+def effects_of(declared: Declared) -> tuple[str, ...]:
+    return ordered(effect for change in declared.changes for effect in change.effects)
+
+
+def ordered(effects: Iterable[str]) -> tuple[str, ...]:
+    return tuple(sorted(set(effects), key=EFFECTS.index))

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from .findings import Finding
+from .wording import with_done
 
 if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -186,10 +187,10 @@ def run(module: AnsibleModule, main: Callable[[AnsibleModule], Mapping[str, Any]
     try:
         result = main(module)
     except ProxmoxError as error:
-        module.fail_json(**error.fail_args())
+        module.fail_json(**with_done(error.fail_args()))
     except OSError as error:
         if error.errno is None:
             raise
         module.fail_json(**FileError(error).fail_args())
     else:
-        module.exit_json(**result)
+        module.exit_json(**with_done(result))

@@ -98,7 +98,7 @@ def secrets(spec: Spec, values: Mapping[str, Any]) -> Iterator[str]:
             for item in value if isinstance(value, list) else [value]:
                 if isinstance(item, Mapping):
                     yield from secrets(option["options"], item)
-                elif _has_secrets(option["options"]):
+                elif has_secrets(option["options"]):
                     yield from (text for text in _texts(item) if len(text) >= _LEAST)
 
 
@@ -114,7 +114,7 @@ def shown(spec: Spec, values: Mapping[str, Any]) -> dict[str, Any]:
             result[name] = [shown(inside, item) if isinstance(item, Mapping) else HIDDEN for item in value]
         elif inside and isinstance(value, Mapping):
             result[name] = shown(inside, value)
-        elif inside and value is not None and _has_secrets(inside):
+        elif inside and value is not None and has_secrets(inside):
             result[name] = HIDDEN
         else:
             result[name] = value
@@ -128,8 +128,8 @@ def _option(spec: Spec, name: Any) -> Mapping[str, Any]:
     return next((option for option in spec.values() if name in option.get("aliases", ())), {})
 
 
-def _has_secrets(spec: Spec) -> bool:
-    return any(option.get("no_log") or _has_secrets(option.get("options") or {}) for option in spec.values())
+def has_secrets(spec: Spec) -> bool:
+    return any(option.get("no_log") or has_secrets(option.get("options") or {}) for option in spec.values())
 
 
 def _texts(value: Any) -> Iterator[str]:

@@ -2,60 +2,88 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the modules of this collection have changed, or would change in check mode, in words."""
+"""Declaring the changes of a result, and collecting them again. The plan and the output of a run are made of these."""
 
 from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from .effects import INTERRUPTS, Change, Declared, Values, effects_of
+from .effects import Change, Declared, Values, ordered
 
+Result = Mapping[str, Any]
 # In the URL of a mirror
 _LOGIN = re.compile(r"://[^/\s]+@")
 
 
-def changes(result: Mapping[str, Any], module: str = "") -> Iterator[str]:
-    """One line for each change in the result of a module, or of M(baremetal.proxmox.resources)."""
-    return map(str, changes_in(result, module))
+def entry(values: Values, action: str, subject: str, effects: Iterable[str] = ()) -> Declared:
+    """Return an entry of C(changes). Its other values are the details of its change."""
+    details = {key: value for key, value in values.items() if key not in ("action", "item")}
+    return Declared(values, Change(action, subject, ordered(effects), new=details))
 
 
-def with_effects(result: Mapping[str, Any], module: str = "") -> Iterator[tuple[str, tuple[str, ...]]]:
-    """The same lines, each with its declared effects."""
-    return ((str(one), one.effects) for one in changes_in(result, module))
+def item(action: str, name: str, effects: Iterable[str] = (), *, kind: str = "") -> Declared:
+    """Return an entry that has only C(action) and C(item)."""
+    return entry({"action": action, "item": name}, action, f"{kind} {name}".strip(), effects)
 
 
-def changes_in(result: Mapping[str, Any], module: str = "") -> Iterator[Change]:
-    """Effects, and the values of resources, are only known in the process that has made the result."""
-    parts, listed = result.get("modules"), result.get("changes")
-    if isinstance(parts, Mapping):
+def guest(values: Values, action: str, effects: Iterable[str] = (), *, place: str = "") -> Declared:
+    """Return the entry for the guest with C(vmid) and C(name) in the values. C(place): where it goes or comes from."""
+    words = ["guest", values["vmid"], values.get("name"), place]
+    return entry(values, action, " ".join(str(word) for word in words if word), effects)
+
+
+def settings(values: Result, kind: str, sides: tuple[Values, Values], effects: Iterable[str] = ()) -> Declared:
+    """Return the entry for an C(item) with settings. C(sides): these before and after, without secrets."""
+    action, name = str(values["action"]), str(values["item"])
+    # of some there is only one, which is called like its kind
+    subject = name if name.replace(" ", "_") == kind else f"{kind} {name}"
+    options = (*values.get("set", ()), *values.get("unset", ())) if action == "update" else ()
+    known = {**sides[1], **sides[0]}
+    title = str(known.get("name") or known.get("hostname") or "") if "vmid" in known else ""
+    return Declared(values, Change(action, subject, ordered(effects), *_differing(*sides), options, title))
+
+
+def whole(result: Result, subject: str, effects: Iterable[str] = (), *, action: str = "change") -> Change:
+    """Return one change for all that the C(diff) of a result shows."""
+    return Change(action, subject, ordered(effects), *_of_diff(result))
+
+
+def files(result: Result, effects: Iterable[str] = ()) -> list[Change]:
+    """Return a change for each path in C(files), with its part of the C(diff)."""
+    return [Change("change", path, ordered(effects), *_of_diff(result, path)) for path in result["files"]]
+
+
+def installed(packages: Iterable[str]) -> list[Change]:
+    names = ", ".join(packages)
+    return [Change("install", names)] if names else []
+
+
+def changes_in(result: Result) -> Iterator[Change]:
+    """Yield the declared changes of a result, or of all its C(modules). Only the process that has made it knows them."""
+    parts = result.get("modules")
+    if isinstance(result, Declared):
+        yield from result.changes
+    elif isinstance(parts, Mapping):
         for name, part in parts.items():
-            if isinstance(part, Mapping) and part.get("changed"):
-                whole = Change("change", str(name).replace("_", " "), effects_of(part), *_of_diff(part))
-                yield from list(changes_in(part, str(name))) or [whole]
-    elif module == "node_network":
-        yield from (Change("install", name) for name in result.get("missing_packages") or ())
-        yield Change("change", "the network", (INTERRUPTS,), *_of_diff(result))
-    elif module == "ceph_upgrade":
-        yield from (Change("", str(one)) for one in listed or ())
-    elif isinstance(listed, list):
-        yield from (_with_values(_change(one, module), one) for one in listed if isinstance(one, Mapping) and one)
+            if part.get("changed"):
+                yield from list(changes_in(part)) or [whole(part, name.replace("_", " "))]
     else:
-        yield from (replace(one, effects=effects_of(result)) for one in _without_list(result, module))
+        yield from (change for one in result.get("changes") or () for change in one.changes)
 
 
-def _with_values(change: Change, entry: Mapping[str, Any]) -> Change:
-    if not (isinstance(entry, Declared) and entry.sides):
-        details = {key: value for key, value in entry.items() if key not in ("action", "item")}
-        return replace(change, effects=effects_of(entry), new=details)
-    before, after = entry.sides
-    known = {**after, **before}
-    name = str(known.get("name") or known.get("hostname") or "") if "vmid" in known else ""
-    old, new = _differing(before, after)
-    return replace(change, effects=entry.effects, old=old, new=new, name=name)
+def with_done(result: Result) -> dict[str, Any]:
+    """Return the result for the controller, with its changes in words as C(done)."""
+    lines = list(map(str, changes_in(result))) if result.get("changed") else []
+    return {**result, **({"done": lines} if lines else {})}
+
+
+def done(result: Result) -> list[str]:
+    """Return these words from the answer of a host."""
+    lines = result.get("done")
+    return list(map(str, lines)) if isinstance(lines, list) else []
 
 
 def _differing(before: Values, after: Values) -> tuple[Values, Values]:
@@ -63,7 +91,7 @@ def _differing(before: Values, after: Values) -> tuple[Values, Values]:
     return old, new
 
 
-def _of_diff(result: Mapping[str, Any], header: str | None = None) -> tuple[Values, Values]:
+def _of_diff(result: Result, header: str | None = None) -> tuple[Values, Values]:
     """Of files, the lines that go and come."""
     diff = result.get("diff") or []
     old: dict[str, object] = {}
@@ -81,73 +109,3 @@ def _of_diff(result: Mapping[str, Any], header: str | None = None) -> tuple[Valu
             for side, values in zip((old, new), _differing(before, after), strict=True):
                 side.update(values)
     return old, new
-
-
-def _without_list(result: Mapping[str, Any], module: str) -> Iterator[Change]:
-    files, cluster = result.get("files"), result.get("cluster")
-    installed, packages = result.get("installed"), result.get("packages")
-    if isinstance(files, list) or isinstance(installed, list):
-        if result.get("upgraded"):
-            yield Change("upgrade", "the installed packages")
-        if installed:
-            yield Change("install", ", ".join(map(str, installed)))
-        yield from (Change("change", path, (), *_of_diff(result, path)) for path in files or ())
-    elif packages == [] and result.get("unfinished"):
-        yield Change("finish", "the interrupted upgrade")
-    elif isinstance(packages, list):
-        reboot = ", which requires a reboot" if result.get("reboot_required") else ""
-        yield Change("upgrade", f"{len(packages)} package{'s' if len(packages) != 1 else ''}{reboot}")
-    elif isinstance(result.get("actions"), list):
-        daemon = next((one for one in ("monitor", "manager", "MDS") if one in result), "daemon")
-        yield from (Change(action, daemon) for action in result["actions"])
-    elif isinstance(result.get("missing"), list) and result["missing"]:
-        yield Change("initialize", "Ceph")
-    elif isinstance(cluster, Mapping) and cluster.get("action") not in (None, "none"):
-        yield Change(cluster["action"], f"cluster {cluster.get('name')}")
-    elif module == "certificate" and result.get("action"):
-        yield Change(result["action"], "the certificate", (), *_of_diff(result))
-
-
-def _change(one: Mapping[str, Any], module: str) -> Change:
-    action = str(one.get("action", "create"))
-    if "vmid" in one:
-        return _of_guest(one)
-    if "item" not in one:
-        return _on_disk(one, action)
-    item = str(one["item"])
-    # of some there is only one, which is called like its module
-    worded = ("cluster_gate", "cluster_power", "node_power", "pbs_recovery", "storage_shared_lvm")
-    kind = "" if item.replace(" ", "_") == module or module in worded else module
-    options = tuple(str(option) for key in ("set", "unset") for option in one.get(key) or ())
-    return Change(action, " ".join(filter(None, (kind, item))), options=options if action == "update" else ())
-
-
-def _of_guest(one: Mapping[str, Any]) -> Change:
-    """Of M(baremetal.proxmox.guest_migrate), M(baremetal.proxmox.guest_rollback) and M(baremetal.proxmox.node_maintenance)."""
-    action = one.get("action") or ("migrate" if "to" in one else "roll back")
-    names = [str(one[key]) for key in ("vmid", "name") if one.get(key)]
-    ends = [f"{word} {one[key]}" for word, key in (("to", "to"), ("from", "backup")) if one.get(key)]
-    return Change(str(action), " ".join(["guest", *names, *ends]))
-
-
-def _on_disk(one: Mapping[str, Any], action: str) -> Change:
-    """Steps of M(baremetal.proxmox.ceph_osd), M(baremetal.proxmox.node_storage) and M(baremetal.proxmox.pbs_disk)."""
-    if "replaces" in one:
-        return Change("replace", f"disk {one['replaces']} of ZFS pool {one['name']}")
-    if "mirrors" in one:
-        return Change("attach", f"disk {one['devices'][0]} to ZFS pool {one['name']}")
-    if "vdev" in one:
-        return Change("extend", f"ZFS pool {one['name']} by a {one['vdev']} of {', '.join(one['devices'])}")
-    if "forced" in one:
-        return Change("import", f"ZFS pool {one['name']}, even if another host has not exported it")
-    if action == "take over":
-        return Change(action, f"the datastore in {one['path']} with its backups, on {', '.join(one['devices'])}")
-    if "class" in one:
-        return Change("add", f"{one['class']} device to ZFS pool {one['name']}")
-    if "filesystem" in one:
-        kind = {"zfs": "ZFS pool", "lvm": "volume group", "lvmthin": "LVM-thin pool"}.get(one["filesystem"])
-        return Change(action, f"{kind or one['filesystem'] + ' file system'} {one['name'] if kind else one['path']}")
-    what = f"osd.{one['osd']}" if "osd" in one else "OSD" if action in ("create", "complete") else ""
-    if one.get("frees"):
-        return Change(action, f"{what} and its DB or WAL on {one['frees']}")
-    return Change(action, " ".join(word for word in (what, f"on {one['device']}" if one.get("device") else "") if word))

@@ -17,6 +17,7 @@ from ..api.connection import Api
 from ..api.session import HttpSession, Pvesh
 from ..ceph.connection import Ceph
 from ..cluster.membership import await_quorum, read_membership
+from ..core import wording
 from ..core.changes import judge
 from ..core.errors import InputError, Timeout
 from ..core.findings import Finding, listed
@@ -243,6 +244,6 @@ def _result(before: bool, after: bool) -> dict[str, Any]:
     """Whether HA is disarmed. The lock itself is no change of the cluster."""
     return {
         "changed": before != after,
-        "changes": [{"action": "disarm" if after else "arm", "item": "HA"}] if before != after else [],
+        "changes": [wording.item("disarm" if after else "arm", "HA")] if before != after else [],
         "diff": {"before": {"ha_disarmed": before}, "after": {"ha_disarmed": after}},
     }

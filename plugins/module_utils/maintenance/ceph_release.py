@@ -17,6 +17,7 @@ from ..api.client import Client, local_session
 from ..api.connection import Api
 from ..ceph.connection import Ceph, NotAvailable
 from ..ceph.health import key_advice
+from ..core.effects import Change, Declared
 from ..core.errors import InputError, Refused
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline
@@ -107,7 +108,7 @@ class Upgrade:
         due, turns = self._due(), self._turns()
         with self._lock:
             steps.get(step, self._daemons)()
-        return {
+        result = {
             "changed": bool(self.changes),
             "changes": self.changes,
             "due": due,
@@ -115,6 +116,7 @@ class Upgrade:
             "accept": [*self.accept, *_MEANWHILE],
             "diff": {"prepared": "\n".join(self.changes)},
         }
+        return Declared(result, *(Change("", text) for text in self.changes))
 
     def _deadline(self) -> Deadline:
         return Deadline(0 if self.module.check_mode else self.params["timeout"])

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..api.connection import Api
+from ..core import wording
 from ..core.changes import refuse
 from ..core.errors import ApiError, InputError, TaskError
 from ..core.findings import Finding
@@ -46,7 +47,8 @@ class Step:
     def summary(self) -> dict[str, Any]:
         row = self.guest.row
         place = {"from": row["node"], "to": self.target} if self.action == "migrate" else {}
-        return {"vmid": row["vmid"], "name": row.get("name"), "action": self.action, **place}
+        values = {"vmid": row["vmid"], "name": row.get("name"), "action": self.action, **place}
+        return wording.guest(values, self.action, place=f"to {self.target}" if place and self.target else "")
 
 
 class Guests:

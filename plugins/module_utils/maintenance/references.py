@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..api.connection import Api
+from ..core import wording
 from ..core.findings import Finding
 from ..core.kinds import Repeated, parse_property_string
 
@@ -28,7 +29,7 @@ class Edit:
         getattr(api, self.method)(self.path, **self.params)
 
     def summary(self) -> dict[str, Any]:
-        return {"action": {"put": "update", "delete": "delete"}[self.method], "item": self.item}
+        return wording.item({"put": "update", "delete": "delete"}[self.method], self.item)
 
 
 def find(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edit | Finding]:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import contextlib
 import re
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..api.connection import Api
@@ -22,8 +22,9 @@ from ..ceph.info import settled_health
 from ..ceph.mon import addresses_of
 from ..ceph.verdicts import inactive
 from ..cluster.membership import Membership, await_quorum, corosync_status
-from ..core import identifiers
+from ..core import identifiers, wording
 from ..core.changes import judge
+from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline
@@ -195,13 +196,17 @@ class Removal:
             write(self.machine.path(path), kept)
 
     def summary(self) -> list[dict[str, Any]]:
-        found = [{"action": "recover", "vmid": row["vmid"], "name": row.get("name")} for row in self.guests]
-        for one in found:
-            if (home := self.recovery.homes[int(one["vmid"])]) != self.machine.hostname:
-                one["to"] = home
+        found = [self._recovered(row) for row in self.guests]
         osds = self.daemons.osds if self.daemons else []
-        found += [{"action": "remove", "osd": number} for number in osds]
-        return [*found, *(edit.summary() for edit in self.edits), {"action": "remove", "item": f"node {self.node}"}]
+        found += [wording.entry({"action": "remove", "osd": number}, "remove", f"osd.{number}") for number in osds]
+        return [*found, *(edit.summary() for edit in self.edits), wording.item("remove", f"node {self.node}")]
+
+    def _recovered(self, row: Mapping[str, Any]) -> Declared:
+        values = {"action": "recover", "vmid": row["vmid"], "name": row.get("name")}
+        home = self.recovery.homes[int(row["vmid"])]
+        if home == self.machine.hostname:
+            return wording.guest(values, "recover")
+        return wording.guest({**values, "to": home}, "recover", place=f"to {home}")
 
 
 def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:

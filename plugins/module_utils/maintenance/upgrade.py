@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from ..core.changes import judge
+from ..core.effects import Change, Declared
 from ..core.errors import ProxmoxError
 from ..core.findings import listed
 from ..core.wait import Deadline
@@ -73,7 +74,7 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
     changed = bool(plan.packages or plan.removed or unfinished or pinned)
     if not module.check_mode:
         secure_boot.require_bootable(machine, changed=changed)
-    return {
+    result = {
         "changed": changed,
         "unfinished": unfinished,
         "packages": plan.packages,
@@ -84,6 +85,10 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
             "after": {one["name"]: one["to"] for one in plan.packages},
         },
     }
+    if unfinished and not plan.packages:
+        return Declared(result, Change("finish", "the interrupted upgrade"))
+    count = f"{len(plan.packages)} package{'s' if len(plan.packages) != 1 else ''}"
+    return Declared(result, Change("upgrade", f"{count}, which requires a reboot" if reasons else count))
 
 
 @dataclass(frozen=True)

@@ -11,6 +11,8 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
+from ..core import wording
+from ..core.effects import INTERRUPTS, Change, Declared
 from ..core.errors import InputError
 from ..core.findings import Finding
 from ..node.interfaces import stack
@@ -118,7 +120,8 @@ class NetworkChange:
         }
         if changed and not check_mode:
             result["transaction"] = self._start(plan, before, config, moved, files, known)
-        return result
+        installs = [Change("install", name) for name in missing]
+        return Declared(result, *installs, wording.whole(result, "the network", [INTERRUPTS]))
 
     def _missing_nics(
         self, before: str, after: str, listed: Collection[str], names: Collection[str], physical: Collection[str]

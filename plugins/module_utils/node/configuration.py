@@ -18,6 +18,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..core import wording
+from ..core.effects import Declared
 from ..core.errors import ProxmoxError
 from .commands import Command
 from .files import write
@@ -142,7 +144,7 @@ class Configuration:
         if not check:
             self._apply()
         pending = [reason for setting in self.settings for reason in setting.pending]
-        return {
+        result = {
             "changed": bool(
                 self.changed_settings or self.commands or any(setting.runtime for setting in self.settings)
             ),
@@ -153,6 +155,7 @@ class Configuration:
             else [reason for setting in self.settings for reason in setting.ineffective],
             "diff": self._diff(),
         }
+        return Declared(result, *wording.files(result))
 
     def _apply(self) -> None:
         for name in self.commands:

@@ -15,8 +15,9 @@ from dataclasses import astuple, dataclass
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, cast
 
+from ..core import wording
 from ..core.changes import refuse
-from ..core.effects import Declared
+from ..core.effects import Declared, Values
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding
 from . import backup_trial, repositories
@@ -41,6 +42,8 @@ UNITS = "/etc/systemd/system"
 TEMPLATES = "/usr/share/pve-manager/templates/default"
 CALENDAR = Command(("systemd-analyze", "calendar"), ("event",), ok=(0, 1))
 STATE = Command(("systemctl", "show", "--property=ActiveState,UnitFileState,NeedDaemonReload"), ("unit",))
+# In the lines of a plan
+_KIND = "file_backup"
 _RUNNING = {"ActiveState=active", "UnitFileState=enabled", "NeedDaemonReload=no"}
 # A comparison does not know them, so an omitted one is kept
 _KEPT = ("secret", "fingerprint")
@@ -85,6 +88,7 @@ class Plan:
     timer: str
     files: Files
     change: Declared
+    sides: tuple[Values, Values]
 
 
 def converge(module: Options, machine: Machine | None = None) -> dict[str, Any]:
@@ -102,8 +106,8 @@ def converge(module: Options, machine: Machine | None = None) -> dict[str, Any]:
             _apply(machine, plan)
     due = [] if module.check_mode else [job for job in jobs if job["test"] and job["repository"]]
     tested = [job["name"] for job in due if _prove(machine, job)]
-    changes = [*({"action": "install", "item": name} for name in installed), *(plan.change for plan in plans)]
-    before, after = ({plan.change["item"]: (plan.change.sides or ({}, {}))[side] for plan in plans} for side in (0, 1))
+    changes = [*(wording.item("install", name, kind=_KIND) for name in installed), *(plan.change for plan in plans)]
+    before, after = ({plan.change["item"]: plan.sides[side] for plan in plans} for side in (0, 1))
     return {"changed": bool(changes), "changes": changes, "tested": tested, "diff": {"before": before, "after": after}}
 
 
@@ -239,7 +243,7 @@ def _plan(machine: Machine, job: Mapping[str, Any]) -> Plan | None:
         for side in (stored, {} if absent else settings)
     )
     action = "delete" if absent else "update" if stored else "create"
-    return Plan(timer, files, Declared({"action": action, "item": name}, sides=(old, new)))
+    return Plan(timer, files, wording.settings({"action": action, "item": name}, _KIND, (old, new)), (old, new))
 
 
 def _apply(machine: Machine, plan: Plan) -> None:

@@ -11,6 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any
 
+from ..core import wording
+from ..core.effects import Declared
 from ..core.errors import InputError
 from ..core.findings import Invalid
 from . import keepalived, locales
@@ -77,13 +79,14 @@ def converge(module: Options) -> dict[str, Any]:
     settings += _template() if params["template"] else []
     configured = Configuration(machine, settings).result(check=check)
     shared = [pair["address"] for pair in pairs]
-    return {
+    result = {
         "changed": packages["changed"] or configured["changed"],
         "installed": packages["installed"],
         "files": configured["files"],
         "shared": [] if check else keepalived.shared(machine, shared, params["port"], changed=configured["changed"]),
         "diff": [packages["diff"], *configured["diff"]],
     }
+    return Declared(result, *wording.installed(packages["installed"]), *wording.files(result))
 
 
 def _canonical(pair: Mapping[str, Any]) -> dict[str, Any]:

@@ -10,7 +10,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from ..core import identifiers
+from ..core import identifiers, wording
+from ..core.effects import Change, Declared
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
 from . import ceph_keys, ifupdown, nic_pins, secure_boot
@@ -242,9 +243,11 @@ def _install(apt: Apt, params: dict[str, Any], names: Sequence[str], missing: Se
 
 def _result(names: Sequence[str], missing: Sequence[str], upgraded: bool, finished: bool) -> dict[str, Any]:
     present = [name for name in names if name not in missing]
-    return {
+    result = {
         "changed": bool(missing or upgraded or finished),
         "installed": list(missing),
         "upgraded": upgraded,
         "diff": {"before": {"packages": sorted(present)}, "after": {"packages": sorted(names)}},
     }
+    upgrade = [Change("upgrade", "the installed packages")] if upgraded else []
+    return Declared(result, *upgrade, *wording.installed(missing))

@@ -14,7 +14,8 @@ import stat
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from ..core import identifiers
+from ..core import identifiers, wording
+from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
 from . import apt_sources
 from .files import write
@@ -72,11 +73,12 @@ def converge(module: Options) -> dict[str, Any]:
             write(path, _raw(sources.text(path)), MODE)
         for path in unreadable:
             os.chmod(path, MODE)
-    return {
+    result = {
         "changed": bool(written or unreadable or keyrings),
         "files": sorted([*written, *unreadable, *keyrings]),
         "diff": diff,
     }
+    return Declared(result, *wording.files(result))
 
 
 def _raw(text: str) -> bytes:

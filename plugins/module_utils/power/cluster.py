@@ -13,6 +13,7 @@ from typing import Any
 from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..ceph.health import CephWait
+from ..core import wording
 from ..core.errors import ProxmoxError
 from ..core.options import Options
 from ..core.wait import Deadline
@@ -62,7 +63,7 @@ class Cluster:
     def set_ha(self, sid: str, state: str) -> None:
         if self.real:
             self.api.put(f"/cluster/ha/resources/{sid}", state=state)
-        self.changes.append({"action": "set", "item": f"HA resource {sid} to {state}"})
+        self.changes.append(wording.item("set", f"HA resource {sid} to {state}"))
 
     def flags(self) -> set[str]:
         return set(self.ceph.command("osd dump")["flags"].split(",")) if self.ceph else set()

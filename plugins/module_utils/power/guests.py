@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..api.connection import Api, failure_reason
+from ..core import wording
 from ..core.errors import ApiError, TaskError
 from ..core.wait import Deadline
 from ..resources.guests.startup import Startup
@@ -55,7 +56,7 @@ class Guest:
         return set(re.findall(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}", cards.lower()))
 
     def change(self, action: str) -> dict[str, Any]:
-        return {"action": action, "vmid": self.vmid, "name": self.name}
+        return wording.guest({"action": action, "vmid": self.vmid, "name": self.name}, action)
 
 
 def read(api: Api, nodes: Iterable[str], wanted: Collection[int] = ()) -> list[Guest]:

@@ -14,6 +14,7 @@ from typing import Any
 from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..ceph.health import CephWait
+from ..core import wording
 from ..core.errors import InputError, Timeout
 from ..core.findings import listed
 from ..core.options import Options
@@ -57,7 +58,7 @@ class Node:
 
     def _change(self, action: str, item: str) -> bool:
         """Returns whether to make it."""
-        self.changes.append({"action": action, "item": item})
+        self.changes.append(wording.item(action, item))
         return self.real
 
     def _state(self, unit: str) -> str:

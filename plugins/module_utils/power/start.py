@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from ..core import wording
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import listed
 from ..lease.record import Record
@@ -56,7 +57,7 @@ class Start(Cluster):
         if self.ceph and record.noout and "noout" in self.flags():
             if self.real:
                 self.ceph.command("osd unset", key="noout")
-            self.changes.append({"action": "clear", "item": "the Ceph flag noout"})
+            self.changes.append(wording.item("clear", "the Ceph flag noout"))
         record.noout = False
         self.save(record)
         failed = self._start_guests(record, online)
@@ -68,7 +69,7 @@ class Start(Cluster):
             )
         if self.real:
             self.machine.path(shutdown_record.PATH).unlink(missing_ok=True)
-        self.changes.append({"action": "remove", "item": "the record of the shutdown"})
+        self.changes.append(wording.item("remove", "the record of the shutdown"))
 
     def _start_guests(self, record: Shutdown, online: Sequence[str]) -> list[str]:
         """Like a node that boots, it goes on after a guest that fails."""
@@ -97,7 +98,7 @@ class Start(Cluster):
         if Record(self.machine).read().ha:
             if self.real:
                 self.arming.arm(self.patience())
-            self.changes.append({"action": "arm", "item": "HA"})
+            self.changes.append(wording.item("arm", "HA"))
         states = self.ha_states()
         for sid, state in sorted(record.ha.items()):
             if states.get(sid) == "ignored":

@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ..core import wording
 from ..core.changes import judge
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed, show
@@ -150,7 +151,7 @@ class Stop(Cluster):
             self.patience().until("the HA manager to release its resources", released, interval=1)
             self.arming.disarm(self.patience())
         if fences:
-            self.changes.append({"action": "disarm", "item": "HA"})
+            self.changes.append(wording.item("disarm", "HA"))
 
     def _stop_guests(self, running: Sequence[Guest]) -> None:
         for group in reversed(guests.in_order(running)):
@@ -174,4 +175,4 @@ class Stop(Cluster):
             self.save(record)
             if self.real:
                 self.ceph.command("osd set", key="noout")
-            self.changes.append({"action": "set", "item": "the Ceph flag noout"})
+            self.changes.append(wording.item("set", "the Ceph flag noout"))

@@ -13,6 +13,8 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import Client
+from ..core import wording
+from ..core.effects import Declared
 from ..core.errors import NotInstalled, TaskError
 from ..node.pem import KeyPair, blocks, gaps, read_pair
 from .node_certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
@@ -29,10 +31,6 @@ ARGUMENTS: dict[str, Any] = {
     "revoke": {"type": "bool", "default": False},
     "timeout": {"type": "int", "default": 900},
 }
-
-
-def compare(module: AnsibleModule) -> dict[str, Any]:
-    return converge(module, Client.from_module, Endpoint.from_params(module.params))
 
 
 def converge(module: AnsibleModule, connect: Callable[[AnsibleModule], Client], endpoint: Endpoint) -> dict[str, Any]:
@@ -92,10 +90,11 @@ def _before_installation(module: AnsibleModule, pair: KeyPair | None) -> dict[st
 
 def _result(plan: CertificateChange | None, before: dict[str, Any], after: dict[str, Any]) -> dict[str, Any]:
     action = {"action": plan.action, "reason": plan.reason} if plan else {"action": "none"}
-    return {
+    result = {
         "changed": plan is not None,
         **action,
         "before": before,
         "after": after,
         "diff": {"before": before, "after": after},
     }
+    return Declared(result, wording.whole(result, "the certificate", action=plan.action)) if plan else result

@@ -247,6 +247,6 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
                 step.run(present.machine)
             publish(api, added, known)
     created = [one.summary() for one in [*planned.missing, *planned.steps]]
-    created += [{**one.summary(), "action": "add"} for one in added if one not in planned.missing]
+    created += [one.summary("add") for one in added if one not in planned.missing]
     wwns = {} if client.product is BACKUP_SERVER else {"wwns": luns.claimed(present, wanted)}
     return {"changed": bool(created), "changes": created, **wwns, "diff": {"before": [], "after": created}}

@@ -12,6 +12,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..ceph.osd.disks import Disk, Disks
+from ..core import wording
+from ..core.effects import Declared
 from ..core.findings import Finding, listed
 
 # The least number of disks (create_zpool in zfs.rs, PVE/API2/Disks/ZFS.pm). raid10 takes pairs.
@@ -135,7 +137,14 @@ class FileSystem:
         """C([store1].devices: …), for the list that the item is in."""
         return Finding(option, problem, hint).inside(f"[{self.name}]")
 
-    def summary(self) -> dict[str, Any]:
+    def summary(self, action: str = "") -> Declared:
+        """The entry of C(changes). That of a creation has no action."""
+        values = {**self.details(), **({"action": action} if action else {})}
+        name = {"zfs": "ZFS pool", "lvm": "volume group", "lvmthin": "LVM-thin pool"}.get(self.kind)
+        subject = f"{name} {self.name}" if name else f"{self.kind} file system {self.path}"
+        return wording.entry(values, action or "create", subject)
+
+    def details(self) -> dict[str, Any]:
         place = {"path": self.path} if self.mounted else {}
         raid = {"raidlevel": self.raidlevel} if self.raidlevel else {}
         return {"name": self.name, **place, "devices": list(self.devices), "filesystem": self.kind, **raid}

@@ -17,8 +17,7 @@ from ansible.module_utils.common.validation import check_type_dict
 from ..api.client import CONNECTION_SPEC, Client, asking
 from ..api.connection import Api, failure_reason
 from ..core import errors
-from ..core.changes import Change, Present, Wanted, judge, null, outcome, read_present, read_wanted, refuse
-from ..core.effects import Declared
+from ..core.changes import Change, Present, Wanted, declared, judge, null, outcome, read_present, read_wanted, refuse
 from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
 from ..core.masking import Module
 from ..core.options import Options
@@ -234,10 +233,7 @@ class Run:
             "changed": bool(changes),
             "before": self._shown(self.listing(self._own(present))),
             "after": self._shown(self.listing(self._own(after))),
-            "changes": [
-                Declared(change.summary(), self.resource.effects(change), outcome(self.resource, change))
-                for change in changes
-            ],
+            "changes": [declared(self.resource, change) for change in changes],
             "diff": self.diff(changes),
             **self.api.results,
             **({"left": len(left)} if unlisted is not None else {}),
@@ -399,7 +395,7 @@ class Run:
             error.hint = f"{advice} {error.hint or ''}".strip()
         if self.done:
             error.fields["changed"] = True
-            error.fields["changes"] = [one.summary() for one in self.done]
+            error.fields["changes"] = [declared(self.resource, one) for one in self.done]
         error.fields.update(self.api.results)
 
     def _explain(self, change: Change, reason: str) -> str | None:

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 
 from ..api.client import Client
 from ..api.connection import Api
+from ..core import wording
 from ..core.changes import refuse
 from ..core.errors import NotInstalled, ProxmoxError, Timeout
 from ..core.findings import Finding, expected, listed
@@ -75,9 +76,9 @@ class Work:
 
     def summaries(self) -> Iterator[dict[str, object]]:
         if self.device:
-            yield {"action": "create", "item": f"volume group {self.group.vgname} on LUN {self.group.wwid}"}
+            yield wording.item("create", f"volume group {self.group.vgname} on LUN {self.group.wwid}")
         if self.define:
-            yield {"action": "create", "item": f"storage {self.group.name}"}
+            yield wording.item("create", f"storage {self.group.name}")
 
 
 def check(wanted: Sequence[Group]) -> Iterator[Finding]:

@@ -15,6 +15,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from ..ceph.osd.disks import Disk, Disks
+from ..core import wording
+from ..core.effects import Declared
 from ..core.errors import CliError, NotInstalled
 from ..core.findings import Finding, listed
 from ..node.commands import SYSTEMCTL, Command
@@ -63,7 +65,7 @@ class Mount:
     mounted: bool = False
 
     def summary(self) -> dict[str, object]:
-        return {**self.system.summary(), "action": "take over"}
+        return _taken_over(self.system)
 
     def run(self, machine: Machine) -> None:
         """The unit comes last, because with it the server lists the file system as complete."""
@@ -82,7 +84,7 @@ class Mount:
 
 class Import(zpool_import.Import):
     def summary(self) -> dict[str, object]:
-        return {**self.pool.summary(), "action": "take over"}
+        return _taken_over(self.pool)
 
 
 def candidate(disks: Disks, one: FileSystem) -> bool:
@@ -181,3 +183,8 @@ def _unit(machine: Machine, one: FileSystem) -> str:
 
 def _link(unit: str) -> str:
     return f"{UNITS}/multi-user.target.wants/{unit}"
+
+
+def _taken_over(system: FileSystem) -> Declared:
+    subject = f"the datastore in {system.path} with its backups, on {', '.join(system.devices)}"
+    return wording.entry({**system.details(), "action": "take over"}, "take over", subject)

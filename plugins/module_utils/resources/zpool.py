@@ -11,7 +11,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..ceph.osd.disks import Disk, Disks
-from ..core.effects import MOVES_DATA, Declared
+from ..core import wording
+from ..core.effects import MOVES_DATA
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..node.commands import Command
@@ -41,7 +42,9 @@ class Step:
     def summary(self) -> dict[str, Any]:
         what = {"action": "replace", "replaces": self.old.disk} if self.old else {"action": "add", "class": self.option}
         values = {"name": self.pool.name, "filesystem": "zfs", "devices": list(self.devices), **what}
-        return Declared(values, [MOVES_DATA] if self.old else [])
+        if self.old:
+            return wording.entry(values, "replace", f"disk {self.old.disk} of ZFS pool {self.pool.name}", [MOVES_DATA])
+        return wording.entry(values, "add", f"{self.option} device to ZFS pool {self.pool.name}")
 
     def run(self, machine: Machine) -> None:
         name = self.pool.name

@@ -14,7 +14,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..ceph.osd.disks import Disk, Disks
-from ..core.effects import MOVES_DATA, Declared
+from ..core import wording
+from ..core.effects import MOVES_DATA
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..node.commands import Command
@@ -38,7 +39,10 @@ class NewVdev:
 
     def summary(self) -> dict[str, object]:
         what = {"action": "extend", "vdev": self.level}
-        return {"name": self.pool.name, "filesystem": "zfs", "devices": list(self.devices), **what}
+        values = {"name": self.pool.name, "filesystem": "zfs", "devices": list(self.devices), **what}
+        return wording.entry(
+            values, "extend", f"ZFS pool {self.pool.name} by a {self.level} of {', '.join(self.devices)}"
+        )
 
     def run(self, machine: Machine) -> None:
         try:
@@ -64,7 +68,8 @@ class Attachment:
 
     def summary(self) -> dict[str, object]:
         what = {"action": "attach", "mirrors": self.member.disk}
-        return Declared({"name": self.pool.name, "filesystem": "zfs", "devices": [self.device], **what}, [MOVES_DATA])
+        values = {"name": self.pool.name, "filesystem": "zfs", "devices": [self.device], **what}
+        return wording.entry(values, "attach", f"disk {self.device} to ZFS pool {self.pool.name}", [MOVES_DATA])
 
     def run(self, machine: Machine) -> None:
         try:

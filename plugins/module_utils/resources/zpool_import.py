@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from ..ceph.osd.disks import Disk, Disks
+from ..core import wording
 from ..core.errors import CliError, NotInstalled, ProxmoxError
 from ..core.findings import Finding, listed
 from ..node.commands import SYSTEMCTL, Command
@@ -35,8 +36,10 @@ class Import:
     guid: str
 
     def summary(self) -> dict[str, object]:
-        forced = {"forced": True} if "force_import" in self.pool.consents else {}
-        return {**self.pool.summary(), "action": "import", **forced}
+        if "force_import" not in self.pool.consents:
+            return self.pool.summary("import")
+        subject = f"ZFS pool {self.pool.name}, even if another host has not exported it"
+        return wording.entry({**self.pool.details(), "action": "import", "forced": True}, "import", subject)
 
     def run(self, machine: Machine) -> None:
         force = ["-f"] if "force_import" in self.pool.consents else []

@@ -14,6 +14,7 @@ import contextlib
 import hashlib
 import os
 import shutil
+import stat
 import time
 from collections.abc import Iterable, Iterator
 from pathlib import Path
@@ -21,8 +22,6 @@ from typing import Any
 
 from ansible import constants, release
 from ansible.plugins.action import ActionBase
-
-from ...module_utils.core import startup
 
 _PLUGINS, _ANSIBLE = Path(__file__).parents[2], Path(release.__file__).parent
 _SOURCES = (_PLUGINS / "modules", _PLUGINS / "module_utils", _ANSIBLE / "module_utils")
@@ -37,27 +36,11 @@ class KeepsPayloads(ActionBase):
         with kept(module, Path(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache"), store, _SOURCES):
             return dict(super()._execute_module(*args, **kwargs))
 
-    def _low_level_execute_command(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
-        if isinstance(kwargs.get("in_data"), bytes):
-            kwargs["in_data"] = with_startup(kwargs["in_data"])
-        return dict(super()._low_level_execute_command(*args, **kwargs))
-
-
-def with_startup(wrapper: bytes) -> bytes:
-    """Ansible's wrapper imports Ansible's own library before the module has a say."""
-    before, main, rest = wrapper.rpartition(b"\nif __name__ == ")
-    if b"def _ansiballz_main(" not in before:
-        return wrapper
-    source = Path(startup.__file__).read_bytes()
-    # as the wrapper does: root must import nothing from the directory of the user who has logged in
-    before += b"\nimport sys; sys.path[:] = [one for one in sys.path if one not in ('', '.')]"
-    return before + f"\nexec({source!r}, {{'__name__': '__main__'}})".encode() + main + rest
-
 
 @contextlib.contextmanager
 def kept(module: str, of_run: Path, store: Path, sources: Iterable[Path]) -> Iterator[None]:
     """Provides the stored files of a module to this run, or stores those that Ansible builds meanwhile."""
-    if _files(of_run, module) or not startup.private(str(store)):
+    if _files(of_run, module) or not _private(store):
         yield
         return
     current = store / _fingerprint(sources)
@@ -69,6 +52,16 @@ def kept(module: str, of_run: Path, store: Path, sources: Iterable[Path]) -> Ite
             with contextlib.suppress(OSError):
                 if time.time() - other.stat().st_mtime > KEEP_SECONDS:
                     shutil.rmtree(other)
+
+
+def _private(directory: Path) -> bool:
+    """Creates it, and tells whether nobody else can put code there."""
+    try:
+        os.makedirs(directory, 0o700, exist_ok=True)
+        found = directory.lstat()
+    except OSError:
+        return False
+    return stat.S_ISDIR(found.st_mode) and found.st_uid == os.geteuid() and not found.st_mode & 0o077
 
 
 def _files(directory: Path, module: str) -> list[Path]:

@@ -20,31 +20,13 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 
 from ...module_utils.lease.identity import VARIABLE, Run
-
-# The modules that take the lock
-GATED = {
-    "ceph_mds",
-    "ceph_mgr",
-    "ceph_mgr_module",
-    "ceph_mon",
-    "ceph_osd",
-    "ceph_rgw",
-    "ceph_upgrade",
-    "cluster_gate",
-    "cluster_links",
-    "cluster_power",
-    "guest_drill",
-    "guest_restore",
-    "node_maintenance",
-    "node_remove",
-    "node_upgrade",
-}
+from ...module_utils.operations import locking
 
 
 class PartOfRun(ActionBase):
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         execute, environment = super()._execute_module, self._task.environment
-        if self._task.action.rpartition(".")[2] not in GATED:
+        if self._task.action.rpartition(".")[2] not in locking.NAMES:
             return dict(execute(*args, **kwargs))
 
         def attempt(run: Run) -> dict[str, Any]:

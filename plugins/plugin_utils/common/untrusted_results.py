@@ -44,7 +44,7 @@ class WithoutFacts(ActionBase):
     def _show_outcome(self, host: str, result: dict[str, Any], secrets: list[Any]) -> None:
         """Ansible can only hide a result as a whole, with the reason of a failure and the changes that were made."""
         lines = str(result.get("msg", "")).splitlines() if result.get("failed") else []
-        lines += [f"Done: {line}" for line in wording.changes(result, self._task.action.rpartition(".")[2])]
+        lines += [f"Done: {line}" for line in wording.done(result)]
         hidden = [str(secret) for one in secrets if isinstance(one, dict) for secret in one.values()]
         # what a host says must not control the terminal
         shown = [re.sub(r"[\x00-\x1f\x7f-\x9f]", " ", masked(line, hidden, "********")) for line in lines]

@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ...module_utils.core.effects import DESTROYS, Change
-from ...module_utils.core.wording import changes_in
 from ..decisions.guest_items import guest_items
 from ..guests.firewalls import MODULE as FIREWALL
 from ..guests.firewalls import removed, vmid_of
@@ -111,8 +110,8 @@ def reserve(host: Host) -> Work:
         yield from survey(host)
     elif reason := host.result(_RESERVED).get("msg"):
         yield Problem(reason)
-    elif found := list(changes_in(host.result(_RESERVED), "guest_address")):
-        yield Call(changes=found)
+    elif found := host.result(_RESERVED).get("changes"):
+        yield Call(changes=[Change(one["action"], f"guest_address {one['item']}") for one in found])
 
 
 def _gather(guests: Sequence[Data], **options: str) -> Work:

@@ -10,7 +10,8 @@ import dataclasses
 from collections.abc import Collection, Sequence
 from typing import Any, ClassVar
 
-from ...core.effects import DESTROYS, MOVES_DATA, Declared
+from ...core import wording
+from ...core.effects import DESTROYS, MOVES_DATA
 from ..osd_map import Osd
 from .disk_safety import DiskSafety
 from .disks import Disk
@@ -37,7 +38,13 @@ class Step:
 
     def summary(self) -> dict[str, Any]:
         details = {name: one for name, one in self.details().items() if one not in (None, "", {})}
-        return Declared({"action": self.action, **details}, self.effects)
+        return wording.entry({"action": self.action, **details}, self.action, self.subject(), self.effects)
+
+    def subject(self) -> str:
+        details = self.details()
+        what = f"osd.{details['osd']}" if details.get("osd") is not None else ""
+        where = f"on {details['device']}" if details.get("device") else ""
+        return f"{what} {where}".strip()
 
     def diff(self) -> tuple[Side, Side]:
         """Before and after."""
@@ -127,6 +134,9 @@ class Create(Step):
             "crush_location": entry.crush_location,
         }
 
+    def subject(self) -> str:
+        return f"OSD on {self.entry.device}"
+
     def diff(self) -> tuple[Side, Side]:
         new = {name: value for name, value in self.summary().items() if name != "action"}
         path = self.disk.path
@@ -197,6 +207,11 @@ class Destroy(Step):
             "cleanup": self.cleanup or None,
             "forced": self.forced or None,
         }
+
+    def subject(self) -> str:
+        if self.frees:
+            return f"osd.{self.osd.number} and its DB or WAL on {self.details()['frees']}"
+        return super().subject()
 
     def diff(self) -> tuple[Side, Side]:
         device = "missing" if self.dead else ", ".join(disk.name for disk in self.disks) or None

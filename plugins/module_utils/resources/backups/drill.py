@@ -13,9 +13,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...api.connection import Api
-from ...core import units
+from ...core import units, wording
 from ...core.changes import refuse
-from ...core.effects import Declared
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, Invalid, expected
 from ...node.machine import Machine
@@ -84,7 +83,9 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
             drills.append({"vmid": subject.vmid, "name": subject.name, **outcome})
             if outcome["left_out"]:
                 module.warn(f"{gaps.sentence(f'guest {subject.vmid} {subject.name}'.strip(), outcome['left_out'])}.")
-            session.changes.append(Declared({"action": "drill", "vmid": subject.vmid, "name": subject.name}))
+            session.changes.append(
+                wording.guest({"action": "drill", "vmid": subject.vmid, "name": subject.name}, "drill")
+            )
         errors = [
             f"The drill of guest {one['vmid']} {one['name']} failed: {one['error']}" for one in drills if one["error"]
         ]

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...api.connection import Api
-from ...core import units
+from ...core import units, wording
 from ...core.changes import Change
 from ...core.effects import Declared
 from ...core.errors import ApiError, InputError
@@ -57,11 +57,9 @@ class Predecessors:
                     self.found.append(Predecessor(f"{KINDS[kind]} {vmid} {name}".strip(), backup))
         yield from (Finding("", f"New guests may have backups, but {text}", warning=True) for text in catalog.problems)
 
-    def changes(self) -> list[Declared]:
+    def changes(self, kind: str) -> list[Declared]:
         backups = (one.backup for one in self.found if not one.backup.protected)
-        return [
-            Declared({"action": "protect the backup of", "item": f"{one.vmid} on {one.storage}"}) for one in backups
-        ]
+        return [wording.item("protect the backup of", f"{one.vmid} on {one.storage}", kind=kind) for one in backups]
 
     def protect(self, api: Api, vmid: int) -> None:
         for backup in (one.backup for one in self.found if one.backup.vmid == vmid and not one.backup.protected):

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from ...core import units
-from ...core.effects import DESTROYS, INTERRUPTS, Declared
+from ...core import units, wording
+from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, Invalid, listed, missing
 from ..cluster import KINDS
 from ..guests import located, settling
@@ -50,8 +50,9 @@ class Job:
         return f"{KINDS[self.backup.type]} {self.vmid} {self.saved.name}".strip()
 
     def summary(self) -> dict[str, Any]:
+        action = "replace" if self.replaces else "restore"
         values = {
-            "action": "replace" if self.replaces else "restore",
+            "action": action,
             "vmid": self.vmid,
             "name": self.saved.name,
             "node": self.node,
@@ -62,7 +63,8 @@ class Job:
             "start": self.start,
             **self.settings,
         }
-        return Declared(values, [*([DESTROYS] if self.replaces else []), *([INTERRUPTS] if self.interrupts else [])])
+        effects = [*([DESTROYS] if self.replaces else []), *([INTERRUPTS] if self.interrupts else [])]
+        return wording.guest(values, action, effects, place=f"from {self.backup.volume}")
 
 
 class Plan:

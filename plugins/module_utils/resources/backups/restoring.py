@@ -11,8 +11,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...api.connection import Api
+from ...core import wording
 from ...core.changes import judge
-from ...core.effects import Declared
 from ...core.errors import ProxmoxError
 from ...node.machine import Machine
 from ..guests import identity, located
@@ -143,7 +143,7 @@ def _start(module: Any, session: Session, starts: Mapping[int, bool], predicted:
                 time.sleep(delay)
                 restorer.switch(entries[vmid].path, True)
                 delay = order[vmid].up
-            session.changes.append(Declared({"action": "start", "vmid": vmid, "name": guests[vmid].name}))
+            session.changes.append(wording.guest({"action": "start", "vmid": vmid, "name": guests[vmid].name}, "start"))
         except ProxmoxError as error:
             failed[vmid] = f"guest {vmid} {guests[vmid].name} is restored, but does not start: {reason(error)}"
     if starts and not module.check_mode:

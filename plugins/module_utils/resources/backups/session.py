@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...api.connection import Api
-from ...core.effects import Declared
+from ...core import wording
 from ...core.errors import ProxmoxError
 from ...core.findings import listed
 from ...lease.identity import Run
@@ -99,6 +99,7 @@ def _recover(module: Any, session: Session) -> None:
                 f" of {entry.node}. They stay, because Proxmox does not tell them from older ones there."
             )
         if verdict in _ACTIONS:
-            session.changes.append(Declared({"action": _ACTIONS[verdict], "vmid": entry.vmid}))
+            action = _ACTIONS[verdict]
+            session.changes.append(wording.guest({"action": action, "vmid": entry.vmid}, action))
     rows = located.guests(restorer.api) if entries else rows
     session.present = {int(vmid): row for vmid, row in rows.items() if int(vmid) not in hidden}

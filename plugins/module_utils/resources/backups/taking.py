@@ -12,9 +12,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...api.connection import Api
-from ...core import units
+from ...core import units, wording
 from ...core.changes import judge, refuse
-from ...core.effects import INTERRUPTS, Declared
+from ...core.effects import INTERRUPTS
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, Invalid, missing
 from ..guests import located
@@ -71,14 +71,9 @@ class Work:
 
     def summary(self) -> dict[str, Any]:
         stops = not self.before and self.options["mode"] != "snapshot" and self.guest.running
-        return Declared(
-            {
-                "action": "update the backup of" if self.before else "back up",
-                "vmid": self.guest.vmid,
-                "name": name_of(self.guest),
-            },
-            [INTERRUPTS] if stops else [],
-        )
+        action = "update the backup of" if self.before else "back up"
+        values = {"action": action, "vmid": self.guest.vmid, "name": name_of(self.guest)}
+        return wording.guest(values, action, [INTERRUPTS] if stops else [])
 
     def carry_out(self, api: Api) -> None:
         rest = self.attributes

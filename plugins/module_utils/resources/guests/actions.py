@@ -11,13 +11,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from ...api.client import CONNECTION_SPEC, Client
 from ...api.connection import Api, failure_reason
-from ...core import errors
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
-from ...core.masking import Module
-from ..run import not_installed
 from . import located
 from .startup import Startup
 
@@ -107,25 +103,3 @@ def each(work: Sequence[Any], do: Callable[[Any], None]) -> None:
             error.fields.update(changed=bool(done), changes=done)
             raise
         done.append(one.summary())
-
-
-def run(
-    arguments: Mapping[str, Any],
-    converge: Callable[[Module, Api], dict[str, Any]],
-    connect: Callable[[Any], Client] = Client.from_module,
-) -> None:
-    """A whole module."""
-
-    def main(module: Any) -> dict[str, Any]:
-        api = Api(connect(module))
-        try:
-            if api.installed:
-                return converge(module, api)
-            if not module.check_mode:
-                raise not_installed(api)
-            module.warn(f"{api.product} is not installed on this host yet, so there are no guests.")
-            return {"changed": False, "changes": []}
-        finally:
-            api.close()
-
-    errors.run(Module(argument_spec={**arguments, **CONNECTION_SPEC}, supports_check_mode=True), main)

@@ -55,7 +55,7 @@ class GuestModule(ResourceModule):
         self.resource.predecessors = guards.Predecessors()
         found = super().result(module, api, wanted, **limits)
         if self.resource.predecessors.found:
-            found["changes"] = [*self.resource.predecessors.changes(), *found["changes"]]
+            found["changes"] = [*self.resource.predecessors.changes(self.resource.module), *found["changes"]]
             found["restorable"] = [one.note for one in self.resource.predecessors.found]
             for text in found["restorable"]:
                 module.warn(f"{text}.")

@@ -18,8 +18,9 @@ from functools import cached_property
 from typing import Any
 
 from ...api.connection import Api
+from ...core import wording
 from ...core.changes import judge
-from ...core.effects import INTERRUPTS, MOVES_DATA, Declared
+from ...core.effects import INTERRUPTS, MOVES_DATA
 from ...core.errors import ApiError, InputError, ProxmoxError, TaskError, Timeout
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import parse_property_string, read_bool
@@ -64,7 +65,8 @@ class Move:
     def summary(self) -> dict[str, Any]:
         row = self.guest.row
         effects = [MOVES_DATA, *([INTERRUPTS] if self.options.get("restart") else [])]
-        return Declared({"vmid": row["vmid"], "name": row.get("name"), "from": row["node"], "to": self.target}, effects)
+        values = {"vmid": row["vmid"], "name": row.get("name"), "from": row["node"], "to": self.target}
+        return wording.guest(values, "migrate", effects, place=f"to {self.target}")
 
     def carry_out(self, api: Api, seconds: float) -> None:
         deadline, guest = Deadline(seconds), self.guest

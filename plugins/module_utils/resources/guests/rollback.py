@@ -15,8 +15,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...api.connection import Api
+from ...core import wording
 from ...core.changes import judge
-from ...core.effects import DESTROYS, INTERRUPTS, Declared
+from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import read_bool
 from .actions import Named, each, named
@@ -53,9 +54,8 @@ class Rollback:
     def summary(self) -> dict[str, Any]:
         row = self.guest.row
         effects = [DESTROYS, *([INTERRUPTS] if self.guest.running else [])]
-        return Declared(
-            {"vmid": row["vmid"], "name": row.get("name"), "snapshot": self.guest.item["snapshot"]}, effects
-        )
+        values = {"vmid": row["vmid"], "name": row.get("name"), "snapshot": self.guest.item["snapshot"]}
+        return wording.guest(values, "roll back", effects)
 
     def carry_out(self, api: Api) -> None:
         api.post(f"{self.guest.path}/snapshot/{self.guest.item['snapshot']}/rollback", start=self.start or None)

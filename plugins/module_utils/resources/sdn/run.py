@@ -12,8 +12,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import Client
-from ...core.changes import Change, Present, Wanted, judge, outcome, read_wanted, refuse
-from ...core.effects import Declared
+from ...core.changes import Change, Present, Wanted, declared, judge, read_wanted, refuse
 from ...core.errors import ProxmoxError, Refused
 from ...core.findings import Finding, listed, missing
 from ...core.options import Options
@@ -363,7 +362,4 @@ def _own(option: str, items: Presents) -> list[Present]:
 
 
 def _summaries(changes: list[tuple[str, Change]]) -> list[dict[str, Any]]:
-    return [
-        Declared({"table": option, **change.summary()}, TABLES[option].effects(change), outcome(TABLES[option], change))
-        for option, change in changes
-    ]
+    return [declared(TABLES[option], change, table=option) for option, change in changes]

@@ -66,6 +66,11 @@ class Left(BaseException):
         self.result = result
 
 
+def started(operation):
+    """For C(start) of C(run_module)."""
+    return lambda connect: operation(connect).run()
+
+
 def run_module(
     monkeypatch: Any,
     start: Callable[[Callable[[Any], Client]], None],

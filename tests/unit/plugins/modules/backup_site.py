@@ -22,13 +22,14 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity i
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_backup import GuestBackup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups import (
     drill,
     journal,
     probes,
     restoring,
 )
-from ansible_collections.baremetal.proxmox.plugins.modules import guest_backup
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, faults, peers, proxy
 
@@ -140,7 +141,9 @@ class Site(StandIn):
         return journal.Journal(self.machine).read()
 
     def backup(self, *vmids, **options):
-        return self.run(guest_backup.run, guests=[{"vmid": one} for one in vmids], **{"storage": "backup", **options})
+        return self.run(
+            started(GuestBackup), guests=[{"vmid": one} for one in vmids], **{"storage": "backup", **options}
+        )
 
     def saved(self, vmid, days=0.0):
         """A new backup that is so many days old."""

@@ -8,7 +8,8 @@ import os
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health, ceph_mgr_module
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr_module import CephMgrModule
+from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.test_health import health, status
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
@@ -30,7 +31,8 @@ def run(
     check: bool = False,
 ) -> dict[str, Any]:
     given = {**(arguments or {}), "_ansible_check_mode": check}
-    return run_module(monkeypatch, lambda _connect: module.run(lambda _module: ceph), given)
+    start = module.run if module is ceph_health else lambda connect: module(connect).run()
+    return run_module(monkeypatch, lambda _connect: start(lambda _module: ceph), given)
 
 
 # ceph_health
@@ -65,7 +67,7 @@ def test_no_ceph_to_look_at(monkeypatch: Any) -> None:
     assert (result["health"], len(result["warnings"])) == (None, 1)
 
 
-# ceph_mgr_module
+# CephMgrModule
 
 
 def modules(*on: str, off: str = "prometheus dashboard", broken: str = "") -> dict[str, Any]:
@@ -80,7 +82,7 @@ def modular(*on: str, **options: str) -> FakeCeph:
 def test_modules_are_turned_on_and_off(monkeypatch: Any) -> None:
     config = [{"name": "prometheus"}, {"name": "restful", "enabled": False}, {"name": "balancer"}]
     ceph = modular("iostat", "restful")
-    checked = run(monkeypatch, ceph_mgr_module, ceph, {"config": config}, check=True)
+    checked = run(monkeypatch, CephMgrModule, ceph, {"config": config}, check=True)
     assert (checked["changed"], checked["modules"], ceph.calls) == (True, ["iostat", "prometheus"], ["mgr module ls"])
     assert checked["diff"]["before"] == {"modules": ["iostat", "restful"]}
     ceph = modular("iostat", "restful")
@@ -89,7 +91,7 @@ def test_modules_are_turned_on_and_off(monkeypatch: Any) -> None:
         "mgr module disable module=restful": None,
         "mgr module enable module=prometheus": None,
     }
-    result = run(monkeypatch, ceph_mgr_module, ceph, {"config": config})
+    result = run(monkeypatch, CephMgrModule, ceph, {"config": config})
     assert (result["changed"], result["modules"]) == (True, ["iostat", "prometheus"])
     assert ceph.calls == [
         "mgr dump",
@@ -103,35 +105,35 @@ def test_modules_are_turned_on_and_off(monkeypatch: Any) -> None:
 
 def test_modules_as_wanted(monkeypatch: Any) -> None:
     ceph = modular("iostat", "prometheus")
-    result = run(monkeypatch, ceph_mgr_module, ceph, {"config": [{"name": "prometheus"}]})
+    result = run(monkeypatch, CephMgrModule, ceph, {"config": [{"name": "prometheus"}]})
     assert (result["changed"], ceph.calls) == (False, ["mgr dump", "mgr module ls"])
 
 
 def test_only_these_modules(monkeypatch: Any) -> None:
     arguments = {"config": [{"name": "prometheus"}], "state": "overridden"}
-    result = run(monkeypatch, ceph_mgr_module, modular("iostat", "nfs"), arguments, check=True)
+    result = run(monkeypatch, CephMgrModule, modular("iostat", "nfs"), arguments, check=True)
     assert result["modules"] == ["prometheus"]
 
 
 def test_a_module_that_cannot_run(monkeypatch: Any) -> None:
     ceph = modular(off="dashboard", broken="dashboard")
-    result = run(monkeypatch, ceph_mgr_module, ceph, {"config": [{"name": "dashboard"}]})
+    result = run(monkeypatch, CephMgrModule, ceph, {"config": [{"name": "dashboard"}]})
     assert "dashboard: cannot run: no dashboard. Is a package missing" in result["msg"]
     ceph.answers["mgr module enable force=--force module=dashboard"] = None
-    assert run(monkeypatch, ceph_mgr_module, ceph, {"config": [{"name": "dashboard", "force": True}]})["changed"]
+    assert run(monkeypatch, CephMgrModule, ceph, {"config": [{"name": "dashboard", "force": True}]})["changed"]
 
 
 def test_without_a_manager(monkeypatch: Any) -> None:
     ceph = modular()
     ceph.answers["mgr dump"] = {"active_name": "", "available": False}
     arguments = {"config": [{"name": "prometheus"}], "timeout": 0}
-    assert "waited 0 s for a manager to be active" in run(monkeypatch, ceph_mgr_module, ceph, arguments)["msg"]
+    assert "waited 0 s for a manager to be active" in run(monkeypatch, CephMgrModule, ceph, arguments)["msg"]
 
 
 def test_all_that_is_wrong_is_told_at_once(monkeypatch: Any) -> None:
     names = ["telemetri", "balancer", "iostat", "iostat"]
     config = [{"name": name, "enabled": name != "balancer"} for name in names]
-    result = run(monkeypatch, ceph_mgr_module, modular(), {"config": config})
+    result = run(monkeypatch, CephMgrModule, modular(), {"config": config})
     for sentence in (
         "iostat: listed twice",
         "telemetri: no such module",
@@ -141,11 +143,11 @@ def test_all_that_is_wrong_is_told_at_once(monkeypatch: Any) -> None:
 
 
 def test_gathered_modules(monkeypatch: Any) -> None:
-    result = run(monkeypatch, ceph_mgr_module, modular("nfs", "iostat"), {"state": "gathered"})
+    result = run(monkeypatch, CephMgrModule, modular("nfs", "iostat"), {"state": "gathered"})
     assert result["config"] == [{"name": "iostat", "enabled": True}, {"name": "nfs", "enabled": True}]
 
 
 def test_modules_of_a_ceph_to_come(monkeypatch: Any) -> None:
-    result = run(monkeypatch, ceph_mgr_module, None, {"config": [{"name": "prometheus"}]}, check=True)
+    result = run(monkeypatch, CephMgrModule, None, {"config": [{"name": "prometheus"}]}, check=True)
     assert (result["changed"], result["modules"], len(result["warnings"])) == (True, ["prometheus"], 1)
-    assert run(monkeypatch, ceph_mgr_module, None, {"config": [{"name": "prometheus"}]})["failed"] is True
+    assert run(monkeypatch, CephMgrModule, None, {"config": [{"name": "prometheus"}]})["failed"] is True

@@ -14,7 +14,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import mgr_
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Maintenance, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health, ceph_mgr_module, ceph_mon
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr_module import CephMgrModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
+from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.ceph_findings import ceph_findings
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter import cephs
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
@@ -47,7 +49,7 @@ def obstruct(machine, reason):
 @pytest.mark.parametrize("reason", [HELD, "in maintenance: pve2"])
 @pytest.mark.parametrize("kind", ["mon", "mgr", "mds"])
 def test_a_daemon_is_not_removed(tmp_path, monkeypatch, kind, reason):
-    here, module = World(tmp_path, monkeypatch), daemons.MODULES.get(kind, ceph_mon)
+    here, module = World(tmp_path, monkeypatch), daemons.MODULES.get(kind, CephMon)
     if kind == "mon":
         here.initialize(*HOSTS).ceph.answers["quorum_status"] = quorum(*HOSTS)
     else:
@@ -82,7 +84,7 @@ def test_the_manager_is_not_restarted(tmp_path, monkeypatch):
     monkeypatch.setattr(mgr_modules, "Machine", lambda: Machine(tmp_path))
     obstruct(Machine(tmp_path), HELD)
     given = {"config": [{"name": "nfs", "enabled": False}]}
-    assert HELD in managers.run(monkeypatch, ceph_mgr_module, managers.modular("nfs"), given)["msg"]
+    assert HELD in managers.run(monkeypatch, CephMgrModule, managers.modular("nfs"), given)["msg"]
 
 
 @pytest.mark.parametrize("name", ["AUTH_INSECURE_SERVICE_KEY_TYPE", "AUTH_INSECURE_KEYS_ALLOWED"])

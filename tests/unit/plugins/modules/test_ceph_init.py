@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import init
-from ansible_collections.baremetal.proxmox.plugins.modules import ceph_init
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_init import CephInit
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import FSID, World
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 
@@ -53,7 +53,7 @@ def run(world: World, arguments: dict[str, Any] | None = None, *, check: bool = 
     world.monkeypatch.setattr(init, "Machine", lambda: world.machine)
     given = {**(WANTED if arguments is None else arguments), "_ansible_check_mode": check}
     return run_module(
-        world.monkeypatch, lambda _connect: ceph_init.run(lambda: FakeClient(world.api, timeout=5.0)), given
+        world.monkeypatch, lambda _connect: CephInit(lambda: FakeClient(world.api, timeout=5.0)).run(), given
     )
 
 

@@ -10,11 +10,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
-from ansible_collections.baremetal.proxmox.plugins.modules import ceph_mds, ceph_mgr
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mds import CephMds
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr import CephMgr
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World
 
-MODULES = {"mgr": ceph_mgr, "mds": ceph_mds}
+MODULES = {"mgr": CephMgr, "mds": CephMds}
 TITLES = {"mgr": "manager", "mds": "mds"}
 DUMPS = {"mgr": "mgr dump", "mds": "fs dump"}
 MISSING = CephError("auth get", 2, "failed to find it in keyring")
@@ -84,9 +85,9 @@ def test_on_a_node_with_nothing_else_of_ceph(world: World) -> None:
     link = world.root / "etc/ceph/ceph.conf"
     link.unlink(missing_ok=True)
     world.api.on["POST ceph/mds/pve1"] = lambda: whole(world, "mds", "pve1")
-    world.run(ceph_mds, check=True)
+    world.run(CephMds, check=True)
     assert not link.is_symlink()
-    assert world.run(ceph_mds)["actions"] == ["create"]
+    assert world.run(CephMds)["actions"] == ["create"]
     assert str(link.readlink()) == "/etc/pve/ceph.conf"
 
 
@@ -113,14 +114,14 @@ def test_a_section_is_all_there_is(world: World) -> None:
     begin(world, "mds", key=MISSING, section=True)
     world.ceph.answers |= {"auth get entity=mds.pve1": Then(MISSING, KEY), "auth get-or-create *": None}
     world.on_start["ceph-mds@pve1"] = lambda: world.ceph.answers.update({"fs dump": dump("mds", "pve1")})
-    assert world.run(ceph_mds)["actions"] == ["key", "enable", "start"]
+    assert world.run(CephMds)["actions"] == ["key", "enable", "start"]
     assert (world.root / "var/lib/ceph/mds/ceph-pve1/keyring").exists()
 
 
 def test_the_section_as_proxmox_writes_it(world: World) -> None:
     begin(world, "mds", "pve1")
     world.daemon("mds")
-    assert world.run(ceph_mds)["actions"] == ["conf"]
+    assert world.run(CephMds)["actions"] == ["conf"]
     assert world.conf()["mds.pve1"] == {"host": "pve1"}
     assert world.conf()["mds"] == {"keyring": "/var/lib/ceph/mds/ceph-$id/keyring"}
 
@@ -171,7 +172,7 @@ def test_without_a_monitor(world: World, kind: str) -> None:
 def test_a_metadata_server_with_a_number(world: World) -> None:
     begin(world, "mds")
     world.ceph.answers["auth get entity=mds.1a"] = MISSING
-    assert "starts with a digit" in world.run(ceph_mds, {"name": "1a"})["msg"]
+    assert "starts with a digit" in world.run(CephMds, {"name": "1a"})["msg"]
 
 
 # Removal
@@ -212,7 +213,7 @@ def test_removal_of_the_last(world: World, kind: str) -> None:
 def test_a_metadata_server_that_nobody_needs(world: World) -> None:
     whole(world, "mds", "pve1")
     removes(world, "mds")
-    assert world.run(ceph_mds, {"state": "absent"})["changed"] is True
+    assert world.run(CephMds, {"state": "absent"})["changed"] is True
 
 
 @kinds

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
-from ansible_collections.baremetal.proxmox.plugins.modules import ceph_mon
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import (
     ADDRESS,
@@ -49,13 +49,13 @@ def creates(world: World, *others: str) -> None:
 def test_the_first_monitor(world: World) -> None:
     world.initialize()
     creates(world)
-    checked = world.run(ceph_mon, check=True)
+    checked = world.run(CephMon, check=True)
     assert (checked["changed"], checked["actions"], world.quiet()) == (True, ["create"], True)
     assert checked["diff"] == {
         "before": {"monitor": None},
         "after": {"monitor": {"name": "pve1", "running": True, "enabled": True}},
     }
-    result = world.run(ceph_mon, {"address": "10.98.0.11"})
+    result = world.run(CephMon, {"address": "10.98.0.11"})
     assert result["monitor"] == DONE
     assert world.api.calls == [("POST", "ceph/mon/pve1", {"mon-address": "10.98.0.11"})]
     assert world.cli.done == []
@@ -64,7 +64,7 @@ def test_the_first_monitor(world: World) -> None:
 def test_a_first_one_where_another_node_has_a_rest(world: World) -> None:
     world.initialize()
     world.api.mons = [[{"name": "pve2", "host": "pve2", "direxists": 1}]]
-    result = world.run(ceph_mon, {"timeout": 0})
+    result = world.run(CephMon, {"timeout": 0})
     assert "Proxmox to list no other monitor; last seen: pve2 on pve2" in result["msg"]
     assert world.quiet()
 
@@ -73,7 +73,7 @@ def test_one_that_works(world: World) -> None:
     world.initialize("pve1")
     world.daemon("mon")
     world.ceph.answers["quorum_status"] = quorum("pve1")
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert (result["changed"], result["actions"], result["monitor"], world.quiet()) == (False, [], DONE, True)
     assert set(world.ceph.calls) == {"quorum_status"}
 
@@ -82,8 +82,8 @@ def test_another_address(world: World) -> None:
     world.initialize("pve1")
     world.daemon("mon")
     world.ceph.answers["quorum_status"] = quorum("pve1")
-    assert "expected 10.97.0.11, found 10.98.0.11" in world.run(ceph_mon, {"address": "10.97.0.11"})["msg"]
-    assert world.run(ceph_mon, {"address": "10.98.0.11"})["changed"] is False
+    assert "expected 10.97.0.11, found 10.98.0.11" in world.run(CephMon, {"address": "10.97.0.11"})["msg"]
+    assert world.run(CephMon, {"address": "10.98.0.11"})["changed"] is False
 
 
 def test_one_more_waits_until_it_is_in_quorum(world: World) -> None:
@@ -98,7 +98,7 @@ def test_one_more_waits_until_it_is_in_quorum(world: World) -> None:
 
     world.api.on["POST ceph/mon/pve1"] = slowly
     world.ceph.answers["quorum_status"] = quorum("pve2", "pve3")
-    assert world.run(ceph_mon)["monitor"] == DONE
+    assert world.run(CephMon)["monitor"] == DONE
     assert world.now == 0.75
 
 
@@ -106,7 +106,7 @@ def test_one_that_never_joins(world: World) -> None:
     world.initialize("pve1", "pve2")
     world.daemon("mon")
     world.ceph.answers["quorum_status"] = quorum("pve2", out="pve1")
-    result = world.run(ceph_mon, {"timeout": 20})
+    result = world.run(CephMon, {"timeout": 20})
     assert "waited 20 s for pve1: monitor pve1 to be in quorum; last seen: in quorum: pve2; not: pve1" in result["msg"]
     assert result["msg"].endswith(f"{UNIT} is active: see 'journalctl -u {UNIT}'.")
 
@@ -116,7 +116,7 @@ def test_one_that_systemd_gives_up(world: World) -> None:
     world.daemon("mon", state="inactive")
     world.ceph.answers["quorum_status"] = quorum("pve2", out="pve1")
     world.on_start[UNIT] = lambda: world.units.update({UNIT: "failed"})
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert f"{UNIT} fails as soon as it starts" in result["msg"]
 
 
@@ -125,7 +125,7 @@ def test_one_that_was_killed_is_started(world: World) -> None:
     world.daemon("mon", state="failed")
     world.ceph.answers["quorum_status"] = quorum("pve2", "pve3", out="pve1")
     world.on_start[UNIT] = lambda: world.ceph.answers.update({"quorum_status": quorum("pve1", "pve2", "pve3")})
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert (result["actions"], result["monitor"]) == (["start"], DONE)
     assert world.cli.done == [START[0], f"systemctl reset-failed {UNIT}.service", START[1]]
     assert world.api.calls == []
@@ -143,7 +143,7 @@ def test_the_first_cut_off_before_its_start(world: World) -> None:
         "auth get-or-create *": "[client.crash]\n\tkey = AQ==\n",
     }
     world.on_start[UNIT] = lambda: world.ceph.answers.update({"quorum_status": quorum("pve1")})
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert (result["actions"], result["monitor"]) == (["start", "enable"], DONE)
     assert world.cli.done == [*START, ENABLE]
     assert [call for call in world.ceph.calls if call != "quorum_status"] == [
@@ -159,14 +159,14 @@ def test_one_that_runs_and_is_not_enabled(world: World) -> None:
     world.initialize("pve1", "pve2")
     world.daemon("mon", enabled=False)
     world.ceph.answers["quorum_status"] = quorum("pve1", "pve2")
-    assert (world.run(ceph_mon)["actions"], world.cli.done) == (["enable"], [ENABLE])
+    assert (world.run(CephMon)["actions"], world.cli.done) == (["enable"], [ENABLE])
 
 
 def test_one_that_ceph_conf_does_not_name(world: World) -> None:
     world.initialize("pve2")
     world.daemon("mon")
     world.ceph.answers["quorum_status"] = quorum("pve2", "pve1")
-    assert world.run(ceph_mon)["actions"] == ["conf"]
+    assert world.run(CephMon)["actions"] == ["conf"]
     assert world.conf()["global"]["mon_host"] == "10.98.0.12 10.98.0.11"
     assert world.conf()["mon.pve1"] == {"public_addr": "10.98.0.11"}
 
@@ -181,7 +181,7 @@ def test_a_second_one_cut_off_before_it_joined(world: World, store: bool, sectio
     world.cli.answers = {"ceph-mon -i pve1 --extract-monmap": "", "monmaptool --print": f"epoch 2\nfsid {FSID}\n"}
     world.api.mons = [[{"name": "pve1", "direxists": 1}, {"name": "pve2"}], [{"name": "pve2"}]]
     creates(world, "pve2")
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert (result["actions"], result["monitor"]) == (["forget", "create"], DONE)
     assert (world.api.calls, world.cli.done, world.now) == (CREATED, [], 1)
     kept = list(world.root.glob("var/lib/ceph/set-aside/mon-pve1-*/store.db/CURRENT"))
@@ -195,7 +195,7 @@ def test_the_first_cut_off_before_ceph_conf(world: World) -> None:
     world.daemon("mon", state="inactive", enabled=False)
     world.cli.answers = {"ceph-mon -i pve1 --extract-monmap": "", "monmaptool --print": f"epoch 0\nfsid {FSID}\n"}
     creates(world)
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert (result["actions"], result["monitor"], result["warnings"]) == (["forget", "create"], DONE, [])
     assert not (world.root / "etc/pve/priv/ceph.mon.keyring").exists(), "it lacked client.admin"
 
@@ -206,7 +206,7 @@ def test_a_store_that_may_be_all_there_is(world: World, epoch: int, fsid: str) -
     world.daemon("mon", state="inactive", enabled=False)
     world.cli.answers = {"ceph-mon -i pve1 --extract-monmap": "", "monmaptool --print": f"epoch {epoch}\nfsid {fsid}\n"}
     for arguments in ({}, {"state": "absent"}):
-        result = world.run(ceph_mon, arguments)
+        result = world.run(CephMon, arguments)
         assert result["failed"] and f"may have run (Ceph {fsid}, map {epoch})" in result["msg"]
     assert world.quiet() and (world.root / STORE / "store.db/CURRENT").exists()
 
@@ -216,7 +216,7 @@ def test_a_store_of_another_ceph_beside_a_quorum(world: World) -> None:
     world.daemon("mon", state="inactive", enabled=False)
     world.ceph.answers["quorum_status"] = quorum("pve2")
     world.cli.answers = {"ceph-mon -i pve1 --extract-monmap": "", "monmaptool --print": "epoch 9\nfsid other\n"}
-    assert "Nothing was changed" in world.run(ceph_mon)["msg"]
+    assert "Nothing was changed" in world.run(CephMon)["msg"]
     assert world.quiet() and (world.root / STORE / "store.db/CURRENT").exists()
 
 
@@ -224,7 +224,7 @@ def test_a_node_that_was_installed_anew(world: World) -> None:
     world.initialize("pve1", "pve2", "pve3")
     world.ceph.answers |= {"quorum_status": quorum("pve2", "pve3", out="pve1"), "mon remove name=pve1": None}
     creates(world, "pve2", "pve3")
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert (result["actions"], result["monitor"]) == (["forget", "create"], DONE)
     assert "mon remove name=pve1" in world.ceph.calls
 
@@ -232,28 +232,28 @@ def test_a_node_that_was_installed_anew(world: World) -> None:
 def test_a_name_that_is_taken_elsewhere(world: World) -> None:
     world.initialize("pve1", "pve2")
     world.ceph.answers["quorum_status"] = quorum("pve1", "pve2")
-    assert "a monitor of this name is in quorum at" in world.run(ceph_mon)["msg"]
-    assert "runs on another node" in world.run(ceph_mon, {"state": "absent"})["msg"]
+    assert "a monitor of this name is in quorum at" in world.run(CephMon)["msg"]
+    assert "runs on another node" in world.run(CephMon, {"state": "absent"})["msg"]
     assert world.quiet()
 
 
 def test_monitors_that_do_not_answer(world: World) -> None:
     world.initialize("pve2", "pve3")
     world.ceph.answers["quorum_status"] = NOBODY
-    assert "the monitors at 10.98.0.12 10.98.0.13 have no quorum" in world.run(ceph_mon)["msg"]
+    assert "the monitors at 10.98.0.12 10.98.0.13 have no quorum" in world.run(CephMon)["msg"]
     assert world.quiet()
 
 
 def test_other_errors_of_ceph_are_not_hidden(world: World) -> None:
     world.initialize("pve2")
     world.ceph.answers["quorum_status"] = CephError("quorum_status", 13, "access denied")
-    assert world.run(ceph_mon)["msg"].startswith("ceph quorum_status: access denied (EACCES)")
+    assert world.run(CephMon)["msg"].startswith("ceph quorum_status: access denied (EACCES)")
 
 
 def test_a_monitor_without_a_configuration(world: World) -> None:
     world.initialize()
     world.daemon("mon")
-    assert "Was ceph.conf replaced?" in world.run(ceph_mon)["msg"]
+    assert "Was ceph.conf replaced?" in world.run(CephMon)["msg"]
 
 
 def test_a_task_of_a_run_that_was_killed_goes_on(world: World) -> None:
@@ -270,7 +270,7 @@ def test_a_task_of_a_run_that_was_killed_goes_on(world: World) -> None:
         return send(method, path, params, timeout)
 
     world.api.send = watched  # type: ignore[method-assign]
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert (result["changed"], result["monitor"], world.api.calls) == (False, DONE, [])
 
 
@@ -286,7 +286,7 @@ def test_a_lock_that_another_node_holds(world: World) -> None:
         return turns.pop(0)()
 
     world.api.on["POST ceph/mon/pve1"] = turn
-    assert world.run(ceph_mon)["monitor"] == DONE
+    assert world.run(CephMon)["monitor"] == DONE
     assert world.api.calls == CREATED * 3
 
 
@@ -294,7 +294,7 @@ def test_a_task_that_fails(world: World) -> None:
     world.initialize("pve2")
     world.ceph.answers["quorum_status"] = quorum("pve2")
     world.api.on["POST ceph/mon/pve1"] = failing("no space left", world.api, "ceph/mon/pve1")
-    result = world.run(ceph_mon)
+    result = world.run(CephMon)
     assert result["failed"] and "no space left" in result["msg"] and result["log_tail"] == ["as in the log"]
 
 
@@ -321,16 +321,16 @@ def three(world: World, *, out: str = "") -> None:
 
 def test_removal(world: World) -> None:
     three(world)
-    checked = world.run(ceph_mon, {"state": "absent"}, check=True)
+    checked = world.run(CephMon, {"state": "absent"}, check=True)
     assert (checked["actions"], checked["diff"]["after"], world.quiet()) == (["destroy"], {"monitor": None}, True)
-    result = world.run(ceph_mon, {"state": "absent"})
+    result = world.run(CephMon, {"state": "absent"})
     assert (result["changed"], result["monitor"], world.api.calls) == (True, None, DESTROYED)
-    assert world.run(ceph_mon, {"state": "absent"})["changed"] is False
+    assert world.run(CephMon, {"state": "absent"})["changed"] is False
 
 
 def test_removal_that_would_cost_the_quorum(world: World) -> None:
     three(world, out="pve3")
-    result = world.run(ceph_mon, {"state": "absent"})
+    result = world.run(CephMon, {"state": "absent"})
     assert "expected most of the other monitors in quorum, found 1 of 2 (pve2)" in result["msg"]
     assert world.quiet()
 
@@ -338,21 +338,21 @@ def test_removal_that_would_cost_the_quorum(world: World) -> None:
 def test_removal_of_one_that_is_out_of_quorum(world: World) -> None:
     three(world, out="pve1")
     world.units[UNIT] = "failed"
-    assert world.run(ceph_mon, {"state": "absent"})["actions"] == ["destroy"]
+    assert world.run(CephMon, {"state": "absent"})["actions"] == ["destroy"]
 
 
 def test_removal_of_the_last(world: World) -> None:
     world.initialize("pve1")
     world.daemon("mon")
     world.ceph.answers["quorum_status"] = quorum("pve1")
-    assert "found 0 of 0 (none)" in world.run(ceph_mon, {"state": "absent"})["msg"]
+    assert "found 0 of 0 (none)" in world.run(CephMon, {"state": "absent"})["msg"]
     assert world.quiet()
 
 
 def test_removal_without_a_quorum(world: World) -> None:
     three(world)
     world.ceph.answers["quorum_status"] = NOBODY
-    assert "it cannot be removed, because the monitors at" in world.run(ceph_mon, {"state": "absent"})["msg"]
+    assert "it cannot be removed, because the monitors at" in world.run(CephMon, {"state": "absent"})["msg"]
     assert world.quiet()
 
 
@@ -362,7 +362,7 @@ def test_a_removal_that_was_cut_off(world: World) -> None:
     world.daemon("mon", state="inactive")
     world.ceph.answers["quorum_status"] = quorum("pve2", "pve3")
     world.cli.answers = {"ceph-mon -i pve1 --extract-monmap": 1}
-    result = world.run(ceph_mon, {"state": "absent"})
+    result = world.run(CephMon, {"state": "absent"})
     assert (result["actions"], world.api.calls) == (["forget"], [])
     assert world.cli.done == [f"systemctl disable {UNIT}.service"]
     assert world.conf()["global"]["mon_host"] == "10.98.0.12 10.98.0.13"
@@ -376,12 +376,12 @@ def test_a_removal_that_was_cut_off(world: World) -> None:
 def test_without_a_ceph(world: World) -> None:
     for prepare in (lambda: None, world.install):
         prepare()
-        result = world.run(ceph_mon, check=True)
+        result = world.run(CephMon, check=True)
         assert (result["changed"], result["actions"], len(result["warnings"])) == (True, ["create"], 1)
-        assert world.run(ceph_mon)["failed"] is True
-        assert world.run(ceph_mon, {"state": "absent"})["changed"] is False
+        assert world.run(CephMon)["failed"] is True
+        assert world.run(CephMon, {"state": "absent"})["changed"] is False
     assert world.quiet() and world.ceph.calls == []
 
 
 def test_a_name_that_cannot_be(world: World) -> None:
-    assert "found 'a/b'" in world.run(ceph_mon, {"name": "a/b"})["msg"]
+    assert "found 'a/b'" in world.run(CephMon, {"name": "a/b"})["msg"]

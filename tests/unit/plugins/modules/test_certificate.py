@@ -18,11 +18,12 @@ import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import certificates
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import pem as node_pem
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.certificate import Certificate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import node_certificate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.acme import AcmeAccount
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.node_certificate import Endpoint
 from ansible_collections.baremetal.proxmox.plugins.modules import certificate
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module, started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 KEY = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes")
@@ -130,7 +131,7 @@ class Machine:
         place = Endpoint(self.served, self.on_disk, local="api_host" not in arguments)
         result = run_module(
             self._monkeypatch,
-            lambda connect: certificate.run(connect, place),
+            lambda connect: Certificate(connect, place).run(),
             arguments,
             transport=self.api,
             timeout=20,
@@ -268,7 +269,7 @@ REFUSED = {
 def test_refused_before_the_api_is_asked(name: str, files: Files, monkeypatch: Any) -> None:
     make, sentence = REFUSED[name]
     text, key = make(files)
-    result = run_module(monkeypatch, certificate.run, {"certificate": text, "key": key})
+    result = run_module(monkeypatch, started(Certificate), {"certificate": text, "key": key})
     assert result["failed"]
     assert sentence in result["msg"]
     assert "Nothing was changed." in result["msg"]
@@ -417,7 +418,7 @@ def test_through_another_machine(machine: Machine, files: Files, monkeypatch: An
 
 def test_before_proxmox_is_there(monkeypatch: Any, files: Files) -> None:
     def run(**arguments: Any) -> dict[str, Any]:
-        return run_module(monkeypatch, certificate.run, arguments, installed=False)
+        return run_module(monkeypatch, started(Certificate), arguments, installed=False)
 
     predicted = run(**own(files), _ansible_check_mode=True)
     assert (predicted["action"], predicted["after"]["subject"]) == ("upload", "/O=Rack/CN=pve1.example.org")
@@ -427,14 +428,10 @@ def test_before_proxmox_is_there(monkeypatch: Any, files: Files) -> None:
     assert "is not installed" in run(**own(files))["msg"]
 
 
-def test_documentation_and_arguments_agree(monkeypatch: Any) -> None:
+def test_documentation_and_arguments_agree() -> None:
     documented = yaml.safe_load(certificate.DOCUMENTATION)["options"]
-    seen: dict[str, Any] = {}
-    monkeypatch.setattr(certificate, "Module", lambda **given: seen.update(given))
-    monkeypatch.setattr(certificate.errors, "run", lambda module, main: None)
-    certificate.run()
-    assert documented.keys() == {name for name in seen["argument_spec"] if not name.startswith(("api_", "validate_"))}
-    assert seen["argument_spec"]["key"]["no_log"]
+    assert documented.keys() == {name for name in Certificate.arguments if not name.startswith(("api_", "validate_"))}
+    assert Certificate.arguments["key"]["no_log"]
 
 
 @pytest.fixture

@@ -13,6 +13,7 @@ import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import converge
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import peer as cluster_peer
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.join import Enrollment
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.cluster import Cluster
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster
 
 from ..module_utils.cluster.test_join import created, snapshot
@@ -163,11 +164,11 @@ def test_nodes_that_are_not_wanted_are_told(world: World, monkeypatch: pytest.Mo
 def test_a_peer_takes_everything_that_cluster_join_info_returns(world: World) -> None:
     world.join()
     returned = {*cluster_peer.join_info(world.machine, []), "ticket"}
-    assert returned <= set(cluster.ARGUMENTS["peer"]["options"])
+    assert returned <= set(Cluster.arguments["peer"]["options"])
 
 
 def test_secrets_are_marked() -> None:
-    options = cluster.ARGUMENTS["peer"]["options"]
+    options = Cluster.arguments["peer"]["options"]
     assert {name for name, option in options.items() if option.get("no_log")} == {
         "ticket",
         "password",
@@ -177,8 +178,8 @@ def test_secrets_are_marked() -> None:
 
 def test_documentation_and_arguments_agree() -> None:
     documented = yaml.safe_load(cluster.DOCUMENTATION)["options"]
-    assert set(documented) == set(cluster.ARGUMENTS)
-    assert set(documented["peer"]["suboptions"]) == set(cluster.ARGUMENTS["peer"]["options"])
+    assert set(documented) == set(Cluster.arguments)
+    assert set(documented["peer"]["suboptions"]) == set(Cluster.arguments["peer"]["options"])
     assert len(inspect.getsource(cluster).splitlines()) < 500
 
 

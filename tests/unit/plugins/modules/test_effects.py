@@ -7,7 +7,7 @@
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd import steps
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import with_effects
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import with_effects
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     test_ceph_osd_removal,
     test_ceph_rgw,

@@ -19,11 +19,12 @@ from types import SimpleNamespace
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes, changes_in
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes_in
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup_runner as runner
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 TIMER = "baremetal-file-backup-wiki.timer"
 CALENDAR = "systemd-analyze calendar daily"
@@ -95,14 +96,14 @@ def fixture_host(tmp_path, monkeypatch):
 
 
 def test_job_is_created_once_and_removed(host):
-    assert list(changes(host.converge(TAR, check=True), "file_backup")) == ["create file_backup wiki"]
+    assert list(changes(host.converge(TAR, check=True))) == ["create file_backup wiki"]
     assert (host.asked, (host.root / "etc").exists()) == ([CALENDAR], False)
     assert host.converge(TAR)["changed"]
     assert host.asked == [CALENDAR, *ENABLE]
     assert "/srv/wiki" not in "".join(file.read_text() for file in (host.root / "etc/systemd/system").iterdir())
     assert not host.converge(TAR)["changed"]
     assert host.asked == [CALENDAR, STATE]
-    (change,) = changes_in(host.converge({**TAR, "keep": 3}, check=True), "file_backup")
+    (change,) = changes_in(host.converge({**TAR, "keep": 3}, check=True))
     assert (change.action, change.old, change.new) == ("update", {"keep": 2}, {"keep": 3})
     assert host.converge({"name": "wiki", "state": "absent"})["changed"]
     assert host.asked == [f"systemctl disable --now {TIMER}", "systemctl daemon-reload"]

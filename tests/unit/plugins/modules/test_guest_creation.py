@@ -72,7 +72,7 @@ def test_approved_plan_covers_the_run_after_a_failed_start(node, monkeypatch, na
 
         def result(*arguments, **limits):
             found = real(*arguments, **limits)
-            changes.extend(wording.changes_in(found, entry["kind"]))
+            changes.extend(wording.changes_in(found))
             return found
 
         with monkeypatch.context() as here:

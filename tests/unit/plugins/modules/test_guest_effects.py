@@ -12,7 +12,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects imp
     MOVES_DATA,
     effects_of,
 )
-from ansible_collections.baremetal.proxmox.plugins.modules import guest_migrate, guest_rollback
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_guest_migrate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import ERP, WEB, Node
 
@@ -72,12 +74,14 @@ def test_restart_for_an_earlier_change_interrupts(node, effects):
 def test_rollback(node, effects):
     node.of(ERP, "snapshot", "POST", snapname="before")
     node.of(ERP, "status/start", "POST")
-    node.run(guest_rollback.run, guests=[{"vmid": 200, "snapshot": "before"}], allow_rollback=["200 erp"])
+    node.run(started(GuestRollback), guests=[{"vmid": 200, "snapshot": "before"}], allow_rollback=["200 erp"])
     assert effects == [(DESTROYS, INTERRUPTS)]
 
 
 def test_migration_interrupts_only_containers(api, effects):
     for path in ("qemu/110", "lxc/120"):
         api.call("POST", f"/nodes/pve1/{path}/status/start")
-    api.run(guest_migrate.run, guests=[{"vmid": one, "node": "pve2"} for one in (110, 120)], restart=True, check=True)
+    api.run(
+        started(GuestMigrate), guests=[{"vmid": one, "node": "pve2"} for one in (110, 120)], restart=True, check=True
+    )
     assert effects == [(MOVES_DATA,), (INTERRUPTS, MOVES_DATA)]

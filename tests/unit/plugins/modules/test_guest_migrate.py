@@ -15,8 +15,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration, settling
-from ansible_collections.baremetal.proxmox.plugins.modules import guest_migrate
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, guests, proxy
 from pvestandin import ha as manager
@@ -64,7 +65,7 @@ def fixture_api(tmp_path: Path, monkeypatch: Any, request: Any) -> StandIn:
 
 
 def migrate(api: StandIn, *guests: dict[str, Any], **arguments: Any) -> dict[str, Any]:
-    return api.run(guest_migrate.run, guests=list(guests), **arguments)
+    return api.run(started(GuestMigrate), guests=list(guests), **arguments)
 
 
 def test_running_guests_keep_running(api: StandIn) -> None:

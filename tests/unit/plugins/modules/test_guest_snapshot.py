@@ -11,8 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
-from ansible_collections.baremetal.proxmox.plugins.modules import guest_rollback
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_snapshots import FILES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import guests
@@ -76,7 +77,7 @@ def test_names_that_proxmox_refuses(api: StandIn, name: str) -> None:
 
 
 def roll_back(api: StandIn, *guests: dict[str, Any], check: bool = False, **arguments: Any) -> dict[str, Any]:
-    return api.run(guest_rollback.run, check=check, guests=list(guests), **arguments)
+    return api.run(started(GuestRollback), check=check, guests=list(guests), **arguments)
 
 
 def test_a_rollback_is_explicit_and_keeps_a_guest_running(api: StandIn) -> None:

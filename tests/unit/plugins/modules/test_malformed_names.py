@@ -9,13 +9,13 @@ import re
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.checks import check_interfaces
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mds import CephMds
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr import CephMgr
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import disks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
 from ansible_collections.baremetal.proxmox.plugins.modules import (
     apt_repositories,
-    ceph_mds,
-    ceph_mgr,
-    ceph_mon,
     cluster,
     node_settings,
 )
@@ -198,7 +198,7 @@ def test_names_of_guest_drill_and_guest_backup(site):
     for_malformed("other", attempt)
 
 
-@pytest.mark.parametrize("module", [ceph_mon, ceph_mgr, ceph_mds])
+@pytest.mark.parametrize("module", [CephMon, CephMgr, CephMds])
 def test_names_of_ceph_daemons(daemons, module):
     def run(name):
         return daemons.run(module, {"name": name, "state": "absent"})

@@ -14,9 +14,9 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.pbs_recovery import PbsRecovery
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.jobs import SyncJob
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.recovery import parking, sharing
-from ansible_collections.baremetal.proxmox.plugins.modules import pbs_recovery
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
 
@@ -70,7 +70,7 @@ class Server(BackupStandIn):
 
     def recovery(self, state, *, check=False, **options):
         def start(_connect):
-            pbs_recovery.run(lambda _module: FakeClient(self, product=BACKUP_SERVER), Machine(self.root))
+            PbsRecovery(lambda _module: FakeClient(self, product=BACKUP_SERVER), Machine(self.root)).run()
 
         self.writes = []
         with self.active():

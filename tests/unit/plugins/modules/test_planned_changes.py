@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -93,7 +94,8 @@ def test_a_problem_names_the_kind_of_its_item(api, monkeypatch):
     def refuse(_module):
         raise planned_changes.errors.InputError("config[scratch]: not mounted")
 
-    monkeypatch.setattr(planned_changes, "node_module", lambda _name: ({}, refuse))
+    operation = SimpleNamespace(arguments={}, api=False, converge=refuse)
+    monkeypatch.setattr(planned_changes.operations, "named", lambda _name: operation)
     step = {"step": "storage", "modules": {"node_storage": {}}}
     assert planned(api, monkeypatch, step) == [("storage", "problem", "storage[scratch]: not mounted")]
 

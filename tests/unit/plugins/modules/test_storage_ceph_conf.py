@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.modules import storage_ceph_conf
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import storage_ceph_conf
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.storage_ceph_conf import StorageCephConf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 CONF = "[global]\nms_client_mode = secure\n"
@@ -25,7 +26,7 @@ def fixture_root(tmp_path: Path) -> Path:
 
 def run(monkeypatch: Any, root: Path, conf: str = CONF, **options: Any) -> dict[str, Any]:
     arguments = {"storage": "far", "conf": conf, "_ansible_check_mode": False, **options}
-    return run_module(monkeypatch, lambda _connect: storage_ceph_conf.run(root), arguments)
+    return run_module(monkeypatch, lambda _connect: StorageCephConf(root).run(), arguments)
 
 
 def file(root: Path) -> Path:

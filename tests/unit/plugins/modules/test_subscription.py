@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, ConnectionLost
-from ansible_collections.baremetal.proxmox.plugins.modules import subscription
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.subscription import Subscription
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module, started
 
 KEY = "pve2c-0123456789"
 PATH = "/nodes/pve1/subscription"
@@ -26,7 +26,7 @@ def read(answer: dict[str, Any]) -> tuple[str, str, dict[str, Any], Any]:
 def run(monkeypatch: Any, *calls: Any, key: str = KEY, **options: Any) -> dict[str, Any]:
     check = options.pop("check", False)
     arguments = {"key": key, "_ansible_check_mode": check}
-    return run_module(monkeypatch, subscription.run, arguments, calls, **options)
+    return run_module(monkeypatch, started(Subscription), arguments, calls, **options)
 
 
 @pytest.mark.parametrize("before", [NONE, {**ACTIVE, "key": "pve2c-aaaaaaaaaa"}])

@@ -44,13 +44,12 @@ class Machine:
         def login(*_arguments, **_options):
             if error:
                 raise AnsibleConnectionFailure(error)
-            return {"rc": 2, "stdout": ""}
+            return 2, b"", b""
 
         (call,) = task(self.run(**variables), "install.survey").calls
         action = install_check.ActionModule.__new__(install_check.ActionModule)
         action._task = SimpleNamespace(args=call.arguments)
-        action._connection = SimpleNamespace(get_option={"host": "pve1", "port": 22}.get)
-        action._low_level_execute_command = login
+        action._connection = SimpleNamespace(get_option={"host": "pve1", "port": 22}.get, exec_command=login)
         return decided(self.run(**variables, **{"__pve_install_found": action.run()}), "install.wanted")
 
 

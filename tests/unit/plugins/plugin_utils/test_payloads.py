@@ -5,8 +5,6 @@
 """What is kept between runs is never outdated, damaged or somebody else's."""
 
 import os
-import subprocess
-import sys
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import startup
@@ -54,31 +52,3 @@ def test_link_is_not_a_private_directory(tmp_path):
     (tmp_path / "link").symlink_to("own")
     assert startup.private(str(tmp_path / "own"))
     assert not startup.private(str(tmp_path / "link"))
-
-
-def test_bytecode_is_compiled_again_if_it_is_outdated_or_damaged(tmp_path):
-    built = []
-
-    def build(name, source):
-        built.append(source)
-        return compile(source, name, "eval")
-
-    def value(source):
-        return eval(startup.cached(str(tmp_path), build, "/tmp/payload.zip/a/b.py", source))
-
-    assert [value(b"1"), value(b"1"), value(b"2")] == [1, 1, 2]
-    os.truncate(tmp_path / "a.b.pyc", 40)
-    assert value(b"2") == 2
-    assert built == [b"1", b"2", b"2"]
-
-
-def test_startup_precedes_the_wrapper_and_ignores_the_working_directory(tmp_path):
-    (tmp_path / "hashlib.py").write_text("raise SystemExit('imported')")
-    wrapper = b"""def _ansiballz_main():
-    import zipimport; print(hasattr(zipimport._compile_source, "cache_info"))
-if __name__ == "__main__":
-    _ansiballz_main()
-"""
-    script = payloads.with_startup(wrapper).replace(startup.CACHE.encode(), bytes(tmp_path / "cache"))
-    assert subprocess.check_output([sys.executable, "-S"], input=script, cwd=tmp_path) == b"True\n"
-    assert payloads.with_startup(b"other input") == b"other input"

@@ -12,7 +12,9 @@ from typing import Any
 
 from ....api.connection import Api
 from ....api.product import BACKUP_SERVER
+from ....core import wording
 from ....core.changes import refuse
+from ....core.effects import Declared
 from ....core.errors import InputError
 from ....core.findings import Finding, expected
 from ....node.machine import Machine
@@ -98,12 +100,12 @@ def _copy(
     changes, notes = [], []
     for one in copies:
         total, copied = one.complete()
-        changes += [{"action": "copy", "item": f"{copied} snapshots from {one.title}"}] if copied else []
+        changes += [wording.item("copy", f"{copied} snapshots from {one.title}")] if copied else []
         notes.append(f"{one.store} has all {total} snapshots of {one.title}")
     for store in record.stores:
         groups = list(copying.assign(api, record, store, owners))
         given = sorted({owner for _group, owner, changed in groups if changed})
-        changes += [{"action": "give", "item": f"groups in {store} to {owner}"} for owner in given]
+        changes += [wording.item("give", f"groups in {store} to {owner}") for owner in given]
         if kept := sorted(
             {contents.joined(store, group.ns) for group, owner, _changed in groups if owner == copying.ROOT}
         ):
@@ -120,9 +122,9 @@ def _return_groups(api: Api, record: Record) -> None:
 
 
 def _result(action: str, items: Sequence[str]) -> dict[str, Any]:
-    return _report([{"action": action, "item": item} for item in items])
+    return _report([wording.item(action, item) for item in items])
 
 
-def _report(changes: Sequence[Mapping[str, str]]) -> dict[str, Any]:
+def _report(changes: Sequence[Declared]) -> dict[str, Any]:
     text = "".join(f"{one['action']} {one['item']}\n" for one in changes)
     return {"changed": bool(changes), "changes": list(changes), "diff": {"prepared": text}}

@@ -20,7 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.run import OsdRun
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
-from ansible_collections.baremetal.proxmox.plugins.modules import ceph_osd
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_osd import CephOsd
 
 from ..fake_api import FakeClient, run_module
 from ..node.hardware.world import MIB, Tools, Tree
@@ -238,7 +238,7 @@ class OsdWorld:
             return OsdRun(module, client, self.ceph, self.tree.machine, self.tree.devices)
 
         try:
-            return run_module(self.monkeypatch, lambda _c: ceph_osd.run(connect), arguments, transport=self)
+            return run_module(self.monkeypatch, lambda _c: CephOsd(connect).run(), arguments, transport=self)
         finally:
             self.monkeypatch.setattr(FakeCeph, "command", real)
 

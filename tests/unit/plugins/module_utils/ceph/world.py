@@ -174,7 +174,7 @@ class World:
     def run(self, module: Any, arguments: dict[str, Any] | None = None, *, check: bool = False) -> dict[str, Any]:
         """Runs one of the modules of daemons; C(failed) and C(warnings) are in its result."""
         given = {**(arguments or {}), "_ansible_check_mode": check}
-        return run_module(self.monkeypatch, lambda _connect: module.run(self.node), given)
+        return run_module(self.monkeypatch, lambda _connect: module(self.node).run(), given)
 
     def quiet(self) -> bool:
         """Nothing that writes was called."""

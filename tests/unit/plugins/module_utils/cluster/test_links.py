@@ -19,9 +19,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster import l
 from ansible_collections.baremetal.proxmox.plugins.module_utils.cluster.corosync import parse_conf
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import with_effects
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands, files
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import with_effects
 
 NODES = {"pve1": 1, "pve2": 2, "pve3": 3}
 INTERFACE = (

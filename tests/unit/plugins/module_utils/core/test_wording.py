@@ -4,60 +4,67 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes, changes_in
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import wording
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import (
+    DESTROYS,
+    INTERRUPTS,
+    Change,
+    Declared,
+)
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
+
+
+def settings(action, item, kind, **more):
+    return wording.settings({"action": action, "item": item, **more}, kind, ({}, {}))
 
 
 @pytest.mark.parametrize(
-    ("result", "lines"),
+    ("entry", "line"),
     [
-        ({"changed": True}, []),
-        (
-            {"changes": [{"action": "update", "item": "nas", "set": ["content"], "unset": ["nodes"]}]},
-            ["update nas: content, nodes"],
-        ),
-        ({"changes": [{"action": "create", "item": "nas", "set": ["content"]}]}, ["create nas"]),
-        (
-            {"modules": {"user": {"changed": True, "changes": [{"action": "delete", "item": "a@pve"}]}}},
-            ["delete user a@pve"],
-        ),
-        (
-            {"modules": {"node_options": {"changed": True, "changes": [{"action": "update", "item": "node options"}]}}},
-            ["update node options"],
-        ),
-        ({"modules": {"node_options": {"changed": False, "changes": []}}}, []),
-        ({"modules": {"certificate": {"changed": True}}}, ["change certificate"]),
-        (
-            {"modules": {"cluster": {"changed": True, "cluster": {"action": "join", "name": "prod"}}}},
-            ["join cluster prod"],
-        ),
-        ({"cluster": {"action": "none", "name": "prod"}}, []),
-        ({"files": ["/etc/localtime"]}, ["change /etc/localtime"]),
-        ({"missing": ["/etc/pve/ceph.conf"]}, ["initialize Ceph"]),
-        ({"changes": [{"action": "create", "device": "/dev/sdb"}]}, ["create OSD on /dev/sdb"]),
-        ({"changes": [{"action": "remove", "osd": 3}]}, ["remove osd.3"]),
-        ({"changes": [{"action": "wipe", "device": "/dev/sdb", "contents": "ext4"}]}, ["wipe on /dev/sdb"]),
-        (
-            {"changes": [{"name": "store1", "path": "/mnt/datastore/store1", "filesystem": "ext4"}]},
-            ["create ext4 file system /mnt/datastore/store1"],
-        ),
-        (
-            {"changes": [{"vmid": 110, "name": "web", "from": "pve1", "to": "pve2"}, {"vmid": 111, "action": "stop"}]},
-            ["migrate guest 110 web to pve2", "stop guest 111"],
-        ),
-        ({"changes": [{"vmid": 110, "name": "web", "snapshot": "before"}]}, ["roll back guest 110 web"]),
-        ({"packages": [{"name": "pve-manager"}]}, ["upgrade 1 package"]),
-        ({"packages": [{}, {}], "reboot_required": ["kernel"]}, ["upgrade 2 packages, which requires a reboot"]),
-        ({"modules": ["odd"], "changes": "odd"}, []),
+        (settings("update", "nas", "storage", set=["content"], unset=["nodes"]), "update storage nas: content, nodes"),
+        (settings("create", "nas", "storage", set=["content"]), "create storage nas"),
+        (settings("update", "node options", "node_options"), "update node options"),
+        (wording.item("arm", "HA"), "arm HA"),
+        (wording.item("remove", "link 1", kind="cluster_links"), "remove cluster_links link 1"),
+        (wording.guest({"vmid": 110, "name": "web"}, "migrate", place="to pve2"), "migrate guest 110 web to pve2"),
+        (wording.guest({"vmid": 111, "name": None}, "stop"), "stop guest 111"),
     ],
 )
-def test_changes(result: dict[str, Any], lines: list[str]) -> None:
-    assert list(changes(result)) == lines
+def test_entries(entry, line):
+    assert changes({"changes": [entry]}) == [line]
+
+
+def test_details_and_effects_of_an_entry():
+    entry = wording.entry({"action": "wipe", "device": "/dev/sdb"}, "wipe", "on /dev/sdb", [INTERRUPTS, DESTROYS])
+    assert entry == {"action": "wipe", "device": "/dev/sdb"}
+    assert entry.changes == (Change("wipe", "on /dev/sdb", (DESTROYS, INTERRUPTS), new={"device": "/dev/sdb"}),)
+
+
+def test_a_changed_module_always_has_a_line():
+    modules = {
+        "cluster": Declared({"changed": True}, Change("join", "cluster prod")),
+        "node_network": Declared({"changed": False}, Change("change", "the network")),
+        "ceph_mgr_module": {"changed": True, "modules": ["prometheus"]},
+    }
+    assert changes({"modules": modules}) == ["join cluster prod", "change ceph mgr module"]
+
+
+def test_nothing_is_guessed_from_the_keys_of_a_result():
+    assert changes({"changed": True, "files": ["/etc/localtime"], "packages": [{}], "missing": ["x"]}) == []
+
+
+@pytest.mark.parametrize(("changed", "done"), [(True, ["arm HA"]), (False, [])])
+def test_the_controller_gets_the_words(changed, done):
+    assert wording.done(wording.with_done({"changed": changed, "changes": [wording.item("arm", "HA")]})) == done
+
+
+@pytest.mark.parametrize("odd", ["text", None, {"a": 1}, 3])
+def test_a_host_may_answer_anything(odd):
+    assert wording.done({"done": odd}) == []
 
 
 def test_lines_of_a_file_have_no_password():
     diff = {"after_header": "/a.list", "before": "# same\n", "after": "# same\ndeb https://me:secret@mirror/pve\n"}
-    [change] = changes_in({"files": ["/a.list"], "diff": [diff]})
+    [change] = wording.files({"files": ["/a.list"], "diff": [diff]})
     assert (change.old, change.new) == ({"/a.list": []}, {"/a.list": ["deb https://********@mirror/pve"]})

@@ -9,11 +9,11 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import storage as gather
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware import lvm
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import shared_lvm
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from ..node.hardware import world
 
@@ -58,7 +58,7 @@ class San(world.Tree):
         params = {"config": [{"name": "guests", "wwid": WWID, "vgname": GROUP, **more}]}
         module = SimpleNamespace(params=params, check_mode=check, warn=self.warnings.append)
         result = shared_lvm.converge(module, lambda: self.client, self.machine, self.devices)
-        return list(changes(result, "storage_shared_lvm"))
+        return list(changes(result))
 
     def refusal(self, **more):
         with pytest.raises(InputError) as error:

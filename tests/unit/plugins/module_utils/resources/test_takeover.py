@@ -6,9 +6,9 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import disks as module
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.takeover import LOOK
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from .fake_disks import FOREIGN, A, B, FakeApi, Shelf, datasets, listing, one, wanted
 from .test_zpool_import import SCAN

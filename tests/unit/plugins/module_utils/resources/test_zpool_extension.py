@@ -6,9 +6,9 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import with_effects
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.disks import create, plan
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.file_systems import FileSystem, check
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import with_effects
 
 from .fake_disks import A, B, C, FakeApi, FakeDisks, Shelf, disk, layout, link, tree, vdev, wanted
 from .test_zpool import BOOT

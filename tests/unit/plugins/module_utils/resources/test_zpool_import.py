@@ -8,8 +8,8 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wording import changes
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import disks as module
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from .fake_disks import FOREIGN, IN_USE, A, B, FakeApi, Shelf, layout, listing, tree
 

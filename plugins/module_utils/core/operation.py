@@ -1,0 +1,50 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What is done rather than described, such as joining a cluster. C(make generate) writes the module from its definition."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
+from ansible.module_utils.basic import AnsibleModule
+
+from . import errors, masking
+
+Result = Mapping[str, Any]
+
+
+class Operation(ABC):
+    """One subclass in a file of the package C(operations).
+
+    module         the name of the module
+    arguments      its argument spec, and C(relations), such as C(required_if)
+    planned        the plan runs it in check mode. Otherwise, a step has to declare what it changes
+    api            it needs the API of the host, so the plan leaves it out while that is down
+    lock           it may take the lock of the cluster, and has to know which run it belongs to
+
+    C(documentation), C(examples) and C(returns) are YAML, as in a module. Types, choices and defaults come from C(arguments).
+    """
+
+    module: ClassVar[str] = ""
+    arguments: ClassVar[Mapping[str, Any]]
+    relations: ClassVar[Mapping[str, Any]] = {}
+    planned: ClassVar[bool] = False
+    api: ClassVar[bool] = False
+    lock: ClassVar[bool] = False
+
+    documentation: ClassVar[str]
+    examples: ClassVar[str]
+    returns: ClassVar[str]
+
+    @abstractmethod
+    def converge(self, module: AnsibleModule) -> Result:
+        """Do it, or predict it in check mode. The result declares its changes, see C(wording)."""
+
+    def run(self) -> None:
+        options = {"argument_spec": dict(self.arguments), "supports_check_mode": True, **self.relations}
+        secret = masking.has_secrets(self.arguments)
+        errors.run(masking.Module(no_log=True, **options) if secret else AnsibleModule(**options), self.converge)

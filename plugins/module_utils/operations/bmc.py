@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(bmc)."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..bmc import ARGUMENTS, RELATIONS, converge
+from ..core.operation import Operation, Result
+
+
+class Bmc(Operation):
+    module = "bmc"
+    arguments = ARGUMENTS
+    relations = RELATIONS
+
+    def converge(self, module: AnsibleModule) -> Result:
+        return converge(module)
+
+    documentation = """
+short_description: Control power, virtual media and boot device of a machine
+description:
+  - Uses the Redfish API of the machine's BMC, such as iDRAC, iLO or XClarity. Run it on the controller.
+  - Waits for O(wait_for), turns the machine off, changes the medium, sets the boot device, and turns the machine on, in this
+    order and as far as requested.
+options:
+  address:
+    description: Host name or IP address of the BMC, optionally with a port.
+  username:
+    description: User name. The account needs permission to change power and virtual media.
+  password:
+    description: Password.
+  validate_certs:
+    description: Whether to validate the certificate of the BMC.
+  ca_path:
+    description: File with the CA certificates to trust, instead of those of the system.
+  serial:
+    description:
+      - Expected serial number, or Dell service tag, of the machine. The module fails without changing anything if it differs.
+      - Required if the BMC manages several machines.
+  wait_for:
+    description: >-
+      Wait until the machine is on or off before any other step, for example for an installer that turns it off at the end.
+      Ignored in check mode.
+  power:
+    description: Power state. V(off) does not shut down the operating system.
+  media:
+    description: URL of an ISO image for the virtual CD drive. The BMC has to reach it. Any other image is ejected.
+  eject:
+    description: Whether to eject the image.
+  boot:
+    description:
+      - Device for the next boot only. V(http) is UEFI HTTP boot.
+      - iDRAC 8, iDRAC 9 before firmware 6.0, and iDRAC 10 get V(cd) through an action of Dell. The module does not read that
+        setting back, so it always reports a change. It waits for running jobs of the iDRAC regardless of O(timeout).
+  boot_url:
+    description: URL for O(boot=http). Without it, the machine asks the DHCP server.
+  timeout:
+    description: Total time limit for all steps in seconds.
+requirements:
+  - sushy >= 5.11
+attributes:
+  check_mode:
+    description: Returns what would change, without changing anything.
+    support: full
+  diff_mode:
+    description: Returns the state before and after.
+    support: full
+  platform:
+    description: Runs on the controller.
+    platforms: all
+    support: full
+"""
+    examples = """
+- name: Boot from an image once
+  baremetal.proxmox.bmc:
+    address: 192.0.2.111
+    username: admin
+    password: "{{ vault_bmc_password }}"
+    serial: 4XKJ9Z3
+    media: https://192.0.2.5/rescue.iso
+    boot: cd
+    power: 'on'
+  delegate_to: localhost
+
+- name: Eject the image when the machine has turned itself off
+  baremetal.proxmox.bmc:
+    address: 192.0.2.111
+    username: admin
+    password: "{{ vault_bmc_password }}"
+    wait_for: 'off'
+    eject: true
+    timeout: 1800
+  delegate_to: localhost
+"""
+    returns = """
+already_inserted:
+  description: Whether the drive had the image with exactly the URL O(media) before.
+  returned: success
+  type: bool
+machine:
+  description:
+    - The machine with its C(serial), C(manufacturer), C(model), C(power) state, the file name of the inserted C(media), and the
+      C(boot) device for the next boot only.
+  returned: success
+  type: dict
+"""

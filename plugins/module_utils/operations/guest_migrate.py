@@ -1,0 +1,80 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(guest_migrate)."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..api.client import CONNECTION_SPEC
+from ..api.connection import Api
+from ..core.operation import Result
+from ..resources.guests.migration import ARGUMENTS, converge
+from .on_guests import OnGuests
+
+
+class GuestMigrate(OnGuests):
+    module = "guest_migrate"
+    arguments = {**ARGUMENTS, **CONNECTION_SPEC}
+
+    def work(self, module: AnsibleModule, api: Api) -> Result:
+        return converge(module, api)
+
+    documentation = """
+short_description: Migrate guests to other nodes
+description:
+  - Migrates VMs and containers to the nodes that you name, or all guests of a node to the others.
+  - Guests that are already there stay as they are.
+  - Running VMs are migrated live, with their local disks. Running containers are restarted, if O(restart) allows it.
+  - For guests in the HA manager, the module requests the migration and waits until they have arrived.
+extends_documentation_fragment:
+  - baremetal.proxmox.connection
+notes:
+  - Before the first migration, the module checks all guests for whatever would stop it, such as nodes that are offline, local
+    ISO images, devices without a hardware mapping, storages that the target does not have, and HA rules.
+  - A node in maintenance takes no guests.
+options:
+  guests:
+    description: Guests and their nodes. They are migrated one after another.
+    suboptions:
+      vmid:
+        description: VMID of the guest.
+      node:
+        description: Node to migrate the guest to.
+      storage:
+        description: Storage for local disks on the target. By default, they stay on the storage of the same name.
+  all_of:
+    description:
+      - Also migrate all other guests of this node, running or not, such as before its removal.
+      - Each of them goes to the node that has promised the smallest part of its memory and can take it.
+  restart:
+    description: Allow running containers to be restarted. They cannot be migrated live.
+  timeout:
+    description: Time limit for each guest in seconds.
+"""
+    examples = """
+- name: Move two guests to another node
+  baremetal.proxmox.guest_migrate:
+    guests:
+      - {vmid: 110, node: pve2}
+      - {vmid: 120, node: pve2}
+    restart: true
+  run_once: true
+
+- name: Empty a node that will be removed
+  baremetal.proxmox.guest_migrate:
+    all_of: pve3
+    restart: true
+  run_once: true
+"""
+    returns = """
+changes:
+  description: The guests that were migrated, in this order.
+  returned: success
+  type: list
+  elements: dict
+  sample:
+    - {vmid: 110, name: web, from: pve1, to: pve2}
+"""
