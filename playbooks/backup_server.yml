@@ -10,7 +10,7 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: not lookup('baremetal.proxmox.due', 'backup_server')
+      when: not lookup('baremetal.proxmox.due', 'backup_server', 'before_backup_server', 'after_backup_server')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
@@ -18,7 +18,17 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_backup_server.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pbs_server
         rolespec_validate: false
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_backup_server.tasks') }}"
+      loop_control: {loop_var: __pve_hook}

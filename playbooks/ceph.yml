@@ -12,7 +12,9 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: __pve_site is defined and not lookup('baremetal.proxmox.due', 'ceph', 'gateways', 'ceph_end', 'ceph_external')
+      when: >-
+        __pve_site is defined
+        and not lookup('baremetal.proxmox.due', 'ceph', 'gateways', 'ceph_end', 'ceph_external', 'before_ceph', 'after_ceph')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
@@ -20,7 +22,17 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_ceph.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_ceph
         rolespec_validate: false
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_ceph.tasks') }}"
+      loop_control: {loop_var: __pve_hook}

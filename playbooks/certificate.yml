@@ -9,7 +9,7 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: not lookup('baremetal.proxmox.due', 'certificate')
+      when: not lookup('baremetal.proxmox.due', 'certificate', 'before_certificate', 'after_certificate')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
@@ -17,7 +17,17 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_certificate.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_certificate
         rolespec_validate: false
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_certificate.tasks') }}"
+      loop_control: {loop_var: __pve_hook}

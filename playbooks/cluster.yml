@@ -12,7 +12,7 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: not lookup('baremetal.proxmox.due', 'cluster')
+      when: not lookup('baremetal.proxmox.due', 'cluster', 'before_cluster', 'after_cluster')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
@@ -20,7 +20,17 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_cluster.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_cluster
         rolespec_validate: false
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_cluster.tasks') }}"
+      loop_control: {loop_var: __pve_hook}

@@ -1,4 +1,5 @@
 ---
+# Writes the inventory of a running cluster.
 # Usage: ansible-playbook -i INVENTORY playbooks/gather.yml -e pve_gather_directory=DIRECTORY
 # INVENTORY only needs the hosts and their connection settings.
 - name: Generate an inventory from the running cluster

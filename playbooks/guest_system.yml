@@ -10,13 +10,18 @@
   tasks:
     - name: Skip the phase if the comparison has read the keys
       ansible.builtin.meta: end_play
-      when: __pve_site is defined and not lookup('baremetal.proxmox.due', 'guests.outdated')
+      when: __pve_site is defined and not lookup('baremetal.proxmox.due', 'guests.outdated', 'before_guest_system')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
         tasks_from: phase
       when: __pve_site is undefined
+
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_guest_system.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
 
     - name: Read the host keys of the running guests
       baremetal.proxmox.step: {name: guests.keys}

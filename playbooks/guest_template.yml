@@ -1,4 +1,5 @@
 ---
+# Converts the templates with packages, and creates their clones.
 # A conversion cannot be undone, so it requires that guest_system.yml has installed the packages in this run
 - name: Convert the templates with packages, and create their clones
   hosts: "{{ pve_hosts | default('pve') }}"
@@ -10,7 +11,7 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: not lookup('baremetal.proxmox.due', 'templates')
+      when: not lookup('baremetal.proxmox.due', 'templates', 'after_guest_system')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
@@ -26,3 +27,8 @@
     - name: Finish templates and clones
       baremetal.proxmox.step: {name: templates.finish}
       run_once: true
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_guest_system.tasks') }}"
+      loop_control: {loop_var: __pve_hook}

@@ -9,7 +9,7 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: not lookup('baremetal.proxmox.due', 'host', 'reboot')
+      when: not lookup('baremetal.proxmox.due', 'host', 'reboot', 'before_host', 'after_host')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
@@ -17,10 +17,20 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_host.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_host
         rolespec_validate: false
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_host.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
 
     # Continues in the background while the cluster is created. The Ceph phase waits for it.
     - name: Start to install Ceph

@@ -9,7 +9,7 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: not lookup('baremetal.proxmox.due', 'network')
+      when: not lookup('baremetal.proxmox.due', 'network', 'before_network', 'after_network')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
@@ -17,7 +17,17 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_network.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_network
         rolespec_validate: false
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_network.tasks') }}"
+      loop_control: {loop_var: __pve_hook}

@@ -1,4 +1,5 @@
 ---
+# Writes a first inventory for machines that are not a cluster yet.
 # Usage: ansible-playbook -i 'ADDRESS,ADDRESS,' -u root playbooks/new.yml -e pve_gather_directory=DIRECTORY
 # The addresses are those of hosts with Debian or Proxmox VE that are not in a cluster yet. For a running cluster, use gather.yml.
 - name: Write a first inventory

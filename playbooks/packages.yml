@@ -1,4 +1,5 @@
 ---
+# Starts to install the backup servers, ahead of their phase.
 # Continues in the background while the nodes are installed. The phase waits for the installation, and repeats it if it failed.
 # Needs what compare.yml has read, so with --limit or without Python, the phase itself installs the packages.
 - name: Start to install the backup servers

@@ -1,4 +1,5 @@
 ---
+# Manages the QDevice.
 # After the backup servers, because one of them often has this vote
 - name: Manage the QDevice of the cluster
   hosts: "{{ pve_hosts | default('pve') }}"
@@ -13,7 +14,7 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: not lookup('baremetal.proxmox.due', 'qdevice')
+      when: not lookup('baremetal.proxmox.due', 'qdevice', 'before_qdevice', 'after_qdevice')
 
     - name: Validate the inventory
       ansible.builtin.include_role:
@@ -21,8 +22,18 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_qdevice.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+
     - name: Manage the QDevice
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_cluster
         tasks_from: qdevice
       when: lookup('baremetal.proxmox.due', 'qdevice.server')
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_qdevice.tasks') }}"
+      loop_control: {loop_var: __pve_hook}

@@ -18,7 +18,7 @@
       ansible.builtin.meta: end_play
       when: >-
         not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'resources',
-                   'release', 'node_options', 'firewall', 'file_backup')
+                   'release', 'node_options', 'firewall', 'file_backup', 'before_resources', 'after_resources')
       tags: [always]
 
     - name: Validate the inventory
@@ -77,6 +77,14 @@
         __pve_phases: "{{ __pve_phases + ['backup'] }}"
       run_once: true
       tags: [backup]
+
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks:
+        file: "{{ __pve_hook }}"
+        apply: {tags: [always]}
+      loop: "{{ query('baremetal.proxmox.decided', 'before_resources.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+      tags: [always]
 
     - name: Use the disks of each node
       ansible.builtin.include_role:
@@ -150,3 +158,11 @@
       baremetal.proxmox.step: {name: file_backup.jobs}
       when: __pve_before_guests is undefined and lookup('baremetal.proxmox.due', 'file_backup')
       tags: [backup]
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks:
+        file: "{{ __pve_hook }}"
+        apply: {tags: [always]}
+      loop: "{{ query('baremetal.proxmox.decided', 'after_resources.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+      tags: [always]

@@ -13,7 +13,19 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Run the hooks before the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_resources.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+      vars: {__pve_phases: [sdn]}
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_sdn
         rolespec_validate: false
+
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_resources.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+      vars: {__pve_phases: [sdn]}

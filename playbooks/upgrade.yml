@@ -55,10 +55,20 @@
   strategy: ansible.builtin.linear
   tags: [upgrade]
   tasks:
+    - name: Run the hooks before the upgrade of the node
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'before_upgrade_node.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+
     - name: Upgrade the node
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_upgrade
         rolespec_validate: false
+
+    - name: Run the hooks after the upgrade of the node
+      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_upgrade_node.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
 
 - name: Release the cluster
   hosts: "{{ pve_hosts | default('pve') }}"

@@ -55,10 +55,17 @@ def with_modules(page: str, modules: Iterable[str]) -> str:
     return _filled(page, "README.md", "modules", {"modules": _table(("Area", "Modules"), rows)})
 
 
-def with_variables(page: str, path: str, options: Mapping[str, Option]) -> str:
+def with_lists(page: str, path: str, playbooks: Iterable[Sequence[str]], filters: Iterable[Sequence[str]]) -> str:
+    tables = {"playbooks": _table(("Playbook", "Purpose"), playbooks), "filters": _table(("Filter", "Purpose"), filters)}
+    return _filled(page, path, "playbooks", tables)
+
+
+def with_variables(page: str, path: str, options: Mapping[str, Option], steps: Sequence[Sequence[str]] = ()) -> str:
     """Return a role's README with current tables. A comment that names a variable gets the keys of that variable."""
     keys = {name: _options("Key", one["options"]) for name, one in options.items() if "options" in one}
-    return _filled(page, path, "variables", {"variables": _options("Variable", options), **keys})
+    tables = {"variables": _options("Variable", options), "steps": _table(("Step", "Module", "File"), steps), **keys}
+    page = _filled(page, path, "variables", tables)
+    return _filled(page, path, "steps", tables) if steps else page
 
 
 def _filled(page: str, path: str, required: str, tables: Mapping[str, str]) -> str:

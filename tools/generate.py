@@ -8,7 +8,10 @@
     roles/*/meta/argument_specs.yml              the variables that hold resources
     meta/runtime.yml                             action groups and action plugins of all modules
     docs/variables.md                            all variables of the inventory
-    README.md, roles/*/README.md                 the tables of modules and variables
+    README.md, roles/*/README.md                 the tables of modules, variables and steps
+    docs/playbooks.md                            the tables of playbooks and filters
+    plugins/plugin_utils/phases/order.py         the order of the steps, from playbooks/site.yml
+    playbooks/restore/*.yml                      its phases for restore.yml
     docs/plan.svg                                the picture of a plan
     playbooks/awx/surveys.yml                    questions of job templates in AWX
 
@@ -25,9 +28,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+import doc_lists
 import operation_modules
+import site_order
 import yaml
-from doc_tables import cell, markdown, with_modules, with_variables
+from doc_tables import cell, markdown, with_lists, with_modules, with_variables
 from generated import AUTHOR, HEADER, PLUGINS, ROOT, dump, module_file, of_spec, subclasses, version_added
 from plan_picture import picture
 
@@ -444,7 +449,10 @@ def readmes(generated: Mapping[str, str]) -> dict[str, str]:
     for role in (ROOT / "roles").iterdir():
         spec, page = f"roles/{role.name}/meta/argument_specs.yml", f"roles/{role.name}/README.md"
         main = yaml.safe_load(generated.get(spec) or (ROOT / spec).read_text())["argument_specs"]["main"]
-        pages[page] = with_variables((ROOT / page).read_text(), page, main.get("options") or {})
+        steps = list(doc_lists.steps(role))
+        pages[page] = with_variables((ROOT / page).read_text(), page, main.get("options") or {}, steps)
+    page = "docs/playbooks.md"
+    pages[page] = with_lists((ROOT / page).read_text(), page, doc_lists.playbooks(), doc_lists.filters())
     return pages
 
 
@@ -462,6 +470,7 @@ def main() -> None:
     files |= specs
     files["docs/variables.md"] = variables(resources, specs)
     files["playbooks/awx/surveys.yml"] = surveys()
+    files |= site_order.files()
     files |= readmes(files)
     files["docs/plan.svg"] = picture()
     stale = [name for name, text in files.items() if not (ROOT / name).exists() or (ROOT / name).read_text() != text]

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from ...module_utils.core.effects import Change
 from ..storage import sync_copies
-from . import debian, resources
+from . import debian, hooks, resources
 from .context import READ, SEEN, Data, Host
 from .debian import PBS
 from .model import Call, Phase, Problem, Unknown, Work
@@ -53,6 +53,8 @@ def recovers(host: Host, store: str) -> bool:
 @PHASE.decision
 def ahead(host: Host) -> bool:
     """Whether the installation starts in the background, while the nodes are installed."""
+    if hooks.listed(host, "before", [PHASE.name]):
+        return False
     seen = host.result(SEEN).get("node")
     return bool(
         seen and not seen["packages"][_PACKAGE] and host.name not in host.run.nodes and host.run.reaches(PHASE.name)

@@ -11,7 +11,7 @@ from typing import Any
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.findings import Finding
 from ..storage import ceph_checks
-from . import ceph_cluster
+from . import ceph_cluster, hooks
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import SEEN, Data, Host
 from .model import Call, Note, Phase, Problem, Unknown, Work
@@ -45,6 +45,7 @@ def ahead(host: Host) -> bool:
     """Whether the installation starts in the background, while the cluster is created."""
     seen = host.result(SEEN).get("node")
     due = seen and not seen["packages"]["ceph-mds"] and described(host) and host.run.reaches(PHASE.name)
+    due = due and not hooks.listed(host, "before", [PHASE.name])
     return bool(due and ceph_cluster.release(host, ahead=True).certain)
 
 

@@ -75,6 +75,7 @@ class Step:
     reads: bool = False
     checkable: bool = True
     founds: bool = False
+    opaque: bool = False
 
     @property
     def planned(self) -> bool:
@@ -87,11 +88,11 @@ class Step:
 
 @dataclass(eq=False)
 class Phase:
-    """Steps in the order of the run. The ID of one is C(name), a dot, and the name of its function.
+    """Steps that belong together. The ID of one is C(name), a dot, and the name of its function.
 
     C(tags) select it, by default its name. C(title) is its key C(step) in the JSON of a plan, by default its name.
     C(asks): lists for node_info, such as C(packages) and C(services), that the comparison has to read for it.
-    C(applies): whether the inventory wants it at all.
+    C(applies): whether the inventory wants it at all. Not C(compared): it only checks, and the plan leaves it out.
     """
 
     name: str
@@ -100,6 +101,7 @@ class Phase:
     title: str = ""
     applies: Callable[[Host], bool] = lambda _host: True
     asks: Callable[[Host], Data] | None = None
+    compared: bool = True
     steps: dict[str, Step] = field(default_factory=dict, repr=False)
     decisions: dict[str, Callable[[Host], object]] = field(default_factory=dict, repr=False)
 
@@ -116,6 +118,7 @@ class Phase:
         reads: bool = False,
         checkable: bool = True,
         founds: bool = False,
+        opaque: bool = False,
     ) -> Callable[[Decide], Decide]:
         """Declares a step. C(module): one of this collection, or the full name of another. Without one, it only checks.
 
@@ -126,7 +129,8 @@ class Phase:
         C(part_of): it only runs together with that step, whose lines in the plan stand for it. C(reads): it changes nothing.
         Not C(checkable): check mode shows the declared changes instead of running the module.
         C(founds): it sets the host up, so its approval includes the harmless declared changes of the phase that remain after an
-        interruption.
+        interruption. C(opaque): later steps also depend on what it yields as C(Unknown).
+       
         """
 
         def declare(decide: Decide) -> Decide:

@@ -12,7 +12,7 @@ from ..validation.raw import plain
 from .context import SEEN, Host
 from .model import Call, Phase, Work
 
-PHASE = Phase("preflight")
+PHASE = Phase("preflight", compared=False)
 _FACTS = "__pve_preflight_facts"
 
 

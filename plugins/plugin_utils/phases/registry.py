@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The phases of site.yml in their order, and those of the other playbooks."""
+"""All phases, and the steps that the plan has, in the order of site.yml."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from . import (
     guest,
     guest_system,
     ha,
+    hooks,
     host,
     install,
     network,
@@ -36,51 +37,13 @@ from . import (
     verify,
 )
 from .model import Phase
+from .order import ORDER
 
-SITE: tuple[Phase, ...] = (
-    network.PHASE,
-    host.PHASE,
-    reboot.PHASE,
-    cluster.PHASE,
-    certificate.PHASE,
-    ceph.PHASE,
-    ceph_gateways.PHASE,
-    ceph.END,
-    ceph.EXTERNAL,
-    backup_server.PHASE,
-    qdevice.PHASE,
-    storage.PHASE,
-    backup.PHASE,
-    guest.RESERVATION,
-    resources.CLUSTER,
-    guest.RELEASE,
-    resources.NODE,
-    firewall.PHASE,
-    file_backup.NODES,
-    ha.FENCING,
-    ha.PHASE,
-    guest_system.DISCOVERY,
-    file_backup.ACCOUNTS,
-    guest_system.PHASE,
-    file_backup.GUESTS,
-    guest.TEMPLATES,
+_FILES = (
+    backup, backup_recovery, backup_server, ceph, ceph_gateways, ceph_upgrade, certificate, cluster, drill, file_backup, firewall, gather, guest, guest_system, ha, host, install, network, power, preflight, qdevice, reboot, resources, restore, storage, upgrade, verify,
 )
-# They are not planned: they only read, or belong to other playbooks
-OTHER: tuple[Phase, ...] = (
-    preflight.PHASE,
-    verify.PHASE,
-    verify.REPORT,
-    upgrade.PHASE,
-    upgrade.SERVER,
-    ceph_upgrade.PHASE,
-    install.PHASE,
-    gather.PHASE,
-    restore.PHASE,
-    drill.PHASE,
-    backup_recovery.PHASE,
-    power.SHUTDOWN,
-    power.STARTUP,
-)
+PHASES = [*(one for file in _FILES for one in vars(file).values() if isinstance(one, Phase)), *hooks.PHASES]
+_COMPARED = {name: step for phase in PHASES if phase.compared for name, step in phase.steps.items()}
 
-STEPS = {name: step for phase in SITE for name, step in phase.steps.items()}
+STEPS = {name: _COMPARED[name] for name in ORDER if name in _COMPARED}
 POSITION = {name: number for number, name in enumerate(STEPS)}

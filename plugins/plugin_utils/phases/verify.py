@@ -34,8 +34,8 @@ def _questions(host: Host) -> Data:
 
 
 PHASE, REPORT = (
-    Phase("verify", asks=_questions),
-    Phase("report", applies=lambda host: bool(host.values["pve_report_files"])),
+    Phase("verify", asks=_questions, compared=False),
+    Phase("report", applies=lambda host: bool(host.values["pve_report_files"]), compared=False),
 )
 
 

@@ -26,7 +26,7 @@ PHASE = Phase("compare")
 _COMPARED = "__pve_compared"
 POSTPONE = "postpone"
 _API = {"nodes": ("pve-cluster", "pvedaemon", "pveproxy"), "servers": ("proxmox-backup", "proxmox-backup-proxy")}
-_TAGS = {tag for phase in registry.SITE for tag in phase.tags or [phase.name]}
+_TAGS = {tag for step in registry.STEPS.values() for tag in step.phase.tags or [step.phase.name]}
 
 
 def _selected(run: Run) -> set[str]:
@@ -84,7 +84,7 @@ def _kinds(host: Host) -> list[str]:
 def _questions(host: Host) -> Data:
     """All that the phases would ask node_info."""
     asked: dict[str, list[object]] = {"packages": [], "services": [], "python": []}
-    phases = [one for one in (*registry.SITE, *registry.OTHER) if one.hosts in _kinds(host) and one.asks]
+    phases = [one for one in registry.PHASES if one.hosts in _kinds(host) and one.asks]
     for phase in phases:
         for option, names in phase.asks(host).items() if phase.asks else ():
             asked[option] = list(dict.fromkeys([*asked.get(option, ()), *names]))

@@ -47,7 +47,9 @@ class Schedule:
         return bool(hosts and (step.once or host in (None, *hosts))) or any(name in self._work for name in step.after)
 
     def enters(self, phase: Phase) -> bool:
-        return any(map(self.runs, phase.steps.values()))
+        """Steps that site.yml does not have give its phases nothing to do."""
+        steps = [step for step in phase.steps.values() if step.id in STEPS]
+        return not steps or any(map(self.runs, steps))
 
     def settled(self, first: str, last: str) -> bool:
         return not any(map(self.runs, list(STEPS.values())[POSITION[first] : POSITION[last] + 1]))

@@ -20,7 +20,7 @@ from ..phases.model import Call, Note, Problem, Step
 from . import approval, comparison, outlook
 from .schedule import Schedule
 
-PHASES = {phase.name: phase for phase in (*registry.SITE, *registry.OTHER, comparison.PHASE, outlook.PHASE)}
+PHASES = {phase.name: phase for phase in (*registry.PHASES, comparison.PHASE, outlook.PHASE)}
 STEPS = {name: step for phase in PHASES.values() for name, step in phase.steps.items()}
 DECISIONS = {name: one for phase in PHASES.values() for name, one in phase.decisions.items()}
 
@@ -59,7 +59,11 @@ def decided(run: Run, name: str) -> object:
     if name in DECISIONS:
         run.idle, run.settled = schedule.idle, schedule.settled
         return DECISIONS[name](run.own)
-    return [call.key for call in task(run, name).calls]
+    found = task(run, name)
+    if found.step.opaque and found.problems:
+        # its task only includes files, and could not report them
+        raise InputError(" ".join(f"{text}." for text in found.problems))
+    return [call.key for call in found.calls]
 
 
 def looked_up(names: Sequence[str], variables: Data, loader: DataLoader) -> Iterator[object]:

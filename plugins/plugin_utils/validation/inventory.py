@@ -52,6 +52,8 @@ class Host:
     networks: dict[str, Any] = field(default_factory=dict)
     once: Memory = field(default_factory=Memory)
     skipped: frozenset[str] = frozenset()
+    # of its inventory
+    directory: object = None
 
     def get(self, variable: str, default: Any = None) -> Any:
         value = self.values.get(variable)
@@ -127,6 +129,7 @@ class Reader:
             {variable: values.read(variable).value for variable in ("ansible_host", "ansible_port")},
             once=self._once,
             skipped=self.skipped,
+            directory=variables.get("inventory_dir"),
         )
 
     def without_secrets(self, findings: Sequence[Finding]) -> list[Finding]:

@@ -60,9 +60,9 @@ class Specs:
     defaults: dict[str, Any] = field(default_factory=dict)
     referable: dict[str, Any] = field(default_factory=dict)
 
-    def of(self, role: str) -> Specs:
-        """Those of one role."""
-        names = {name for name, owner in self.roles.items() if owner == role}
+    def of(self, role: str, also: Iterable[str] = ()) -> Specs:
+        """Those of one role, and these variables."""
+        names = {name for name, owner in self.roles.items() if owner == role}.union(also)
         options, roles, defaults = (
             {name: value for name, value in part.items() if name in names}
             for part in (self.options, self.roles, self.defaults)

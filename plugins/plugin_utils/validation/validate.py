@@ -32,6 +32,7 @@ from .rules import (
     file_backups,
     firewall,
     guests,
+    hooks,
     install,
     networks,
     restore,
@@ -110,7 +111,7 @@ def validate(source: Source) -> Verdict:
         findings += renamed.deprecations(name, variables)
     hosts = {name: reader.host(name, renamed.with_new_names(source.variables[name]), specs) for name in source.hosts}
     backup = {
-        name: hosts.get(name) or reader.host(name, source.variables[name], specs.of(SERVER))
+        name: hosts.get(name) or reader.host(name, source.variables[name], specs.of(SERVER, also=["pve_hooks"]))
         for name in _servers(source)
     }
     if ip.HAS_NETADDR:
@@ -230,7 +231,7 @@ RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES,
     *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
-    *file_backups.RULES, *restore.RULES, preflight,
+    *file_backups.RULES, *restore.RULES, *hooks.RULES, preflight,
 )  # fmt: skip
 
 

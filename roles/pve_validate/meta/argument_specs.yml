@@ -28,6 +28,41 @@ argument_specs:
         type: bool
         default: false
         description: Whether C(plan.yml) fails if there is something to do, so that C(ansible-playbook) exits with 2.
+      pve_hooks:
+        type: list
+        elements: dict
+        description: Your own tasks, which run before or after a phase, or around the upgrade of each node.
+        options:
+          tasks:
+            type: str
+            required: true
+            description: File with a list of tasks. A relative path starts at the directory of the inventory.
+          before:
+            type: str
+            choices: &phases
+              - network
+              - host
+              - cluster
+              - certificate
+              - ceph
+              - backup_server
+              - qdevice
+              - mapping
+              - storage
+              - guest
+              - access
+              - datacenter
+              - sdn
+              - firewall
+              - backup
+              - ha
+              - guest_system
+              - upgrade_node
+            description: The phase before which they run.
+          after:
+            type: str
+            choices: *phases
+            description: The phase after which they run, in place of C(before).
       pve_networks:
         type: dict
         description: >-

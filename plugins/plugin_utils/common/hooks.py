@@ -1,0 +1,18 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The user's own task files in C(pve_hooks)."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+
+VARIABLE = "pve_hooks"
+MOMENTS = ("before", "after")
+
+
+def path(hook: Mapping[str, str], inventory_dir: object) -> Path:
+    """A host that is named on the command line has no C(inventory_dir)."""
+    return (Path(str(inventory_dir or "")) / Path(hook["tasks"]).expanduser()).absolute()

@@ -1,0 +1,89 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A step before and after each phase, for the user's own tasks. Its task includes the files that the calls name."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+from ..common import hooks
+from .context import Data, Host
+from .model import Call, Phase, Problem, Unknown, Work
+from .resources import OF_CLUSTER
+
+
+@dataclass(frozen=True)
+class Place:
+    """A play with hooks. C(names): what users call its phases, if it has several. C(tags): by default, these names."""
+
+    play: str
+    names: Sequence[str] = ()
+    tags: Sequence[str] = ()
+    hosts: Literal["nodes", "servers"] = "nodes"
+
+
+PLACES = (
+    Place("network"),
+    Place("host"),
+    Place("cluster"),
+    Place("certificate"),
+    Place("ceph"),
+    Place("backup_server", hosts="servers"),
+    Place("qdevice"),
+    Place("resources", names=tuple(OF_CLUSTER)),
+    Place("ha"),
+    Place("guest_system", tags=["guest"]),
+    Place("upgrade_node"),
+)
+
+
+def listed(host: Host, moment: str, names: Sequence[str]) -> list[Data]:
+    return [one for one in host.values.get(hooks.VARIABLE, ()) if one.get(moment) in names]
+
+
+def _selected(host: Host, place: Place, moment: str) -> Sequence[str]:
+    if not place.names:
+        return [place.play]
+    # restore.yml runs this play again when the guests are back
+    if moment == "after" and "__pve_before_guests" in host.run.variables:
+        return []
+    return (host.run.only or ()) if host.run.planning else list(host.run.variables["__pve_phases"])
+
+
+def _work(host: Host, hook: Data, moment: str) -> Work:
+    file = hooks.path(hook, host.values.read("inventory_dir").value)
+    try:
+        checksum = hashlib.sha256(file.read_bytes()).hexdigest()[:16]
+    except OSError as error:
+        yield Problem(f"{host.name}: {hooks.VARIABLE}: {file} cannot be read: {error.strerror}")
+        return
+    if host.run.planning:
+        # an approval covers this text, and so the content of the file
+        yield Unknown(f"run {hook['tasks']} {moment} {hook[moment]} (checksum {checksum})")
+    else:
+        yield Call(changes=(), item=str(file))
+
+
+def _phase(place: Place, moment: str) -> Phase:
+    names = place.names or [place.play]
+
+    def applies(host: Host) -> bool:
+        """A play ends for all hosts if it does for one."""
+        return host.run.planning or any(listed(host.run.host(name), moment, names) for name in host.run.play)
+
+    phase = Phase(f"{moment}_{place.play}", place.hosts, place.tags or names, title="hooks", applies=applies)
+
+    @phase.step(opaque=True)
+    def tasks(host: Host) -> Work:
+        for hook in listed(host, moment, _selected(host, place, moment)):
+            yield from _work(host, hook, moment)
+
+    return phase
+
+
+PHASES = [_phase(place, moment) for place in PLACES for moment in hooks.MOMENTS]

@@ -1,0 +1,51 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The task files in C(pve_hooks)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import is_encrypted
+
+from ....module_utils.core.findings import Finding
+from ...common import hooks
+from ..inventory import Inventory
+
+
+def files(inventory: Inventory) -> Iterator[Finding]:
+    problems: dict[Path, str | None] = {}
+    for host in inventory.all():
+        for place, hook in host.items(hooks.VARIABLE):
+            if len([moment for moment in hooks.MOMENTS if hook.get(moment)]) != 1:
+                yield place.finding("expected either before or after")
+            if "tasks" not in hook:
+                continue
+            file = hooks.path(hook, host.directory)
+            if file not in problems:
+                problems[file] = _problem(file)
+            if problem := problems[file]:
+                yield place.inside("tasks").finding(f"{file} {problem}")
+
+
+def _problem(file: Path) -> str | None:
+    try:
+        content = file.read_bytes()
+        if is_encrypted(content):
+            return None
+        tasks = DataLoader().load(content.decode(), str(file), show_content=False) or []
+    except OSError as error:
+        return f"cannot be read: {error.strerror}"
+    except (AnsibleError, UnicodeDecodeError):
+        return "is not valid YAML"
+    if not (isinstance(tasks, list) and all(isinstance(one, dict) for one in tasks)):
+        return "is not a list of tasks"
+    return "is a playbook, not a list of tasks" if any("hosts" in one for one in tasks) else None
+
+
+RULES = (files,)

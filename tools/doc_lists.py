@@ -1,0 +1,42 @@
+"""The generated lists of steps, playbooks and filters in the documentation."""
+
+from __future__ import annotations
+
+import importlib
+import inspect
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import site_order
+import yaml
+from generated import PLUGINS, ROOT
+
+Row = tuple[str, ...]
+
+
+def steps(role: Path) -> Iterator[Row]:
+    """Name, module and file of each step that the tasks of a role name."""
+    known = importlib.import_module(f"{PLUGINS}.plugin_utils.plan.tasks").STEPS
+    files = sorted(role.glob("tasks/*.yml"), key=lambda one: (one.stem != "main", one.name))
+    for name in dict.fromkeys(name for file in files for name in site_order.steps(file, follow=False)):
+        step = known[name]
+        source = Path(inspect.getfile(step.decide)).resolve().relative_to(ROOT / "plugins/plugin_utils")
+        yield f"`{name}`", f"`{step.module}`" if step.module else "none: it only checks", f"`{source}`"
+
+
+def playbooks() -> Iterator[Row]:
+    """Each is described by the first sentence of its opening comment, or else by the name of its first own play."""
+    for file in sorted(ROOT.glob("playbooks/*.yml")):
+        text = file.read_text()
+        comment = " ".join(re.findall(r"# (.*)", re.split(r"(?m)^- ", text)[0]))
+        plays: list[Any] = [one for one in yaml.safe_load(text) if "hosts" in one]
+        sentence = re.split(r"(?<=\.) ", comment)[0] if comment else plays[0]["name"]
+        yield f"`{file.name}`", f"{sentence.rstrip('.')}."
+
+
+def filters() -> Iterator[Row]:
+    for file in sorted(ROOT.glob("plugins/filter/[!_]*.py")):
+        documentation = yaml.safe_load(re.findall(r'(?s)DOCUMENTATION = r?"""(.*?)"""', file.read_text())[0])
+        yield f"`{documentation['name']}`", f"{documentation['short_description']}."
