@@ -129,7 +129,9 @@ options:
     type: int
     default: 300
   start_failed:
-    description: Start OSDs whose systemd unit has failed, and wait for them. If V(false), only warn about them.
+    description:
+      - Start OSDs whose systemd unit has failed, and wait for all OSDs.
+      - If V(false), only warn about them. A stopped OSD is still started, and gets a warning if it is not up within a minute.
     type: bool
     default: true
   drain_timeout:
@@ -213,6 +215,11 @@ gathered:
   type: list
   elements: dict
   sample: [{device: /dev/disk/by-id/ata-ST8000_A1, device_class: hdd}]
+revived:
+  description: Numbers of the stopped OSDs that were started with O(start_failed=false).
+  returned: if there are any
+  type: list
+  elements: int
 problems:
   description: Reasons why nothing was changed.
   returned: when the module refuses to change anything

@@ -112,11 +112,25 @@ def test_an_osd_that_is_down(site, usual):
     until(lambda: not checks(site), "Ceph is healthy")
 
 
-def test_an_osd_that_is_stopped(site, usual):
-    number = json.loads(site.run("pve1", ["ceph", "osd", "ls-tree", "pve2", "-f", "json"]))[0]
-    site.run("pve2", ["systemctl", "stop", f"ceph-osd@{number}"])
+def stop_an_osd(site, node, verb="stop"):
+    unit = f"ceph-osd@{json.loads(site.run('pve1', ['ceph', 'osd', 'ls-tree', node, '-f', 'json']))[0]}"
+    site.run(node, ["systemctl", *verb.split(), unit])
     until(lambda: "OSD_DOWN" in checks(site), "Ceph misses the OSD")
+    return unit
+
+
+def test_an_osd_that_is_stopped(site, usual):
+    stop_an_osd(site, "pve1")
     assert_changes(site, usual)
+    until(lambda: not checks(site), "Ceph is healthy")
+
+
+def test_an_osd_that_cannot_be_started(site, usual):
+    unit = stop_an_osd(site, "pve3", "mask --now")
+    try:
+        assert "cannot be started" in assert_changes(site, usual, "is down").output
+    finally:
+        site.run("pve3", ["sh", "-ec", f"systemctl unmask {unit}; systemctl start {unit}"])
     until(lambda: not checks(site), "Ceph is healthy")
 
 
@@ -135,11 +149,14 @@ def test_a_node_that_is_off(site, usual, tmp_path):
     try:
         until(lambda: "offline" in [row["status"] for row in get(site, "/nodes")], "the cluster misses pve3")
         until(lambda: {"MON_DOWN", "OSD_DOWN"} <= checks(site), "Ceph misses pve3")
+        # as for the backup server
+        assert site.module("pve3", "node_info")["unreachable"]
         assert_changes(site, usual, "pve3 is off", waits=SSH_TIMEOUT)
         limited, seconds = change(site, "--limit", "!pve3")
         print(f"{seconds:.0f} s with --limit")
         limited.assert_refused("pve3", task="Fail if a host is off, or the cluster is not healthy")
-        assert len(limited.failures) == 1, limited.output
+        # our callback does not show that a node outside --limit was asked in vain
+        assert len([one for one in limited.failures if "outside --limit" not in one.task]) == 1, limited.output
         plan = site.play("-e", json.dumps({"pve_access_groups": [{"groupid": "night"}]}), playbook="plan.yml")
         plan.assert_refused("pve3")
         assert "create group night" in plan.output and "has to postpone pve3" in plan.output

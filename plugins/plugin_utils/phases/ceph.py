@@ -125,7 +125,7 @@ def manager_modules(host: Host) -> Work:
         yield from administered(host, options)
 
 
-@PHASE.step("ceph_osd")
+@PHASE.step("ceph_osd", repairs=["start"])
 def osds(host: Host) -> Work:
     if host.values["pve_ceph_osds"]:
         options = host.values.pick(
@@ -215,13 +215,19 @@ def _health(host: Host) -> dict[str, Any]:
     return dict(host.values.pick(accept="pve_ceph_health_accept", timeout="pve_ceph_health_timeout"))
 
 
+def _needs_health(result: Data) -> bool:
+    """An OSD that was only started again may recover for hours."""
+    only_revived = "revived" in result and len(result["revived"]) == len(result["changes"])
+    return bool(result.get("changed")) and not only_revived
+
+
 def _changed(host: Host) -> list[str]:
     """The keys of C(ceph_checks.BEARING) for what this run has changed."""
     found = [kind for kind in _TITLES if plan(host)[kind] or plan(host)["remove"][kind]]
     results = {"osds": ("__pve_ceph_osds", "__pve_ceph_osds_removed"), "data": ("__pve_ceph_data",)}
     hosts = [host.run.host(name) for name in host.run.play]
     for kind, names in results.items():
-        found += [kind] if any(one.result(name).get("changed") for one in hosts for name in names) else []
+        found += [kind] if any(_needs_health(one.result(name)) for one in hosts for name in names) else []
     return found
 
 

@@ -75,10 +75,15 @@ class Step:
     reads: bool = False
     checkable: bool = True
     founds: bool = False
+    repairs: Sequence[str] = ()
 
     @property
     def planned(self) -> bool:
         return not (self.reads or self.part_of)
+
+    def prepares(self, action: str) -> bool:
+        """Whether all later steps depend on such a change."""
+        return not (self.leaf or action in self.repairs)
 
     def work(self, host: Host) -> list[Call | Problem | Note | Unknown]:
         """Without the calls on hosts that are off."""
@@ -116,6 +121,7 @@ class Phase:
         reads: bool = False,
         checkable: bool = True,
         founds: bool = False,
+        repairs: Sequence[str] = (),
     ) -> Callable[[Decide], Decide]:
         """Declares a step. C(module): one of this collection, or the full name of another. Without one, it only checks.
 
@@ -126,13 +132,26 @@ class Phase:
         C(part_of): it only runs together with that step, whose lines in the plan stand for it. C(reads): it changes nothing.
         Not C(checkable): check mode shows the declared changes instead of running the module.
         C(founds): it sets the host up, so its approval includes the harmless declared changes of the phase that remain after an
-        interruption.
+        interruption. C(repairs): actions that only bring back what later steps were compared with, so none depends on them.
         """
 
         def declare(decide: Decide) -> Decide:
             name = f"{self.name}.{decide.__name__}"
             self.steps[name] = Step(
-                name, self, decide, module, once, delegates, anywhere, leaf, after, part_of, reads, checkable, founds
+                name,
+                self,
+                decide,
+                module,
+                once,
+                delegates,
+                anywhere,
+                leaf,
+                after,
+                part_of,
+                reads,
+                checkable,
+                founds,
+                repairs,
             )
             return decide
 

@@ -272,7 +272,8 @@ def plan(host: Host) -> Work:
     for one in (one for one in lines if not _is_advice(one)):
         for name in (one["id"], f"{one['id']} {one['subject'].partition(' ')[0]}"):
             work[name] = sorted({*work.get(name, ()), one["host"]})
-    prepares = {one["id"] for one in lines if one["kind"] != "unknown" and not registry.STEPS[one["id"]].leaf}
+    changes = [one for one in lines if one["kind"] != "unknown"]
+    prepares = {one["id"] for one in changes if registry.STEPS[one["id"]].prepares(one["action"])}
     unique: dict[tuple[str, str, str], Line] = {}
     for one in lines:
         unique.setdefault((one["host"], one["change"], repr(one["new"])), one)

@@ -22,7 +22,7 @@ from ...node.machine import Machine, require_root
 from ..connection import Ceph, NotAvailable
 from ..health import CephWait
 from ..osd_map import Osd, OsdMap
-from . import leftovers, lock, options, steps
+from . import leftovers, lock, options, reviving, steps
 from .apply import Applier
 from .creation import Creation
 from .default_sizes import DefaultSizes
@@ -82,13 +82,20 @@ class OsdRun:
             for note in notes:
                 self.module.warn(f"{note}.")
             return {"changed": False, "gathered": found, "osds": osds(self.safety, self.node)}
-        planned = self._plan(entries)
+        planned, revived = self._plan(entries), []
         if self.ceph and not self.module.check_mode:
+            if not self.params["start_failed"]:
+                revived = reviving.revive(self._applier(self.ceph), planned, self.module.warn)
+                planned = self._awaited(planned)
             removes = any(isinstance(step, steps.Destroy) for step in planned)
             with held(self.machine, f"removal of OSDs on {self.node}") if removes else contextlib.nullcontext():
                 self._apply(self.ceph, planned, entries)
+        if revived:
+            self._read()
+            planned = [*revived, *planned]
         return {
             "changed": bool(planned),
+            **({"revived": [step.osd.number for step in revived]} if revived else {}),
             "osds": osds(self.safety, self.node),
             "changes": [step.summary() for step in planned],
             "diff": steps.diff(planned),
@@ -127,12 +134,19 @@ class OsdRun:
         plan.plan(entries, orphans, start_failed=self.params["start_failed"])
         return plan
 
+    def _awaited(self, planned: list[Step]) -> list[Step]:
+        """The steps that have to succeed."""
+        return [step for step in planned if self.params["start_failed"] or not reviving.is_revival(step)]
+
+    def _applier(self, ceph: Ceph) -> Applier:
+        timeout, drain = float(self.params["timeout"]), float(self.params["drain_timeout"])
+        return Applier(self.client, ceph, self.safety, timeout=timeout, drain_timeout=drain)
+
     def _apply(self, ceph: Ceph, planned: list[Step], entries: list[OsdEntry]) -> None:
         timeout = float(self.params["timeout"])
-        drain = float(self.params["drain_timeout"])
         left = planned
         for attempt in range(_ATTEMPTS):
-            applier = Applier(self.client, ceph, self.safety, timeout=timeout, drain_timeout=drain)
+            applier = self._applier(ceph)
             try:
                 applier.apply(left)
                 break
@@ -142,7 +156,7 @@ class OsdRun:
             # As after an interrupted run: an OSD may have its number, a disk may be half written
             lock.settle(self.client, self.machine, Deadline(timeout))
             self._read()
-            left = self._plan(entries)
+            left = self._awaited(self._plan(entries))
         try:
             if planned:
                 self._read()
@@ -171,6 +185,8 @@ class OsdRun:
             # one that fails right after this run has started it is an error
             started = {step.osd.number for step in planned if isinstance(step, steps.Start)}
             awaited = [osd for osd in down if osd.number in started or not self.safety.failed(osd)]
+            if not self.params["start_failed"]:
+                awaited = [osd for osd in awaited if osd.number in started or osd.new]
             numbers |= {osd.number for osd in (found if entry.index in created else awaited)}
         if numbers:
             try:
@@ -187,10 +203,11 @@ class OsdRun:
         """Device classes and CRUSH locations of the new OSDs; anything else would be a mistake in the plan."""
         plan = self._creation(entries, ())
         _refuse(plan.problems)
-        if other := [step for step in plan.steps if not isinstance(step, Configure)]:
+        left = self._awaited(plan.steps)
+        if other := [step for step in left if not isinstance(step, Configure)]:
             names = "; ".join(f"{step.where}: {step.action}" for step in other)
             raise ProxmoxError(f"Steps are left after the run: {names}.", hint="Run it again.")
-        return plan.steps
+        return left
 
     def _remove_marks(self) -> None:
         """From disks with an OSD that has been up."""

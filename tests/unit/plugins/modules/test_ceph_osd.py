@@ -169,6 +169,32 @@ def test_a_failed_osd_can_be_left_alone(world: OsdWorld) -> None:
     assert world.run({"device": A}, start_failed=False)["changed"] is True
 
 
+@pytest.mark.parametrize(
+    ("unit", "result", "changed", "warning"),
+    [
+        (
+            "inactive",
+            "Unit ceph-osd@0.service is masked",
+            False,
+            "osd.0 cannot be started: Unit ceph-osd@0.service is masked",
+        ),
+        ("inactive", None, True, "osd.0 was started, but is still down"),
+        ("active", None, False, None),
+    ],
+    ids=["masked", "crashes", "hangs"],
+)
+def test_an_osd_that_stays_down_does_not_hold_up_the_run(world, unit, result, changed, warning):
+    world.disk("sda")
+    world.run({"device": A})
+    world.osds[0]["up"], world.units[0], world.comes_up, world.result = False, unit, False, result
+    found = world.run({"device": A}, start_failed=False)
+    assert (found["failed"], found["changed"], found.get("revived")) == (False, changed, [0] if changed else None), (
+        found
+    )
+    assert [warning in text for text in found["warnings"]] == ([True] if warning else [])
+    assert world.run({"device": A})["failed"]
+
+
 def test_an_osd_of_a_reinstalled_node_is_activated(world: OsdWorld) -> None:
     osd = world.osd(4, up=False)
     world.disk("sda", volumes(GROUP, {f"osd-block-{osd}": tags(osd, 4)}))

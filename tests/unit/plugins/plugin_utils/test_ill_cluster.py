@@ -6,10 +6,11 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import ceph as ceph_phase
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest, ha
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, SEEN, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import STEPS, decided, task
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage import ceph_checks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
 
@@ -174,3 +175,13 @@ def test_a_run_waits_for_what_bears_on_its_changes(changed, awaited):
     before = ceph("MON_DOWN", "OSD_DOWN", "RECENT_CRASH")
     later = {"MON_DOWN", "OSD_DOWN", "RECENT_CRASH", "PG_DEGRADED", "MGR_MODULE_ERROR"}
     assert later - set(ceph_checks.unrelated(before, changed)) == {*awaited, "MGR_MODULE_ERROR"}
+
+
+@pytest.mark.parametrize(("more", "waits"), [({"revived": [2]}, False), ({}, True)])
+def test_the_recovery_of_a_revived_osd_is_not_awaited(more, waits):
+    result = {"changed": True, "changes": [{"action": "start", "osd": 2}], **more}
+    assert ceph_phase._needs_health(result) is waits
+
+
+def test_no_later_step_depends_on_the_start_of_an_osd():
+    assert [STEPS["ceph.osds"].prepares(action) for action in ("start", "create")] == [False, True]
