@@ -26,7 +26,15 @@ def test_hosts_go_through_a_play_together(play: dict) -> None:
 
 def imports(name: str) -> list[tuple[str, dict]]:
     plays = yaml.safe_load((PLAYBOOKS / name).read_text())
-    return [(one[IMPORT], one.get("vars", {})) for one in plays if IMPORT in one]
+    found = []
+    for one in (one for one in plays if IMPORT in one):
+        names = (
+            [inner for inner, _variables in imports(one[IMPORT])]
+            if one[IMPORT].startswith("restore/")
+            else [one[IMPORT]]
+        )
+        found += [(Path(name).name, one.get("vars", {})) for name in names]
+    return found
 
 
 def test_restore_has_the_phases_of_site() -> None:

@@ -41,7 +41,9 @@ def walk(path, entries=None):
     for entry in yaml.load(path.read_text(), yaml.CSafeLoader) if entries is None else entries:
         assert "roles" not in entry
         action = next((key for key in entry if "." in key), "")
-        if action.endswith(("_playbook", "_tasks")):
+        if hooks := re.search(r"'((?:before|after)_\w+\.tasks)'", str(entry.get("loop"))):
+            yield STEP, {STEP: {"name": hooks[1]}}
+        elif action.endswith(("_playbook", "_tasks")):
             yield from walk(path.parent / (entry[action] if isinstance(entry[action], str) else entry[action]["file"]))
         elif action.endswith("_role"):
             role, file = entry[action]["name"].rpartition(".")[2], entry[action].get("tasks_from", "main")
@@ -93,6 +95,7 @@ def test_plan_has_the_order_of_the_run():
 
 def test_all_names_exist_and_are_used():
     steps = set(re.findall(r"proxmox\.step: {name: ([\w.]+)", SOURCES))
+    steps |= set(re.findall(r"decided', '((?:before|after)_\w+\.tasks)'", SOURCES))
     lookups = re.findall(r"proxmox\.(?:due|decided)', ([^)]+)\)", SOURCES)
     asked = {name for names in lookups for name in re.findall(r"[\w.]+", names)}
     assert steps == set(known.STEPS)

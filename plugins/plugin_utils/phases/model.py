@@ -75,11 +75,16 @@ class Step:
     reads: bool = False
     checkable: bool = True
     founds: bool = False
+    repairs: Sequence[str] = ()
     opaque: bool = False
 
     @property
     def planned(self) -> bool:
         return not (self.reads or self.part_of)
+
+    def prepares(self, action: str) -> bool:
+        """Whether all later steps depend on such a change."""
+        return not (self.leaf or action in self.repairs)
 
     def work(self, host: Host) -> list[Call | Problem | Note | Unknown]:
         """Without the calls on hosts that are off."""
@@ -118,6 +123,7 @@ class Phase:
         reads: bool = False,
         checkable: bool = True,
         founds: bool = False,
+        repairs: Sequence[str] = (),
         opaque: bool = False,
     ) -> Callable[[Decide], Decide]:
         """Declares a step. C(module): one of this collection, or the full name of another. Without one, it only checks.
@@ -129,14 +135,28 @@ class Phase:
         C(part_of): it only runs together with that step, whose lines in the plan stand for it. C(reads): it changes nothing.
         Not C(checkable): check mode shows the declared changes instead of running the module.
         C(founds): it sets the host up, so its approval includes the harmless declared changes of the phase that remain after an
-        interruption. C(opaque): later steps also depend on what it yields as C(Unknown).
-       
+        interruption. C(repairs): actions that only bring back what later steps were compared with, so none depends on them.
+        C(opaque): nobody can tell what it changes, so later steps also depend on what it yields as C(Unknown).
         """
 
         def declare(decide: Decide) -> Decide:
             name = f"{self.name}.{decide.__name__}"
             self.steps[name] = Step(
-                name, self, decide, module, once, delegates, anywhere, leaf, after, part_of, reads, checkable, founds
+                name,
+                self,
+                decide,
+                module,
+                once,
+                delegates,
+                anywhere,
+                leaf,
+                after,
+                part_of,
+                reads,
+                checkable,
+                founds,
+                repairs,
+                opaque,
             )
             return decide
 
