@@ -19,7 +19,7 @@ export CALLER_COLLECTIONS := $(ANSIBLE_COLLECTIONS_PATH)
 # nothing of ours lands in the user's home
 export HOME := $(STATE)/home
 export PATH := $(VENV)/bin:$(PATH)
-export PYTHONPATH := $(CURDIR)/tests:$(STATE)/collections
+export PYTHONPATH := $(CURDIR)/rehearsal/src:$(CURDIR)/tests:$(STATE)/collections
 export PYTHONPYCACHEPREFIX := $(STATE)/pycache
 # with it, every process would compile its imports again
 unexport PYTHONDONTWRITEBYTECODE
@@ -148,7 +148,7 @@ docs-serve: docs ## the same at http://localhost:8000, or PORT=8080
 # No DNS server knows the names in these tests, and one that does not answer costs 10 seconds each time.
 # Without SSL_CERT_FILE, OpenSSL would read all public authorities for every connection.
 PYTEST := RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null python3 -m pytest -q --dist loadfile --no-loadscope-reorder
-QUICK_TESTS := tests/conformance tests/contracts tests/unit
+QUICK_TESTS := tests/conformance tests/contracts tests/unit rehearsal/tests
 # $(call flag,VALUE,OPTION)
 flag = $(if $(filter 1 yes true,$(1)),$(2))
 
@@ -246,7 +246,8 @@ lint: tools
 types: tools
 	@files=$$(git ls-files -co --exclude-standard 'plugins/*.py' 'tools/*.py' | grep -vxFf tools/untyped.txt)
 	mypy --cache-dir $(STATE)/mypy $$files
-	MYPYPATH=tests mypy --cache-dir $(STATE)/mypy-rehearsal --package rehearsal --module affected --module acceptance.suite
+	MYPYPATH=rehearsal/src:tests mypy --cache-dir $(STATE)/mypy-rehearsal --package pve_rehearsal.rehearsal \
+	  --module affected --module acceptance.suite
 
 .PHONY: unit
 unit: tools
@@ -260,8 +261,8 @@ SANITY := $(STATE)/sanity/ansible_collections/baremetal/proxmox
 .PHONY: sanity
 sanity: tools
 	@rm -rf $(SANITY) && mkdir -p $(SANITY)
-	# what users get; tests/ is ruff's
-	{ git ls-files -co --exclude-standard -z ':!tests'; git ls-files -co --exclude-standard -z tests/sanity; } |
+	# what users get; rehearsal/ and tests/ are ruff's
+	{ git ls-files -co --exclude-standard -z ':!rehearsal' ':!tests'; git ls-files -co --exclude-standard -z tests/sanity; } |
 	  tar -c --null --ignore-failed-read -T - | tar -x -C $(SANITY)
 	cache=$(HOME)/.ansible/test/cache
 	mkdir -p $$cache
@@ -315,7 +316,7 @@ test-ansible: $(OTHER_PARTS) ## the tests for secrets and lying nodes and the sc
 test-ansible-venv: $(OTHER)/ready
 
 $(OTHER_PARTS): export PATH := $(OTHER)/venv/bin:$(PATH)
-$(OTHER_PARTS): export PYTHONPATH := $(CURDIR)/tests:$(OTHER)/collections
+$(OTHER_PARTS): export PYTHONPATH := $(CURDIR)/rehearsal/src:$(CURDIR)/tests:$(OTHER)/collections
 $(OTHER_PARTS): export PYTHONPYCACHEPREFIX := $(OTHER)/pycache
 $(OTHER_PARTS): export ANSIBLE_COLLECTIONS_PATH := $(OTHER)/collections
 $(OTHER_PARTS): $(OTHER)/ready

@@ -10,7 +10,7 @@ tags: [proxmox, virtualization, cluster, ceph, infrastructure]
 dependencies: {}
 # A placeholder: Galaxy requires the key, and the project has no public address
 repository: https://example.org/baremetal.proxmox
-# Files that only developers need
+# Files that only developers need, and the package that pip installs
 build_ignore:
   - .ansible
   - .ansible-lint
@@ -31,5 +31,6 @@ build_ignore:
   - inventories/rack
   - molecule
   - pyproject.toml
+  - rehearsal
   - tests
   - tools

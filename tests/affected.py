@@ -21,9 +21,20 @@ from pathlib import Path, PurePosixPath
 
 ROOT = Path(__file__).resolve().parents[1]
 COLLECTION = "ansible_collections.baremetal.proxmox."
-QUICK = ("tests/conformance/", "tests/contracts/", "tests/unit/")
+QUICK = ("tests/conformance/", "tests/contracts/", "tests/unit/", "rehearsal/tests/")
+STANDIN = "rehearsal/src/pve_rehearsal/standin"
 # Where `import name` looks, beside the directory of the importing file
-IMPORT_ROOTS = ("", "tests/", "tests/standin/", "tests/conformance/", "tests/unit/", "tests/acceptance/", "tools/")
+IMPORT_ROOTS = (
+    "",
+    "tests/",
+    "rehearsal/src/",
+    f"{STANDIN}/",
+    "tests/conformance/",
+    "tests/unit/",
+    "tests/acceptance/",
+    "tools/",
+)
+DATA = ("docs", "inventories", "meta", "molecule", "playbooks", "rehearsal", "roles", "tests")
 QUALIFIED = re.compile(r"baremetal\.proxmox\.(\w+)")
 # Every test depends on these
 SETTINGS = {"pyproject.toml", "requirements.txt", "tests/requirements.txt", "tests/requirements-scenario.txt"}
@@ -66,7 +77,7 @@ class Project:
         for path in set(_paths(nodes)):
             found |= self._at(path) | self._package(path, file)
             found |= self.files & {f"{_directory(file)}/{path}"}
-        if file.startswith("tests/"):
+        if file.startswith(("rehearsal/", "tests/")):
             for text in _texts(nodes):
                 for name in (text, *QUALIFIED.findall(text)):
                     found |= self.named.get(name, set())
@@ -82,7 +93,7 @@ class Project:
 
     def _package(self, name: str, importer: str) -> set[str]:
         """The stand-in imports its handlers and commands by the name of their package."""
-        above = _directory(importer) if name.startswith(".") else "tests/standin"
+        above = _directory(importer) if name.startswith(".") else STANDIN
         directory = f"{above}/{name.strip('.').replace('.', '/')}"
         if f"{directory}/__init__.py" not in self.files:
             return set()
@@ -92,7 +103,7 @@ class Project:
         """The file with this path, or the data below a directory or pattern."""
         if path in self.files:
             return {path}
-        if path.partition("/")[0] not in ("docs", "inventories", "meta", "molecule", "playbooks", "roles", "tests"):
+        if path.partition("/")[0] not in DATA:
             return set()
         return {*fnmatch.filter(self.data, path), *fnmatch.filter(self.data, f"{path.rstrip('/')}/*")}
 
@@ -112,7 +123,11 @@ class Project:
         if file.endswith("/conftest.py"):
             return {test: 1 for test in self.tests if test.startswith(f"{_directory(file)}/")}
         found = self._reaching({file})
-        if not found and file.startswith(("plugins/", "tests/", "tools/")) and _directory(file) != "tests":
+        if (
+            not found
+            and file.startswith(("plugins/", "rehearsal/", "tests/", "tools/"))
+            and _directory(file) != "tests"
+        ):
             # Ansible or another process loads it, as it does its neighbours
             return self._reaching({one for one in self.files if _directory(one) == _directory(file)})
         return found

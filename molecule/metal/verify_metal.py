@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from rack import processes
-from rack.rack import Rack
+from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.rack import Rack
 
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORY = Path(__file__).parent / "inventory"

@@ -12,7 +12,7 @@ import shlex
 import subprocess
 import sys
 
-from rack import processes
+from pve_rehearsal.rack import processes
 from site_under_test import ROOT, Run, Site
 from watching import returned
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 from collections.abc import Sequence
 
-from rack.provision import proxy_url
+from pve_rehearsal.rack.provision import proxy_url
 from site_under_test import Site
 
 # The stand-in's package in an older version, which rejects Ceph's keys

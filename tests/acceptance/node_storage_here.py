@@ -19,7 +19,7 @@ from types import SimpleNamespace
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE / "ansible_collections/baremetal/proxmox/tests/standin")]
+sys.path[:0] = [str(HERE), str(HERE / "ansible_collections/baremetal/proxmox/rehearsal/src/pve_rehearsal/standin")]
 os.environ["PYTHONPATH"] = os.pathsep.join(sys.path[:2])
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import disk_health  # noqa: E402

@@ -11,10 +11,10 @@ from contextlib import contextmanager
 from typing import Any
 
 from ceph_under_test import CLUSTER_ONLY, NETWORK, Ceph
-from rack import disks as names
-from rack.metal import qemu
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack import disks as names
+from pve_rehearsal.rack.metal import qemu
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site
 
 SPEC = ROOT / "tests/rack/specs/osd.yml"

@@ -12,7 +12,7 @@ import re
 import shutil
 import subprocess
 
-from rack.rack import Rack
+from pve_rehearsal.rack.rack import Rack
 from site_under_test import ROOT
 
 EXAMPLES = sorted(path.parent.name for path in ROOT.glob("inventories/*/hosts.yml"))

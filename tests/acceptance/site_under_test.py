@@ -17,9 +17,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from rack import processes
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 
 ROOT = Path(__file__).resolve().parents[2]
 SPEC = ROOT / "tests/rack/specs/three.yml"

@@ -7,8 +7,8 @@ import subprocess
 import sys
 
 import yaml
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site, difference
 
 sys.path.insert(0, str(ROOT / "tests/unit"))

@@ -7,9 +7,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from ceph_under_test import Ceph, wait_for
-from rack import provision
-from rack.rack import Rack
-from rack.spec import parse_spec
+from pve_rehearsal.rack import provision
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import Site
 
 SPEC = {

@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 from ceph_under_test import Ceph, disks_of, machines, osds, unchanged, wait_for, whole, wishes, write_objects
-from rack import contents
+from pve_rehearsal.rack import contents
 from site_under_test import Run, difference
 from watching import returned
 

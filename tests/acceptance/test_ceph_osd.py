@@ -8,7 +8,7 @@ import random
 import pytest
 from ceph_under_test import Ceph, wait_for
 from osd_under_test import EMPTY, KILLER, NODE, call, device, entries, gone, made, node, rows, start, twelve
-from rack import disks as names
+from pve_rehearsal.rack import disks as names
 from site_under_test import Running
 
 USED = {12: "ext4", 13: "partition", 14: "LVM", 15: "OSD"}

@@ -29,7 +29,7 @@ VARIABLES = {
     ],
 }
 # What the managers of Debian 13 need on the rack
-MANAGER_FILES = ROOT / "tests/standin/packaging/files/pve-manager/trixie"
+MANAGER_FILES = ROOT / "rehearsal/src/pve_rehearsal/standin/packaging/files/pve-manager/trixie"
 ORDER = ("mon", "mgr", "osd", "mds", "rgw")
 # Writes an object each second. When Ceph has taken it, logs its name and the state of the cluster.
 CLIENT = """

@@ -8,8 +8,8 @@ import uuid
 import pytest
 from ceph_under_test import Ceph, wait_for
 from osd_under_test import KILLER, NODE, call, device, first_monitor, made, rows, start
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import PATIENCE, ROOT, Running, Site
 
 SPEC = ROOT / "tests/rack/specs/ceph_volume.yml"

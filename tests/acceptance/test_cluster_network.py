@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from cluster_under_test import cluster, extra, quorum_log, rollback
-from rack import processes
+from pve_rehearsal.rack import processes
 from site_under_test import Site
 
 CLUSTER, MANAGEMENT = "{{ rack_networks.cluster }}", "{{ rack_networks.management }}"

@@ -11,9 +11,9 @@ from typing import Any
 import ansible
 import pytest
 from contracts_on_rack import assert_contracts
-from rack.metal import qemu
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack.metal import qemu
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site
 
 SPEC = ROOT / "tests/rack/specs/disks.yml"
@@ -30,9 +30,9 @@ def archive() -> bytes:
             "-C",
             ROOT,
             "--transform",
-            f"s,^\\(plugins\\|tests/standin\\),{COLLECTION}/&,",
+            f"s,^\\(plugins\\|rehearsal/src/pve_rehearsal/standin\\),{COLLECTION}/&,",
             "plugins/module_utils",
-            "tests/standin",
+            "rehearsal/src/pve_rehearsal/standin",
         ),
         *("-C", ROOT / "tests/acceptance", "node_storage_here.py"),
     ]

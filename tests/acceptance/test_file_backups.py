@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site
 
 DATA = '/srv/a b/"100%" $HOME\'s'

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from rack import network, provision
+from pve_rehearsal.rack import network, provision
 from site_under_test import ROOT, Rack, Run, Site, load_spec
 
 sys.path.insert(0, str(ROOT / "tests/unit"))

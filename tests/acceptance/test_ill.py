@@ -10,9 +10,9 @@ import time
 
 import pytest
 import yaml
-from rack import processes
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site
 
 # Ansible's default

@@ -18,13 +18,13 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-import installer
 import pytest
 import redfish
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.bmc import Bmc
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import server as install_server
 from fileserver import FileServer
+from pve_rehearsal.rack.metal import installer
 from site_under_test import ROOT, Run
 
 ROOT_PASSWORD = "correct-horse-battery"

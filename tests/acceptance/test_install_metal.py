@@ -1,7 +1,7 @@
 """install.yml and site.yml on machines without a system.
 
 QEMU machines behind a Redfish server, which switches them and inserts the image. The image is one of the rack
-(tests/rack/metal/install): it boots and speaks like Proxmox VE's installer, and installs the Debian of the rack.
+(rack/metal/install): it boots and speaks like Proxmox VE's installer, and installs the Debian of the rack.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ from typing import Any
 
 import pytest
 import redfish
-from rack import host, kernel, network, state
-from rack.image import ImageStore
-from rack.machine import node_dir
-from rack.metal import live, machine
-from rack.rack import Rack
-from rack.spec import parse_spec
+from pve_rehearsal.rack import host, kernel, network, state
+from pve_rehearsal.rack.image import ImageStore
+from pve_rehearsal.rack.machine import node_dir
+from pve_rehearsal.rack.metal import live, machine
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import PATIENCE, ROOT, Run
 
 NODES = ("pve1", "pve2", "pve3")

@@ -14,12 +14,12 @@ from typing import Any
 
 import pytest
 from cluster_under_test import rollback
-from rack import processes
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Run, Running, Site, difference
 
-sys.path.insert(0, str(ROOT / "tests/standin"))
+sys.path.insert(0, str(ROOT / "rehearsal/src/pve_rehearsal/standin"))
 from pvestandin.interfaces import reading as proxmox
 
 SPEC = ROOT / "tests/rack/specs/network.yml"

@@ -6,8 +6,8 @@ import json
 from collections.abc import Iterator
 
 import pytest
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site, difference
 
 LISTS = {

@@ -9,9 +9,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import redfish
-from rack import processes
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site
 from watching import assert_unchanged, returned
 

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 from preflight_under_test import SMALL, Preflight, networks
-from rack import processes
-from rack.rack import Rack
-from rack.spec import parse_spec
+from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import Site, site
 
 CONTAINERS = {"kvm_usable": "containers", "cpu_virtualization": "containers"}

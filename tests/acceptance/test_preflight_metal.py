@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 from preflight_under_test import SMALL, Preflight, findings, networks
-from rack.metal import qemu
-from rack.rack import Rack
-from rack.spec import parse_spec
+from pve_rehearsal.rack.metal import qemu
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import PATIENCE, Run, Site
 
 COPY = "0123456789abcdef0123456789abcdef"

@@ -10,7 +10,7 @@ from pathlib import Path
 import plan_lines
 import pytest
 from contracts_on_rack import assert_contracts
-from rack import processes
+from pve_rehearsal.rack import processes
 from site_under_test import ROOT, Rack, Site, load_spec
 
 QDEVICE = ("-e", "pve_cluster_qdevice=pbs1")

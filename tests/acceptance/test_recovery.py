@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site
 from watching import assert_unchanged
 

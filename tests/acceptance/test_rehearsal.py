@@ -18,9 +18,10 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from rack import kernel, processes
-from rack.rack import Rack
-from rehearsal.stages import Options, Rehearsal
+from pve_rehearsal.rack import kernel, processes
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rehearsal.model import Options
+from pve_rehearsal.rehearsal.stages import Rehearsal
 from rehearsal_under_test import EXAMPLES, ON_QEMU, PASSED, assert_example_passes, files, rehearse, results
 from site_under_test import ROOT, SPEC
 

@@ -18,8 +18,8 @@ import ssl
 import pytest
 import selfsigned
 from backups_under_test import NODES, Demo, drills
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT
 from watching import assert_unchanged, returned
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from rack import processes
-from rack.rack import Rack
-from rack.spec import parse_spec
+from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import Site
 from test_disks import archive, assert_refused, storage
 

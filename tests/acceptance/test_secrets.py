@@ -19,8 +19,8 @@ import exposure
 import pytest
 import selfsigned
 from canaries import CALLS, canary
-from rack.rack import Rack
-from rack.spec import load_spec
+from pve_rehearsal.rack.rack import Rack
+from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site, site
 
 SPEC = ROOT / "tests/rack/specs/backup.yml"

@@ -13,8 +13,8 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from rack import processes
-from rack.errors import RackError
+from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.errors import RackError
 from site_under_test import ROOT, Rack, Site, load_spec
 from watching import assert_unchanged
 

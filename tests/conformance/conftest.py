@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "standin")]
+sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parents[1] / "rehearsal/src/pve_rehearsal/standin")]
 
 import golden  # noqa: E402
 import rig  # noqa: E402

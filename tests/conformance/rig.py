@@ -22,7 +22,7 @@ from urllib.parse import quote, urlencode
 import machine
 import selfsigned
 
-STANDIN = Path(__file__).resolve().parent.parent / "standin"
+STANDIN = Path(__file__).resolve().parents[2] / "rehearsal/src/pve_rehearsal/standin"
 NODES = {"pve1": "127.0.0.11", "pve2": "127.0.0.12", "pve3": "127.0.0.13"}
 VERSION = {"version": "9.2.11", "release": "9.2", "repoid": "14a22df3deadbeef"}
 INTERFACES = """auto lo

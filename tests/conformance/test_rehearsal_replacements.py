@@ -9,9 +9,9 @@ import uuid
 import playing
 import pytest
 import rig
-from rack import proxy
-from rehearsal.model import Host, Setting
-from rehearsal.replacements import replace
+from pve_rehearsal.rack import proxy
+from pve_rehearsal.rehearsal.model import Host, Setting
+from pve_rehearsal.rehearsal.replacements import replace
 from test_access_role import recap
 
 NODES = {"pve1": "127.0.0.41", "pve2": "127.0.0.42"}

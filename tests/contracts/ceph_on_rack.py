@@ -6,7 +6,7 @@ import json
 import subprocess
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import Ceph
-from rack.rack import Rack
+from pve_rehearsal.rack.rack import Rack
 
 _SERVE = """
 import json, rados, sys

@@ -6,7 +6,7 @@ import contextlib
 import os
 
 import pytest
-from rack.rack import Rack
+from pve_rehearsal.rack.rack import Rack
 
 from . import recording
 from .programs import Node, Replay, Sandbox

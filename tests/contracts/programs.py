@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import ENVIRONMENT, Cli, Command, Output
-from rack.rack import Rack
+from pve_rehearsal.rack.rack import Rack
 
 from .recording import Answer
 

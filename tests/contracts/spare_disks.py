@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from rack.metal import qemu
-from rack.rack import Rack
+from pve_rehearsal.rack.metal import qemu
+from pve_rehearsal.rack.rack import Rack
 
 
 def spare_disks(rack: Rack) -> list[str]:

@@ -7,12 +7,12 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.tests.unit.standin.api.disk_programs import EFI, GIB, DiskPrograms
+from ansible_collections.baremetal.proxmox.rehearsal.tests.standin.api.disk_programs import EFI, GIB, DiskPrograms
 
 from .programs import Node
 from .spare_disks import spare_disks
 
-STANDIN = Path(__file__).parents[1] / "standin"
+STANDIN = Path(__file__).parents[2] / "rehearsal/src/pve_rehearsal/standin"
 FOLDER = "/run/contract-disks"
 GROUP = "contract"
 LIST = "import json; from pvestandin import disks; print(json.dumps(disks.listed(smart=False, partitions=True)))"

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.tests.unit.standin.process_group import ProcessGroup
+from ansible_collections.baremetal.proxmox.rehearsal.tests.standin.process_group import ProcessGroup
 
-BINDINGS = Path(__file__).parents[1] / "standin/pvestandin/cfs/corosync.py"
+BINDINGS = Path(__file__).parents[2] / "rehearsal/src/pve_rehearsal/standin/pvestandin/cfs/corosync.py"
 # Sends each line of its input, and prints what it hears
 MEMBER = """
 import json, os, select

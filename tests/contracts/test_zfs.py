@@ -9,8 +9,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import zfs
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import takeover, zpool_import
-from ansible_collections.baremetal.proxmox.tests.standin.pvestandin import volumes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.resources import fake_disks
+from pve_rehearsal.standin.pvestandin import volumes
 
 from .programs import Node
 from .spare_disks import spare_disks

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from typing import Any
 
 from ansible_collections.baremetal.proxmox.tests.acceptance.site_under_test import Site, difference
-from rack.processes import wait_until
+from pve_rehearsal.rack.processes import wait_until
 
 # One process for several questions, because the command ceph is slow to start
 ASK_CEPH = """

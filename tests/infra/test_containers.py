@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 from ansible_collections.baremetal.proxmox.tests.infra.run import raw
-from rack.rack import Rack
+from pve_rehearsal.rack.rack import Rack
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import os
 
 import pytest
 from guarded import Guarded, until
-from rack.rack import Rack
+from pve_rehearsal.rack.rack import Rack
 from run import ROOT
 
 pytestmark = pytest.mark.skipif(os.environ["RACK_RELEASE"] != "trixie", reason="guards run in the scenario default")

@@ -6,7 +6,7 @@ import json
 import re
 
 import pytest
-from rack.rack import Rack
+from pve_rehearsal.rack.rack import Rack
 
 testinfra_hosts = ["ansible://pve?ansible_inventory=inventories/rack/hosts.sh"]
 SERVICES = ["pve-cluster", "corosync", "pvedaemon", "pveproxy", "pvestatd"]

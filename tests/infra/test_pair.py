@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import subprocess
 
-from rack.processes import wait_until
-from rack.rack import Rack
+from pve_rehearsal.rack.processes import wait_until
+from pve_rehearsal.rack.rack import Rack
 
 SHARED = "10.99.0.110"
 ADDRESSES = {"dns1": "10.99.0.120", "dns2": "10.99.0.121"}

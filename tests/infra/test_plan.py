@@ -11,7 +11,7 @@ from pathlib import Path
 import plan_lines
 import pytest
 from ansible_collections.baremetal.proxmox.tests.infra.run import ansible, raw
-from rack.rack import Rack
+from pve_rehearsal.rack.rack import Rack
 
 SEED = int(os.environ.get("DRIFT_SEED", "1"))
 NODES = ("pve1", "pve2", "pve3")

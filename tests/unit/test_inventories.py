@@ -89,9 +89,9 @@ def test_a_good_inventory_goes_on_to_connect(play: Play):
 
 
 def test_the_inventory_of_the_rack(play: Play, tmp_path: Path):
-    from rack import inventory, spec
+    from pve_rehearsal.rack import inventory, spec
 
-    demo = spec.load_spec(ROOT / "tests" / "rack" / "specs" / "demo.yml")
+    demo = spec.load_spec(ROOT / "rehearsal/src/pve_rehearsal/rack/specs/demo.yml")
     (tmp_path / "id_ed25519.pub").write_text("ssh-ed25519 AAAA rack\n")
     hosts = tmp_path / "hosts.yml"
     hosts.write_text(yaml.safe_dump(_static(inventory.build(tmp_path, demo, "http://192.0.2.1:1", "0" * 64))))

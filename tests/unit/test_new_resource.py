@@ -25,7 +25,8 @@ PARTS = (
     "plugins",
     "roles",
     "tests/unit",
-    "tests/standin",
+    "rehearsal/src",
+    "tests/offline.py",
     "tools",
 )
 INVENTORY: dict[str, Any] = {
@@ -85,7 +86,7 @@ def run(root: Path, *command: str) -> str:
     place = str(root.parents[2])
     environment = {
         **os.environ,
-        "PYTHONPATH": f"{root / 'tests'}:{place}",
+        "PYTHONPATH": f"{root / 'rehearsal/src'}:{root / 'tests'}:{place}",
         "ANSIBLE_COLLECTIONS_PATH": place,
     }
     done = subprocess.run([sys.executable, *command], cwd=root, env=environment, capture_output=True, text=True)

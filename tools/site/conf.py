@@ -52,7 +52,6 @@ include_patterns = [
     "reference/*.rst",
     "roles/*/README.md",
     "tests/contracts/README.md",
-    "tests/standin/README.md",
 ]
 myst_heading_anchors = 3
 highlight_language = "text"

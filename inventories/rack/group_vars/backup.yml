@@ -1,5 +1,5 @@
 ---
-# Backups of the virtual rack. Only used if it has a backup server (see tests/rack/inventory.py).
+# Backups of the virtual rack. Only used if it has a backup server (see pve_rehearsal.rack.inventory).
 pve_backup_storages:
   - storage: pbs
     host: pbs1

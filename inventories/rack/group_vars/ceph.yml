@@ -1,5 +1,5 @@
 ---
-# Ceph on the virtual rack. Only used with at least three nodes of two disks each (see tests/rack/inventory.py).
+# Ceph on the virtual rack. Only used with at least three nodes of two disks each (see pve_rehearsal.rack.inventory).
 pve_ceph_mons: [pve1, pve2, pve3]
 pve_ceph_mds: [pve1, pve2]
 pve_ceph_repository_url: "{{ rack_repository_url }}/debian/ceph-squid"

@@ -1,5 +1,5 @@
 ---
-# Guests of the virtual rack (see tests/rack/inventory.py). The containers are machines, the VM is only configuration.
+# Guests of the virtual rack (see pve_rehearsal.rack.inventory). The containers are machines, the VM is only configuration.
 pve_guest_defaults:
   storage: guests
   memory: 256

@@ -1,5 +1,5 @@
 ---
-# HA on the virtual rack. Only used if there are guests and a second node (see tests/rack/inventory.py).
+# HA on the virtual rack. Only used if there are guests and a second node (see pve_rehearsal.rack.inventory).
 pve_ha_guests:
   - {sid: 'vm:110', state: stopped, max_restart: 2, comment: web}
   - {sid: 'vm:111', state: stopped, max_restart: 2, comment: db}

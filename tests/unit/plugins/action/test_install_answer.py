@@ -15,11 +15,11 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-import installer
 import pytest
 from ansible.errors import AnsibleActionFail
 from ansible_collections.baremetal.proxmox.plugins.action import install_answer as action
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.install import server as install_server
+from pve_rehearsal.rack.metal import installer
 
 Offer = Callable[..., str]
 VARIABLES = {

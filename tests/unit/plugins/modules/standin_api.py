@@ -26,7 +26,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run im
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 PACKAGE = "ansible_collections.baremetal.proxmox.plugins.module_utils"
-_STANDIN = str(Path(__file__).resolve().parents[3] / "standin")
+_STANDIN = str(Path(__file__).resolve().parents[4] / "rehearsal/src/pve_rehearsal/standin")
 if _STANDIN not in sys.path:
     sys.path.insert(0, _STANDIN)
 

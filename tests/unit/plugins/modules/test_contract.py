@@ -54,7 +54,7 @@ ELSEWHERE = {
     "acme_account": "has no settings that could be taken away: test_acme.py",
     "guest_snippet": "its only setting is a secret: test_guest_files.py",
     "guest_image": "an existing file never changes: test_guest_image.py",
-    "pbs_namespace": "has no settings that could change: tests/unit/standin/pbs/test_pbs_tables.py",
+    "pbs_namespace": "has no settings that could change: rehearsal/tests/standin/pbs/test_pbs_tables.py",
 }
 DERIVED = {
     one.module: contract_derived.case(one)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The modules for Proxmox Backup Server: the exact calls. tests/unit/standin/pbs has every state of every table."""
+"""The modules for Proxmox Backup Server: the exact calls. rehearsal/tests/standin/pbs has every state of every table."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Field
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.plugins.modules import storage
-from ansible_collections.baremetal.proxmox.tests.standin import apidoc
+from pve_rehearsal.standin import apidoc
 
 RELEASES = {"8.4": (8, 4), "9.2": (9, 2)}
 # a value of each field as a user would write it; where the type matters, by type

@@ -1,0 +1,5 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Rehearsals for the Ansible collection baremetal.proxmox, with the virtual rack and the stand-in for Proxmox."""

@@ -1,9 +1,0 @@
-# Copyright (c) 2026, the baremetal.proxmox authors
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
-
-import sys
-
-from rehearsal.cli import main
-
-sys.exit(main(sys.argv[1:]))
