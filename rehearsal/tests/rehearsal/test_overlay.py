@@ -142,6 +142,22 @@ def test_notes_show_no_secret():
     assert summary.differences([Note("a", "x", "canary-text is left out")], hosts) == ["x: *** is left out"]
 
 
+def test_vlan_aware_bridge_is_replaced_in_containers_only():
+    plain = {"name": "vmbr0", "bridge_ports": ["eno1"], "addresses": ["192.0.2.1/24"]}
+    nic = {"name": "eno1", "match": {"mac": "02:00:00:00:00:01"}}
+    given = {"pve_network_interfaces": [nic, plain | {"bridge_vlan_aware": "yes", "bridge_vids": "10"}]}
+    hosts = [Host("pve1", "pve", given, given, {"ansible_host": "192.0.2.1"})]
+    container, metal = (
+        replace(hosts, Setting(backend, False, "trixie", "http://proxy", "0" * 64, "key", {"pve1": "192.0.2.1"}))
+        for backend in ("container", "metal")
+    )
+    note = Note("pve1", "pve_network_interfaces", "vmbr0 is not VLAN-aware, because containers have no VLANs")
+    assert container.variables["pve1"]["pve_network_interfaces"] == [{"name": "eno1"}, plain]
+    assert note in container.notes
+    assert "pve_network_interfaces" not in metal.variables["pve1"]
+    assert note not in metal.notes
+
+
 def test_a_node_can_be_a_backup_server(tmp_path):
     (tmp_path / "hosts").write_text("[pve]\npve1 ansible_host=192.0.2.1\n[pbs]\npve1\n")
     setting = Setting("container", False, "trixie", "http://proxy", "0" * 64, "key", {"pve1": "192.0.2.1"})

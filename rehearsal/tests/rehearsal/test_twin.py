@@ -113,6 +113,30 @@ def test_a_trunk_with_lacp_and_a_server_on_an_access_port():
         derive([host(1, *trunk)], backend="container")
 
 
+AWARE = at("vmbr0", "192.0.2.1/24", bridge_ports=["eno1"], bridge_vlan_aware=True, bridge_vids="10 20")
+
+
+@pytest.mark.parametrize(("backend", "aware"), [(None, False), ("container", False), ("metal", True)])
+def test_vlan_aware_bridge_is_plain_in_containers(backend, aware):
+    spec = derive([host(1, AWARE, pve_guests=[{"name": "web", "tags": ["ops"]}])], backend=backend).spec
+    assert spec.backend == (backend or "container")
+    assert "bridge-ports eno1" in words(spec.nodes[0])
+    assert ("bridge-vlan-aware yes bridge-vids 10 20" in words(spec.nodes[0])) == aware
+    assert ("bridge-v" in words(spec.nodes[0])) == aware
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"pve_sdn_zones": [{"zone": "lan", "type": "vlan", "bridge": "vmbr0"}]},
+        {"pve_guest_containers": [{"vmid": 100, "networks": {"net0": {"bridge": "vmbr0", "tag": 10}}}]},
+        {"pve_guest_vms": [{"vmid": 100, "networks": {"net0": "virtio,bridge=vmbr0,trunks=10;20"}}]},
+    ],
+)
+def test_vlan_aware_bridge_with_tags_needs_qemu(values):
+    assert derive([host(1, AWARE, **values)]).spec.backend == "metal"
+
+
 def test_open_vswitch():
     spec = derive(
         [

@@ -34,6 +34,11 @@ class Exit:
     tag: int | None = None
 
 
+def without_vlans(item: Item) -> Item:
+    """A VLAN-aware bridge as a plain one, for a kernel that cannot filter VLANs."""
+    return {option: value for option, value in item.items() if option not in ("bridge_vlan_aware", "bridge_vids")}
+
+
 class Interfaces:
     """`items` has every interface that one of them names. `granted`: those that have to be there before the first run."""
 
@@ -111,13 +116,17 @@ class Interfaces:
     def needs_kernel(self) -> Iterator[str]:
         """What containers cannot have."""
         for name, item in self.items.items():
-            if item["type"] not in ("eth", "bridge", "alias") or item.get("bridge_vlan_aware"):
+            if item["type"] not in ("eth", "bridge", "alias"):
                 yield name
 
-    def file(self, wanted: list[str], nics: list[str]) -> str:
+    def vlan_aware(self) -> list[str]:
+        return [name for name, item in self.items.items() if item.get("bridge_vlan_aware")]
+
+    def file(self, wanted: list[str], nics: list[str], *, vlans: bool) -> str:
         """/etc/network/interfaces with these and what is below them. Their commands may need what is not installed yet."""
         names = dict.fromkeys(one for name in wanted for one in self.chain(name))
         config = [public_item(self.items[name] | {hook: [] for hook in terms.HOOKS}) for name in names]
+        config = config if vlans else [without_vlans(item) for item in config]
         start = "auto lo\niface lo inet loopback\n"
         text = plan_interfaces(start, config, overridden=False, physical=nics, known=nics).text
         return str(text if "\nsource " in text else f"{text}\nsource /etc/network/interfaces.d/*\n")

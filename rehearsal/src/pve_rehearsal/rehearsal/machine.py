@@ -153,7 +153,9 @@ class Machine:
             memory=2 << 30,
             services=[service for service, needed in services.items() if needed],
             group=str(self.host.group),
-            network_file=self.first.file([*needed, *self.first.with_gateway(), *sorted(self.first.granted)], names),
+            network_file=self.first.file(
+                [*needed, *self.first.with_gateway(), *sorted(self.first.granted)], names, vlans=metal
+            ),
         )
 
     def notes(self) -> Iterator[Note]:

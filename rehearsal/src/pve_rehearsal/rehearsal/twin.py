@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from pve_rehearsal.rack import network
@@ -34,10 +34,27 @@ class Twin:
     notes: list[Note]
 
 
+def _has_tag(value: object) -> bool:
+    """Whether a NIC at any depth has a VLAN tag, as a mapping or in Proxmox's text form."""
+    if isinstance(value, Mapping):
+        return any(value.get(key) for key in ("tag", "trunks", "vlan")) or _has_tag(list(value.values()))
+    if isinstance(value, list):
+        return any(map(_has_tag, value))
+    return isinstance(value, str) and bool(re.search("(^|,)(tag|trunks)=", value))
+
+
+def _uses_vlans(host: Host) -> bool:
+    if any(zone.get("type") in ("vlan", "qinq") for zone in host.values.get("pve_sdn_zones", ())):
+        return True
+    return _has_tag([value for variable, value in host.values.items() if variable.startswith("pve_guest")])
+
+
 def _needs_kernel(machines: list[Machine]) -> Iterator[str]:
     for machine in machines:
+        tagged = any(map(_uses_vlans, machine.versions))
         for interfaces in machine.all:
-            yield from (f"{machine.host.name}: {VARIABLE}[{name}]" for name in interfaces.needs_kernel())
+            names = [*interfaces.needs_kernel(), *(interfaces.vlan_aware() if tagged else ())]
+            yield from (f"{machine.host.name}: {VARIABLE}[{name}]" for name in names)
         for host in machine.versions:
             if any(one.get("vlan") for one in host.values.get("pve_networks", {}).values()) and any(guests(host)):
                 yield f"{host.name}: pve_networks"

@@ -31,6 +31,7 @@ STEPS = {
         repositories.node,
         machines.preflight,
         machines.kernel,
+        machines.bridges,
         machines.timeouts,
         machines.cluster,
         services.replace,

@@ -9,7 +9,9 @@ from __future__ import annotations
 import re
 
 from pve_rehearsal.rehearsal.addresses import parsed
-from pve_rehearsal.rehearsal.replacements.draft import Draft
+from pve_rehearsal.rehearsal.interfaces import VARIABLE, without_vlans
+from pve_rehearsal.rehearsal.machine import listed
+from pve_rehearsal.rehearsal.replacements.draft import Draft, is_on
 
 _HARDWARE_CHECKS = (
     *("cpu_virtualization", "kvm_usable", "cpu_threads", "iommu", "memory", "memory_ecc", "boot_disk"),
@@ -74,6 +76,15 @@ def kernel(draft: Draft) -> None:
         draft.set("pve_host_sysctl", rest, f"{name} {too_large}")
     for variable in ("pve_host_zfs_arc_min", "pve_host_zfs_arc_max"):
         draft.set(variable, None, "left out, because the machines have little memory")
+
+
+def bridges(draft: Draft) -> None:
+    items = listed(draft.host, "given")
+    aware = [item["name"] for item in items if is_on(item.get("bridge_vlan_aware"))]
+    if draft.container and aware:
+        draft.set(VARIABLE, [without_vlans(item) for item in items])
+        for name in aware:
+            draft.note(VARIABLE, f"{name} is not VLAN-aware, because containers have no VLANs")
 
 
 def timeouts(draft: Draft) -> None:
