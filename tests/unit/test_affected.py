@@ -17,6 +17,8 @@ FILES = {
     "rehearsal/src/pve_rehearsal/standin/pvestandin/registry.py": "TABLE = f'{__package__}.api'",
     "rehearsal/src/pve_rehearsal/standin/pvestandin/api/__init__.py": "",
     "rehearsal/src/pve_rehearsal/standin/pvestandin/api/nodes.py": "",
+    "rehearsal/src/pve_rehearsal/rack/spec.py": "",
+    "rehearsal/tests/rack/test_spec.py": "from pve_rehearsal.rack import spec",
     "tests/unit/deep/conftest.py": "",
     "tests/unit/deep/test_api.py": "from pvestandin import registry",
     "tests/unit/test_filter.py": "apply('known')",
@@ -51,6 +53,10 @@ def project(tmp_path):
 )
 def test_the_nearest_come_first(project, changed, tests):
     assert project.affected([changed]) == [f"tests/unit/{name}.py" for name in tests]
+
+
+def test_package_selects_its_own_tests(project):
+    assert project.affected(["rehearsal/src/pve_rehearsal/rack/spec.py"]) == ["rehearsal/tests/rack/test_spec.py"]
 
 
 def test_far_tests_are_left_out_but_never_the_nearest(project):
