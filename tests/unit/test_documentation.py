@@ -151,6 +151,13 @@ def test_readme_writes_its_inventory_before_it_uses_it() -> None:
     assert first.endswith("playbooks/new.yml -e pve_gather_directory=inventories/mine")
 
 
+def dead_links(collection: Path) -> Iterator[str]:
+    for page in collection.rglob("*.md"):
+        for target in re.findall(r"\]\((?!\w+:)([^)#\s]+)", page.read_text()):
+            if not (page.parent / target).exists():
+                yield f"{page.relative_to(collection)}: {target}"
+
+
 def test_getting_started(tmp_path: Path) -> None:
     """What the page says before it needs machines, as written there."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHONPATH"))}
@@ -170,6 +177,9 @@ def test_getting_started(tmp_path: Path) -> None:
     for command in (install, *documentation.commands(page, "cp")):
         run(command)
     assert not (tmp_path / "collections/ansible_collections/baremetal/proxmox/inventories/rack").exists()
+    installed = tmp_path / "collections/ansible_collections/baremetal/proxmox"
+    assert not (installed / "rehearsal").exists()
+    assert list(dead_links(installed)) == []
     (validate,) = (one for one in documentation.commands(page, "ansible-playbook") if one.endswith("validate"))
     # there are no machines from which the page could write an inventory
     output = run(validate.replace("-i rack", "-i example"))
