@@ -14,9 +14,11 @@ FILES = {
     "roles/pve_thing/tasks/main.yml": "- baremetal.proxmox.thing: {}",
     "playbooks/thing.yml": "- roles: [baremetal.proxmox.pve_thing]",
     "playbooks/site.yml": "- import_playbook: thing.yml",
-    "tests/standin/pvestandin/registry.py": "TABLE = f'{__package__}.api'",
-    "tests/standin/pvestandin/api/__init__.py": "",
-    "tests/standin/pvestandin/api/nodes.py": "",
+    "rehearsal/src/pve_rehearsal/standin/pvestandin/registry.py": "TABLE = f'{__package__}.api'",
+    "rehearsal/src/pve_rehearsal/standin/pvestandin/api/__init__.py": "",
+    "rehearsal/src/pve_rehearsal/standin/pvestandin/api/nodes.py": "",
+    "rehearsal/src/pve_rehearsal/rack/spec.py": "",
+    "rehearsal/tests/rack/test_spec.py": "from pve_rehearsal.rack import spec",
     "tests/unit/deep/conftest.py": "",
     "tests/unit/deep/test_api.py": "from pvestandin import registry",
     "tests/unit/test_filter.py": "apply('known')",
@@ -43,7 +45,7 @@ def project(tmp_path):
         ("plugins/module_utils/other.py", ["test_other"]),
         ("plugins/filter/unknown.py", ["test_filter"]),
         ("roles/pve_thing/tasks/main.yml", ["test_roles", "test_site"]),
-        ("tests/standin/pvestandin/api/nodes.py", ["deep/test_api"]),
+        ("rehearsal/src/pve_rehearsal/standin/pvestandin/api/nodes.py", ["deep/test_api"]),
         ("tests/unit/deep/conftest.py", ["deep/test_api"]),
         ("tests/unit/test_other.py", ["test_other"]),
         ("LICENSE", []),
@@ -51,6 +53,10 @@ def project(tmp_path):
 )
 def test_the_nearest_come_first(project, changed, tests):
     assert project.affected([changed]) == [f"tests/unit/{name}.py" for name in tests]
+
+
+def test_package_selects_its_own_tests(project):
+    assert project.affected(["rehearsal/src/pve_rehearsal/rack/spec.py"]) == ["rehearsal/tests/rack/test_spec.py"]
 
 
 def test_far_tests_are_left_out_but_never_the_nearest(project):
