@@ -35,7 +35,7 @@ pve:
       - {name: vmbr0, bridge_ports: [eno1], bridge_vlan_aware: true, addresses: [192.0.2.11/24], gateway: 192.0.2.1}
 """,
     "inventory/group_vars/pve.yml": """
-pve_hooks:
+pve_task_hooks:
   - {after: host, tasks: hooks/record.yml}
 """,
     "inventory/hooks/record.yml": """

@@ -3,32 +3,14 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import shutil
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
+from collection_copy import ROOT, copied, run
 
-ROOT = Path(__file__).resolve().parents[2]
-PARTS = (
-    "README.md",
-    "docs",
-    "galaxy.yml",
-    "inventories",
-    "meta",
-    "playbooks",
-    "plugins",
-    "roles",
-    "tests/unit",
-    "rehearsal/src",
-    "tests/offline.py",
-    "tools",
-)
 INVENTORY: dict[str, Any] = {
     "pve_access_groups": [{"name": "operators"}],
     "pve_datacenter_notices": [
@@ -65,13 +47,7 @@ print(json.dumps([found, [one.module for one in RESOURCES]]))
 
 @pytest.fixture(scope="module")
 def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    root = tmp_path_factory.mktemp("new") / "ansible_collections/baremetal/proxmox"
-    for part in PARTS:
-        (root / part).parent.mkdir(parents=True, exist_ok=True)
-        if (ROOT / part).is_dir():
-            shutil.copytree(ROOT / part, root / part, ignore=shutil.ignore_patterns("__pycache__"))
-        else:
-            shutil.copy(ROOT / part, root / part)
+    root = copied(tmp_path_factory)
     text = (ROOT / "CONTRIBUTING.md").read_text()
     place, definition = (
         re.findall(r"`(plugins/\S+\.py)`", text)[0],
@@ -80,18 +56,6 @@ def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (root / place).write_text(definition)
     run(root, "tools/generate.py")
     return root
-
-
-def run(root: Path, *command: str) -> str:
-    place = str(root.parents[2])
-    environment = {
-        **os.environ,
-        "PYTHONPATH": f"{root / 'rehearsal/src'}:{root / 'tests'}:{place}",
-        "ANSIBLE_COLLECTIONS_PATH": place,
-    }
-    done = subprocess.run([sys.executable, *command], cwd=root, env=environment, capture_output=True, text=True)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
 
 
 def test_module_and_documentation(copy: Path) -> None:

@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The user's own task files in C(pve_hooks)."""
+"""The user's own task files in C(pve_task_hooks)."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from pathlib import Path
 
-VARIABLE = "pve_hooks"
+VARIABLE = "pve_task_hooks"
 MOMENTS = ("before", "after")
 
 

@@ -60,7 +60,7 @@ WITHOUT_COUNTERPART = {
     "pve_check_for_kernel_update": "`pve_host_reboot` decides whether a new kernel is booted",
     "pve_default_kernel_version": "Pin a kernel with `proxmox-boot-tool kernel pin`",
     "pve_fetch_directory": "No files are fetched",
-    "pve_hooks": "Put your own tasks in a playbook of their own",
+    "pve_hooks": "List your task files in `pve_task_hooks`, by phase",
     "pve_manage_hosts_enabled": "`/etc/hosts` only gets the entry of the node itself",
     "pve_manage_ssh": "The configuration of SSH is not changed",
     "pve_no_log": "Secrets are never logged",

@@ -111,7 +111,7 @@ def validate(source: Source) -> Verdict:
         findings += renamed.deprecations(name, variables)
     hosts = {name: reader.host(name, renamed.with_new_names(source.variables[name]), specs) for name in source.hosts}
     backup = {
-        name: hosts.get(name) or reader.host(name, source.variables[name], specs.of(SERVER, also=["pve_hooks"]))
+        name: hosts.get(name) or reader.host(name, source.variables[name], specs.of(SERVER, also=["pve_task_hooks"]))
         for name in _servers(source)
     }
     if ip.HAS_NETADDR:

@@ -28,7 +28,7 @@ argument_specs:
         type: bool
         default: false
         description: Whether C(plan.yml) fails if there is something to do, so that C(ansible-playbook) exits with 2.
-      pve_hooks:
+      pve_task_hooks:
         type: list
         elements: dict
         description: Your own tasks, which run before or after a phase, or around the upgrade of each node.

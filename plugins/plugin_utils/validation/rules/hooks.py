@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The task files in C(pve_hooks)."""
+"""The task files in C(pve_task_hooks)."""
 
 from __future__ import annotations
 
@@ -22,7 +22,9 @@ def files(inventory: Inventory) -> Iterator[Finding]:
     problems: dict[Path, str | None] = {}
     for host in inventory.all():
         for place, hook in host.items(hooks.VARIABLE):
-            if len([moment for moment in hooks.MOMENTS if hook.get(moment)]) != 1:
+            moments = [moment for moment in hooks.MOMENTS if hook.get(moment)]
+            # a wrong name has its own finding
+            if len(moments) > 1 or not (moments or hooks.VARIABLE in host.broken):
                 yield place.finding("expected either before or after")
             if "tasks" not in hook:
                 continue

@@ -1,0 +1,50 @@
+"""A copy of the collection, to which a test adds the examples of CONTRIBUTING.md."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+PARTS = (
+    "README.md",
+    "docs",
+    "galaxy.yml",
+    "inventories",
+    "meta",
+    "playbooks",
+    "plugins",
+    "roles",
+    "tests/unit",
+    "rehearsal/src",
+    "tests/offline.py",
+    "tools",
+)
+
+
+def copied(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    root = tmp_path_factory.mktemp("new") / "ansible_collections/baremetal/proxmox"
+    for part in PARTS:
+        (root / part).parent.mkdir(parents=True, exist_ok=True)
+        if (ROOT / part).is_dir():
+            shutil.copytree(ROOT / part, root / part, ignore=shutil.ignore_patterns("__pycache__"))
+        else:
+            shutil.copy(ROOT / part, root / part)
+    return root
+
+
+def run(root: Path, *command: str) -> str:
+    place = str(root.parents[2])
+    environment = {
+        **os.environ,
+        "PYTHONPATH": f"{root / 'rehearsal/src'}:{root / 'tests'}:{place}",
+        "ANSIBLE_COLLECTIONS_PATH": place,
+    }
+    done = subprocess.run([sys.executable, *command], cwd=root, env=environment, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
