@@ -4,3 +4,5 @@ minor_changes:
   - Modules that change something return ``done``, a list of their changes in words.
   - The collection no longer patches the import of modules on the hosts and on the controller, so a run without changes takes longer.
     ``/run/baremetal-proxmox-bytecode`` is no longer used, and goes with the next reboot.
+bugfixes:
+  - ceph_osd - The output of a run no longer fails on the forced removal of an OSD.

@@ -12,9 +12,9 @@ import os
 import backup_rig
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups import restoring
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
 DISK = "guests:110/vm-110-disk-0.raw"
@@ -45,7 +45,7 @@ def fixture_site(tmp_path, monkeypatch):
         site.transport = Transport(site)
 
         def start(connect):
-            flow.run(restoring.ARGUMENTS, restoring.converge, connect, lambda _module: None)
+            GuestRestore(connect).run()
 
         site.restore = lambda **options: run_module(
             monkeypatch, start, {"guests": [{"vmid": 110}], **options}, transport=site.transport

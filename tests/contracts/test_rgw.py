@@ -80,15 +80,22 @@ def gathered(gateways, resource):
     return [one for one in gateways.run(resource, state="gathered")["gathered"] if one["name"] == "contract"]
 
 
+def settings(name):
+    """A user that only we have written has nothing that gather would not understand."""
+    row = dict(S3User()._row(name))
+    assert row.pop("unsupported") == []
+    return {key: value for key, value in row.items() if key not in S3User.harmless}
+
+
 def test_user_is_created_changed_and_removed(gateways):
     converged(gateways, S3User, USER | {"quota": "2G"})
-    assert S3User._row("contract") == USER | {"display_name": "contract", "quota": 2 * 2**30}
+    assert settings("contract") == USER | {"display_name": "contract", "quota": 2 * 2**30}
     converged(gateways, S3User, USER | {"display_name": 'The "first" --uid=x', "quota": None})
-    assert S3User._row("contract") == USER | {"display_name": 'The "first" --uid=x', "quota": None}
+    assert settings("contract") == USER | {"display_name": 'The "first" --uid=x', "quota": None}
     assert rgw._keys("contract").keys() >= {"access_key", "secret_key"}
     converged(gateways, S3User, USER, state="deleted")
     with pytest.raises(CliError) as caught:
-        S3User._row("contract")
+        settings("contract")
     assert caught.value.rc == 22
 
 

@@ -138,6 +138,9 @@ def test_an_example_of_the_documentation(example: str, tmp_path: Path):
     for name, value in variables.items():
         (pve["hosts"]["pve1"] if name in OWN and len(variables) == 1 else pve["vars"])[name] = value
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory, sort_keys=False))
+    for hook in variables.get("pve_task_hooks", ()):
+        (tmp_path / hook["tasks"]).parent.mkdir(exist_ok=True)
+        (tmp_path / hook["tasks"]).write_text("[]")
     secrets = dict.fromkeys(re.findall(r"vault_\w+", EXAMPLES[example]), "correct-horse-battery")
     assert judge(tmp_path / "hosts.yml", secrets).errors == []
 

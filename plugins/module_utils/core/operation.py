@@ -22,6 +22,7 @@ class Operation(ABC):
 
     module         the name of the module
     arguments      its argument spec, and C(relations), such as C(required_if)
+    connection     further options for the API of another host, which the plan does not take
     planned        the plan runs it in check mode. Otherwise, a step has to declare what it changes
     api            it needs the API of the host, so the plan leaves it out while that is down
     lock           it may take the lock of the cluster, and has to know which run it belongs to
@@ -32,6 +33,7 @@ class Operation(ABC):
     module: ClassVar[str] = ""
     arguments: ClassVar[Mapping[str, Any]]
     relations: ClassVar[Mapping[str, Any]] = {}
+    connection: ClassVar[Mapping[str, Any]] = {}
     planned: ClassVar[bool] = False
     api: ClassVar[bool] = False
     lock: ClassVar[bool] = False
@@ -45,6 +47,7 @@ class Operation(ABC):
         """Do it, or predict it in check mode. The result declares its changes, see C(wording)."""
 
     def run(self) -> None:
-        options = {"argument_spec": dict(self.arguments), "supports_check_mode": True, **self.relations}
-        secret = masking.has_secrets(self.arguments)
+        spec = {**self.arguments, **self.connection}
+        options = {"argument_spec": spec, "supports_check_mode": True, **self.relations}
+        secret = masking.has_secrets(spec)
         errors.run(masking.Module(no_log=True, **options) if secret else AnsibleModule(**options), self.converge)

@@ -39,7 +39,7 @@ def settings(values: Result, kind: str, sides: tuple[Values, Values], effects: I
     """Return the entry for an C(item) with settings. C(sides): these before and after, without secrets."""
     action, name = str(values["action"]), str(values["item"])
     # of some there is only one, which is called like its kind
-    subject = name if name.replace(" ", "_") == kind else f"{kind} {name}"
+    subject = name if name.replace(" ", "_") == kind else f"{kind} {name}".strip()
     options = (*values.get("set", ()), *values.get("unset", ())) if action == "update" else ()
     known = {**sides[1], **sides[0]}
     title = str(known.get("name") or known.get("hostname") or "") if "vmid" in known else ""

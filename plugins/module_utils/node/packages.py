@@ -207,10 +207,10 @@ def _pin(machine: Machine, params: Mapping[str, Any], missing: Sequence[str], *,
     return nic_pins.pin(machine, check=check) if due else []
 
 
-def _with_pins(result: dict[str, Any], pinned: list[str]) -> dict[str, Any]:
+def _with_pins(result: Declared, pinned: list[str]) -> dict[str, Any]:
     if pinned:
         result["diff"]["after"]["pinned"] = pinned
-    return {**result, "changed": result["changed"] or bool(pinned), "pinned": pinned}
+    return Declared({**result, "changed": result["changed"] or bool(pinned), "pinned": pinned}, *result.changes)
 
 
 def _missing(machine: Machine, names: Sequence[str]) -> list[str]:
@@ -241,7 +241,7 @@ def _install(apt: Apt, params: dict[str, Any], names: Sequence[str], missing: Se
         apt.check(f"cannot install {', '.join(missing)}", command, packages=missing)
 
 
-def _result(names: Sequence[str], missing: Sequence[str], upgraded: bool, finished: bool) -> dict[str, Any]:
+def _result(names: Sequence[str], missing: Sequence[str], upgraded: bool, finished: bool) -> Declared:
     present = [name for name in names if name not in missing]
     result = {
         "changed": bool(missing or upgraded or finished),

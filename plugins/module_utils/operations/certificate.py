@@ -18,7 +18,8 @@ from ..resources.node_certificate import Endpoint
 
 class Certificate(Operation):
     module = "certificate"
-    arguments = {**ARGUMENTS, **CONNECTION_SPEC}
+    arguments = ARGUMENTS
+    connection = CONNECTION_SPEC
     relations = {"required_if": [("state", "own", ["certificate", "key"])]}
     planned = True
     api = True

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..api.client import CONNECTION_SPEC
 from ..api.connection import Api
 from ..core.operation import Result
 from ..resources.guests.migration import ARGUMENTS, converge
@@ -17,7 +16,7 @@ from .on_guests import OnGuests
 
 class GuestMigrate(OnGuests):
     module = "guest_migrate"
-    arguments = {**ARGUMENTS, **CONNECTION_SPEC}
+    arguments = ARGUMENTS
 
     def work(self, module: AnsibleModule, api: Api) -> Result:
         return converge(module, api)

@@ -19,9 +19,7 @@ from .on_cluster import OnCluster
 class GuestRestore(OnCluster):
     module = "guest_restore"
     arguments = ARGUMENTS
-
-    def monitors(self, module: AnsibleModule) -> None:
-        """It does without Ceph."""
+    with_ceph = False
 
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
         return converge(module, api, machine, ceph)

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import contextlib
 from abc import abstractmethod
+from collections.abc import Callable
+from typing import ClassVar
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -19,21 +21,30 @@ from ..node.machine import Machine, require_root
 from ..resources.run import not_installed
 
 
+def _local(_module: AnsibleModule) -> Client:
+    return Client(local_session(), local=True)
+
+
 class OnCluster(Operation):
     api = True
     lock = True
+    with_ceph: ClassVar[bool] = True
+
+    def __init__(
+        self,
+        connect: Callable[[AnsibleModule], Client] = _local,
+        ceph_of: Callable[[AnsibleModule], Ceph | None] = Ceph.from_module,
+    ) -> None:
+        self.connect, self.ceph_of = connect, ceph_of
 
     @abstractmethod
     def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
         """The same as C(converge), with the connections."""
 
-    def monitors(self, module: AnsibleModule) -> Ceph | None:
-        return Ceph.from_module(module)
-
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        ceph = self.monitors(module)
-        api = Api(Client(local_session(), local=True))
+        ceph = self.ceph_of(module) if self.with_ceph else None
+        api = Api(self.connect(module))
         with contextlib.closing(ceph) if ceph else contextlib.nullcontext(), contextlib.closing(api):
             if not api.installed:
                 raise not_installed(api)

@@ -12,13 +12,14 @@ from collections.abc import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..api.client import Client
+from ..api.client import CONNECTION_SPEC, Client
 from ..api.connection import Api
 from ..core.operation import Operation, Result
 from ..resources.run import not_installed
 
 
 class OnGuests(Operation):
+    connection = CONNECTION_SPEC
     api = True
 
     def __init__(self, connect: Callable[[AnsibleModule], Client] = Client.from_module) -> None:

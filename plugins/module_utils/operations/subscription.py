@@ -17,7 +17,8 @@ from ..core.operation import Operation, Result
 
 class Subscription(Operation):
     module = "subscription"
-    arguments = {**ARGUMENTS, **CONNECTION_SPEC}
+    arguments = ARGUMENTS
+    connection = CONNECTION_SPEC
     planned = True
     api = True
 

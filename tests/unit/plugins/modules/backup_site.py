@@ -19,15 +19,15 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_backup import GuestBackup
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_drill import GuestDrill
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups import (
-    drill,
     journal,
     probes,
-    restoring,
 )
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -163,17 +163,17 @@ class Site(StandIn):
         for vmid in vmids:
             self.call("DELETE", f"/nodes/pve1/{'qemu' if vmid < 120 else 'lxc'}/{vmid}")
 
-    def _module(self, code, guests, options):
+    def _module(self, operation, guests, options):
         def start(connect):
-            flow.run(code.ARGUMENTS, code.converge, connect, lambda _module: None)
+            operation(connect).run()
 
         return self.run(start, guests=[{"vmid": one} if isinstance(one, int) else one for one in guests], **options)
 
     def restore(self, *guests, **options):
-        return self._module(restoring, guests, options)
+        return self._module(GuestRestore, guests, options)
 
     def drill(self, *guests, **options):
-        return self._module(drill, guests, {"timeout": 3, **options})
+        return self._module(GuestDrill, guests, {"timeout": 3, **options})
 
 
 @pytest.fixture(name="site")

@@ -58,6 +58,7 @@ def test_join(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     assert result == {
         "warnings": [],
         "changed": True,
+        "done": ["join cluster prod"],
         "cluster": {
             "name": "prod",
             "node": "pve2",

@@ -19,8 +19,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, converge, links, steps
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Maintenance, Record, State, Step
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_gate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf

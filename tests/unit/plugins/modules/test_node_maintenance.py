@@ -17,9 +17,10 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command, Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_maintenance import NodeMaintenance
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -62,7 +63,7 @@ def _machine(api: StandIn, tmp_path: Path, monkeypatch: Any) -> None:
 def run(api: StandIn, ceph: FakeCeph | None = None, **arguments: Any) -> dict[str, Any]:
     limits = {"patience": 5, "timeout": 5}
     return api.run(
-        lambda connect: flow.run(converge.ARGUMENTS, converge.converge, connect, lambda _module: ceph),
+        lambda connect: NodeMaintenance(connect, lambda _module: ceph).run(),
         **{**limits, **arguments},
     )
 

@@ -16,8 +16,9 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import removal
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import run as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_remove import NodeRemove
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -56,7 +57,7 @@ def with_dead_node(api: StandIn, tmp_path: Path, monkeypatch: Any) -> None:
 
 def run(api: StandIn, fake: FakeCeph | None = None, **arguments: Any) -> dict[str, Any]:
     def start(connect: Any) -> None:
-        flow.run(removal.ARGUMENTS, removal.converge, connect, lambda _module: fake)
+        NodeRemove(connect, lambda _module: fake).run()
 
     return api.run(start, **{"name": "pve3", **arguments})
 

@@ -13,8 +13,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
-from ansible_collections.baremetal.proxmox.plugins.module_utils.network import change
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import INTERRUPTS, Change, Declared
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import repositories
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_network
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -115,7 +116,8 @@ def test_new_osds_move_data_in_an_existing_cluster(api: StandIn, monkeypatch: An
 def test_without_its_services_only_files_are_compared(api: StandIn, monkeypatch: Any) -> None:
     """The API would not answer, and the comparison would wait for it."""
     modules = {"node_network": {"config": []}, "group": {"config": [{"groupid": "ops"}]}}
-    monkeypatch.setattr(change, "converge", lambda _module: {"changed": True})
+    changed = Declared({"changed": True}, Change("change", "the network", (INTERRUPTS,)))
+    monkeypatch.setattr(node_network, "converge", lambda _module: changed)
     assert planned(api, monkeypatch, {"step": "all", "modules": modules}, stopped=["pveproxy"]) == [
         ("all", "change", "change the network interrupts"),
         ("all", "unknown", "what the API manages, because pveproxy does not run"),

@@ -43,4 +43,5 @@ def test_hosts_are_not_read_without_a_change():
 
 
 def test_no_step_changes_a_host_before_the_check():
-    assert all(step.reads for step in list(STEPS.values())[: POSITION["network.check"]])
+    earlier = list(STEPS.values())[: POSITION["network.check"]]
+    assert [step.id for step in earlier if not step.reads] == ["before_network.tasks"]

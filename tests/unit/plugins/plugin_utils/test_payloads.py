@@ -7,7 +7,6 @@
 import os
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import startup
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import payloads
 
 NAME = "ansible_collections.baremetal.proxmox.plugins.modules.vm-ZIP_DEFLATED-none"
@@ -50,5 +49,5 @@ def test_old_payloads_are_removed(run, tmp_path):
 
 def test_link_is_not_a_private_directory(tmp_path):
     (tmp_path / "link").symlink_to("own")
-    assert startup.private(str(tmp_path / "own"))
-    assert not startup.private(str(tmp_path / "link"))
+    assert payloads._private(tmp_path / "own")
+    assert not payloads._private(tmp_path / "link")

@@ -41,6 +41,7 @@ def test_reason_and_changes_of_a_hidden_result_are_shown(monkeypatch: Any, no_lo
         "secrets": {"a@pve!x1": "canary-4f2"},
     }
     answer = {"failed": True, "changed": True, "msg": "acl: no role\x1b[2J, canary-4f2", "modules": {"token": token}}
+    answer["done"] = ["create token a@pve!x1"]
     monkeypatch.setattr(ActionBase, "_execute_module", lambda *_arguments, **_options: dict(answer))
     action = ActionModule(*[MagicMock() for _argument in range(6)])
     action._task.no_log, action._task.action, action._display = no_log, "baremetal.proxmox.resources", MagicMock()

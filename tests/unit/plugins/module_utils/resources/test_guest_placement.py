@@ -81,7 +81,7 @@ def test_new_guests_are_apart(nodes: list[str], given: dict[int, str], chosen: l
     api = SimpleNamespace(
         get=lambda path, **_: answers[path],
         expected=lambda _kind: (),
-        client=SimpleNamespace(node="pve1"),
+        client=SimpleNamespace(node="pve1", version=(9, 2, 11)),
         options={},
         host="pve1",
     )
