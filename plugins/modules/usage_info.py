@@ -155,7 +155,7 @@ from ..module_utils.core.masking import Module
 from ..module_utils.node.machine import Machine
 from ..module_utils.resources.backups import gaps
 from ..module_utils.resources.backups.catalog import Catalog
-from ..module_utils.resources.backups.journal import Journal, State
+from ..module_utils.restores.journal import Journal, State
 
 Row = dict[str, Any]
 _UNREAD: Row = {"left_out": None, "recent_backup": None}

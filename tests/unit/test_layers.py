@@ -6,7 +6,10 @@ from pathlib import Path
 PLUGINS = Path(__file__).parents[2] / "plugins"
 # From the top. A package may import those after it. Above all are the plugins, which import no other plugins.
 CONTROLLER = "plan phases validation decisions gather report preflight install guests storage common"
-NODE = "operations gather power maintenance resources gate network cluster ceph lease bmc idrac api node core"
+NODE = (
+    "operations gather power maintenance restores recovery certificates resources disks"
+    " gate network cluster ceph lease bmc idrac api node core"
+)
 ORDER = [(top, name) for top, names in (("plugin_utils", CONTROLLER), ("module_utils", NODE)) for name in names.split()]
 
 

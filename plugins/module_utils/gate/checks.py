@@ -14,7 +14,7 @@ from ..core.errors import Timeout
 from ..core.findings import Finding
 from ..core.options import Options
 from ..core.wait import Deadline
-from ..lease.record import Step
+from ..lease.record import Disruption
 from ..node.machine import Machine
 from .links import links
 
@@ -64,7 +64,7 @@ def quorum(machine: Machine, away: Mapping[str, str], hint: str, *, strict: bool
     yield Finding("", problem, hint)
 
 
-def until_back(machine: Machine, step: Step | None, deadline: Deadline) -> None:
+def until_back(machine: Machine, step: Disruption | None, deadline: Deadline) -> None:
     """Quorum, and the members and links that were up before the step and are still configured."""
 
     def back() -> tuple[bool, str]:

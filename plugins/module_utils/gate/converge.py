@@ -16,6 +16,7 @@ from ..api.client import Client, local_session
 from ..api.connection import Api
 from ..api.session import HttpSession, Pvesh
 from ..ceph.connection import Ceph
+from ..ceph.sparing import Daemons
 from ..cluster.membership import await_quorum, read_membership
 from ..core import wording
 from ..core.changes import judge
@@ -26,12 +27,11 @@ from ..core.wait import Deadline
 from ..lease import lock
 from ..lease.away import in_maintenance
 from ..lease.identity import Run
-from ..lease.record import Record, State, Step
+from ..lease.record import Disruption, Record, State
 from ..node import ceph_record
 from ..node.machine import Machine, require_root
 from . import checks, steps
 from .arming import Arming
-from .ceph import Daemons
 from .links import links
 
 ARGUMENTS: dict[str, Any] = {
@@ -143,7 +143,7 @@ class Gate:
             connected = [list(link) for link, up in links(self.machine).items() if up]
             with self.record.edit() as state:
                 lock.require(state)
-                state.steps[self.node] = Step(kind, run, time.time() + self.params["timeout"], members, connected)
+                state.steps[self.node] = Disruption(kind, run, time.time() + self.params["timeout"], members, connected)
                 _hold(state, _STEP)
 
     def _quorate(self) -> Iterator[Finding]:

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
-from ..lease.record import Record, Step
+from ..lease.record import Disruption, Record
 from ..network.transaction import DIRECTORY, Transaction
 from ..node.commands import Command
 from .checks import until_back
@@ -19,7 +19,7 @@ from .checks import until_back
 SYSTEM_STATE = Command(("systemctl", "is-system-running"), ok=tuple(range(256)))
 
 
-def end_own(record: Record) -> Step | None:
+def end_own(record: Record) -> Disruption | None:
     """Only the node itself knows that its step is over. The step stays in the record until it is confirmed."""
     machine = record.machine
     step = record.read().steps.get(machine.hostname)

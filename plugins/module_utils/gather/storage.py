@@ -18,14 +18,14 @@ from ..api.connection import Api
 from ..ceph.osd.disks import GROUP, Disk, Disks
 from ..core.errors import ApiError, Refused
 from ..core.findings import Invalid, listed
+from ..disks import converge as local_storage
+from ..disks import shared_lvm
+from ..disks.file_systems import CLASSES, NODE_MOUNTS, STRIPED, TOOLS, FileSystem
+from ..disks.zpool import SECTIONS
 from ..node import zfs
 from ..node.hardware import san, sysfs
 from ..node.hardware.devices import Devices
 from ..node.machine import Machine
-from ..resources import disks as local_storage
-from ..resources import shared_lvm
-from ..resources.file_systems import CLASSES, NODE_MOUNTS, STRIPED, TOOLS, FileSystem
-from ..resources.zpool import SECTIONS
 from .resources import Found
 
 Item = dict[str, object]

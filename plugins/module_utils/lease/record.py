@@ -61,7 +61,7 @@ class Maintenance:
 
 
 @dataclass
-class Step:
+class Disruption:
     """A disruptive step on a node, with the C(members) and C(links) ([node ID, link]) that have to be back afterwards."""
 
     kind: str
@@ -87,7 +87,7 @@ class Disarmed:
 class State:
     holder: Holder | None = None
     nodes: dict[str, Maintenance] = field(default_factory=dict)
-    steps: dict[str, Step] = field(default_factory=dict)
+    steps: dict[str, Disruption] = field(default_factory=dict)
     ha: Disarmed | None = None
 
 
@@ -133,7 +133,7 @@ def _parse(text: str | None) -> State:
         return State(
             holder=Holder(**data["holder"]) if data["holder"] else None,
             nodes={name: Maintenance(**one) for name, one in data["nodes"].items()},
-            steps={name: Step(**one) for name, one in data["steps"].items()},
+            steps={name: Disruption(**one) for name, one in data["steps"].items()},
             ha=Disarmed(**data["ha"]) if data["ha"] else None,
         )
     except (ValueError, KeyError, TypeError, AttributeError) as error:

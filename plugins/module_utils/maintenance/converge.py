@@ -13,19 +13,19 @@ from typing import Any
 
 from ..api.connection import Api
 from ..ceph.connection import Ceph
+from ..ceph.sparing import Daemons
 from ..core.changes import judge
 from ..core.findings import Finding
 from ..core.wait import Deadline
 from ..gate import checks
 from ..gate import steps as open_steps
 from ..gate.arming import Arming
-from ..gate.ceph import Daemons
 from ..lease import away, lock
 from ..lease.identity import Run
 from ..lease.record import Maintenance, Record, moment
 from ..node.machine import Machine
 from .drain import Drain, Return, Undone
-from .guests import Step
+from .guests import GuestChange
 from .ha import Ha
 
 ARGUMENTS: dict[str, Any] = {
@@ -132,7 +132,7 @@ def _note(record: Record, maintenance: Maintenance | None) -> None:
             state.nodes.pop(record.machine.hostname, None)
 
 
-def _result(changed: bool, steps: Sequence[Step], kept: Sequence[int], *, active: bool) -> dict[str, Any]:
+def _result(changed: bool, steps: Sequence[GuestChange], kept: Sequence[int], *, active: bool) -> dict[str, Any]:
     return {
         "changed": changed or bool(steps),
         "changes": [step.summary() for step in steps],

@@ -15,7 +15,7 @@ from ..resources import versions
 from ..resources.guests import identity
 from ..resources.guests.actions import Named
 from ..resources.guests.migration import Cluster
-from .guests import INTERRUPT, KEEP, Guests, Step
+from .guests import INTERRUPT, KEEP, GuestChange, Guests
 from .ha import Ha, sid_of
 from .ha_forecast import Choice
 
@@ -28,7 +28,7 @@ class Departures:
 
     def __init__(self, guests: Guests, manager: Ha, closed: Collection[str]) -> None:
         self._guests, self._manager, self._cluster = guests, manager, Cluster(guests.api)
-        self.steps: list[Step] = []
+        self.steps: list[GuestChange] = []
         self.kept: list[int] = []
         self.findings: list[Finding] = []
         rows = [row for row in guests.api.get("/cluster/resources", type="node") if row["node"] != guests.node]
@@ -63,12 +63,12 @@ class Departures:
                 )
                 wrong = [guest.finding("", problem, _ALLOW), *wrong]
             if not wrong:
-                self.steps.append(Step(moved, "migrate", target, options))
+                self.steps.append(GuestChange(moved, "migrate", target, options))
                 self._free[target] -= _need(guest.row)
                 return
             reasons = reasons or wrong
         if rule == INTERRUPT:
-            self.steps.append(Step(guest, "stop"))
+            self.steps.append(GuestChange(guest, "stop"))
         else:
             self.findings += reasons or [guest.finding("", f"there is no other node for {guest.title}", _ALLOW)]
 
@@ -99,7 +99,7 @@ class Departures:
             problem = f"the HA manager {'would' if certain else 'may'} choose {node}, but {wrong[node][0].problem}"
             self.findings.append(replace(wrong[node][0], problem=problem, hint=_CONFINE, warning=not certain))
         self._free[suitable[0]] -= _need(guest.row)
-        self.steps.append(Step(guest, "migrate", first if len(choice.nodes) == 1 else None, managed=True))
+        self.steps.append(GuestChange(guest, "migrate", first if len(choice.nodes) == 1 else None, managed=True))
 
     def _ask(self, guest: Named, harmless: Collection[str] = ()) -> tuple[list[Finding], dict[str, Any]]:
         """The obstacles to a migration, and its options."""

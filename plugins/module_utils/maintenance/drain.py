@@ -18,7 +18,7 @@ from ..node.machine import Machine
 from ..resources.guests import located
 from ..resources.guests.actions import each
 from .departures import Departures
-from .guests import Guests, Step
+from .guests import GuestChange, Guests
 from .ha import ROUNDS, Attempts, Ha, sid_of
 
 
@@ -155,13 +155,13 @@ class Return:
         self._bring(self.steps, timeout)
         return warnings
 
-    def _bring(self, steps: list[Step], timeout: float) -> None:
+    def _bring(self, steps: list[GuestChange], timeout: float) -> None:
         # as at a boot
         starts = sorted(
             (one for one in steps if not one.live), key=lambda one: (one.guest.startup.order, one.guest.vmid)
         )
 
-        def bring(step: Step) -> None:
+        def bring(step: GuestChange) -> None:
             delays = step in starts[:-1] and (step.target or not step.guest.running)
             self._guests.come_back(step, timeout)
             if delays and step.guest.startup.up:

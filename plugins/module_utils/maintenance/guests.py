@@ -31,7 +31,7 @@ SHUTDOWN = 600
 
 
 @dataclass(frozen=True)
-class Step:
+class GuestChange:
     """C(action): migrate, stop or start. C(target): the new node, if it is known. C(managed): the HA manager moves the guest."""
 
     guest: Named
@@ -79,7 +79,7 @@ class Guests:
         item = {"vmid": row["vmid"], "node": target, "storage": None, "restart": rule != MIGRATE}
         return Named(self.api, item, row)
 
-    def leave(self, step: Step, seconds: float) -> None:
+    def leave(self, step: GuestChange, seconds: float) -> None:
         """First the tag, so that the next run knows where the guest belongs, whatever happens to this one."""
         guest = step.guest
         # one that is here for the maintenance of another node still belongs there
@@ -136,7 +136,7 @@ class Guests:
         row = next((one for one in located.guests(self.api).values() if sid_of(one) == sid), None)
         return self.named(row, self.node, INTERRUPT) if row and row["node"] != self.node else None
 
-    def returning(self) -> tuple[list[Step], list[Finding]]:
+    def returning(self) -> tuple[list[GuestChange], list[Finding]]:
         """The guests with the tag of this node."""
         rows = self.tagged()
         cluster = Cluster(self.api) if any(row["node"] != self.node for row in rows) else None
@@ -144,18 +144,18 @@ class Guests:
         for row in rows:
             guest = self.named(row, self.node, INTERRUPT)
             if row["node"] == self.node or cluster is None:
-                steps.append(Step(guest, "start"))
+                steps.append(GuestChange(guest, "start"))
                 continue
             wrong, options = cluster.ask(guest)
             findings += wrong
-            steps.append(Step(guest, "migrate", self.node, options))
+            steps.append(GuestChange(guest, "migrate", self.node, options))
         return steps, findings
 
     def _is_own(self, tag: str) -> bool:
         """Proxmox may have changed its case."""
         return tag.lower() == f"{HOME_TAG}{self.node}".lower()
 
-    def come_back(self, step: Step, seconds: float) -> None:
+    def come_back(self, step: GuestChange, seconds: float) -> None:
         """A guest that was shut down for a maintenance is started, also for that of the node to which it had moved."""
         guest, client = step.guest, self.api.client
         stopped = f"{HOME_TAG}{guest.row['node']}".lower()

@@ -20,6 +20,7 @@ from ..ceph import conf as ceph_conf
 from ..ceph.connection import Ceph
 from ..ceph.info import settled_health
 from ..ceph.mon import addresses_of
+from ..ceph.sparing import Daemons
 from ..ceph.verdicts import inactive
 from ..cluster.membership import Membership, await_quorum, corosync_status
 from ..core import identifiers, wording
@@ -28,7 +29,6 @@ from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline
-from ..gate.ceph import Daemons
 from ..lease.lock import held
 from ..lease.record import Record
 from ..node.files import write

@@ -63,7 +63,7 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
     if not module.check_mode:
         apt.finish()
     switching = begun(machine)
-    plan = Plan([], []) if switching else _upgrade(apt, check=module.check_mode)
+    plan = PackageChanges([], []) if switching else _upgrade(apt, check=module.check_mode)
     if module.params["release"] or switching:
         plan = _next_release(module, machine, apt) or plan
     reasons = list(reboot_reasons(machine))
@@ -92,12 +92,12 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
 
 
 @dataclass(frozen=True)
-class Plan:
+class PackageChanges:
     packages: list[dict[str, Any]]
     removed: list[str]
 
 
-def _upgrade(apt: Apt, *, check: bool) -> Plan:
+def _upgrade(apt: Apt, *, check: bool) -> PackageChanges:
     # also in check mode, or the answer would be old
     apt.update()
     plan = _planned(apt, SIMULATE)
@@ -109,7 +109,7 @@ def _upgrade(apt: Apt, *, check: bool) -> Plan:
     return plan
 
 
-def _next_release(module: Options, machine: Machine, apt: Apt) -> Plan | None:
+def _next_release(module: Options, machine: Machine, apt: Apt) -> PackageChanges | None:
     """None if the machine already has it."""
     switch = Switch(machine, RELEASES[begun(machine) or module.params["release"]])
     if not switch.due:
@@ -131,7 +131,7 @@ def _next_release(module: Options, machine: Machine, apt: Apt) -> Plan | None:
     return plan
 
 
-def _planned(apt: Apt, command: Command) -> Plan:
+def _planned(apt: Apt, command: Command) -> PackageChanges:
     output = apt.run(command)
     if output.rc:
         raise ProxmoxError("apt cannot plan the upgrade.", stderr=output.stdout[-4000:])
@@ -145,7 +145,7 @@ def _planned(apt: Apt, command: Command) -> Plan:
             hint="Check the repositories below /etc/apt on this host.",
         )
     secure_boot.require_kernel(apt.machine, packages)
-    return Plan(packages, removed)
+    return PackageChanges(packages, removed)
 
 
 def reboot_reasons(machine: Machine) -> Iterator[str]:

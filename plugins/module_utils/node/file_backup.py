@@ -82,7 +82,7 @@ Files = Mapping[str, "tuple[str, int] | None"]
 
 
 @dataclass(frozen=True)
-class Plan:
+class JobChange:
     """C(files): only those that differ."""
 
     timer: str
@@ -228,7 +228,7 @@ def _found(machine: Machine, path: str) -> tuple[str, int] | None:
     return None if text is None else (text, machine.path(path).stat().st_mode & 0o777)
 
 
-def _plan(machine: Machine, job: Mapping[str, Any]) -> Plan | None:
+def _plan(machine: Machine, job: Mapping[str, Any]) -> JobChange | None:
     name, absent = job["name"], job["state"] == "absent"
     timer = f"baremetal-file-backup-{name}.timer"
     settings = {option: job[option] for option in JOB if option not in _HIDDEN} | {"proxmox": machine.has_proxmox}
@@ -243,10 +243,10 @@ def _plan(machine: Machine, job: Mapping[str, Any]) -> Plan | None:
         for side in (stored, {} if absent else settings)
     )
     action = "delete" if absent else "update" if stored else "create"
-    return Plan(timer, files, wording.settings({"action": action, "item": name}, _KIND, (old, new)), (old, new))
+    return JobChange(timer, files, wording.settings({"action": action, "item": name}, _KIND, (old, new)), (old, new))
 
 
-def _apply(machine: Machine, plan: Plan) -> None:
+def _apply(machine: Machine, plan: JobChange) -> None:
     absent = plan.change["action"] == "delete"
     if absent and f"{UNITS}/{plan.timer}" in plan.files:
         machine.cli.run(SYSTEMCTL, verb="disable", units=["--now", plan.timer])

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..ceph.upgrade.run import ARGUMENTS, converge
 from ..core.operation import Operation, Result
-from ..maintenance.ceph_release import ARGUMENTS, converge
 
 
 class CephUpgrade(Operation):

@@ -11,9 +11,9 @@ from collections.abc import Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import CONNECTION_SPEC, Client
+from ..certificates.converge import ARGUMENTS, converge
+from ..certificates.node_certificate import Endpoint
 from ..core.operation import Operation, Result
-from ..resources.certificate import ARGUMENTS, converge
-from ..resources.node_certificate import Endpoint
 
 
 class Certificate(Operation):

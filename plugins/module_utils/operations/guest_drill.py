@@ -12,7 +12,7 @@ from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..core.operation import Result
 from ..node.machine import Machine
-from ..resources.backups.drill import ARGUMENTS, converge
+from ..restores.drill import ARGUMENTS, converge
 from .on_cluster import OnCluster
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ..core.operation import Operation, Result
-from ..resources.disks import STORAGE_ARGUMENTS, converge_storages
+from ..disks.converge import STORAGE_ARGUMENTS, converge_storages
 
 
 class NodeStorage(Operation):

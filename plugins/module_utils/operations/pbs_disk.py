@@ -9,7 +9,7 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ..core.operation import Operation, Result
-from ..resources.disks import DATASTORE_ARGUMENTS, converge_datastores
+from ..disks.converge import DATASTORE_ARGUMENTS, converge_datastores
 
 
 class PbsDisk(Operation):

@@ -16,7 +16,7 @@ from ..api.connection import Api
 from ..api.product import BACKUP_SERVER
 from ..core.operation import Operation, Result
 from ..node.machine import Machine
-from ..resources.pbs.recovery.run import ARGUMENTS, converge
+from ..recovery.run import ARGUMENTS, converge
 
 
 def _local(module: AnsibleModule) -> Client:

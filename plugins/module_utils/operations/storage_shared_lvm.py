@@ -9,7 +9,7 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ..core.operation import Operation, Result
-from ..resources.shared_lvm import ARGUMENTS, converge
+from ..disks.shared_lvm import ARGUMENTS, converge
 
 
 class StorageSharedLvm(Operation):

@@ -13,13 +13,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ..ceph.sparing import Daemons
 from ..core import wording
 from ..core.changes import judge
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed, show
 from ..core.wait import Deadline
 from ..gate import checks
-from ..gate.ceph import Daemons
 from ..lease.away import in_maintenance
 from ..lease.record import Record
 from ..node import ceph_record

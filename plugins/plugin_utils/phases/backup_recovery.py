@@ -11,10 +11,10 @@ import re
 from collections.abc import Iterator
 
 from ...module_utils.core.findings import listed, missing
+from ...module_utils.recovery import sharing
+from ...module_utils.recovery.run import malformed
 from ...module_utils.resources.pbs.common import SAFE
 from ...module_utils.resources.pbs.contents import joined
-from ...module_utils.resources.pbs.recovery import sharing
-from ...module_utils.resources.pbs.recovery.run import malformed
 from ..decisions.backup_plan import read as read_storages
 from ..storage import sync_copies
 from ..storage.backups import Storage

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.resources.file_systems import CONSENTS
+from ...module_utils.disks.file_systems import CONSENTS
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
-from ...module_utils.resources import luns
+from ...module_utils.disks import luns
 from ..storage import disk_claims
 from . import network
 from .limits import Machine, number

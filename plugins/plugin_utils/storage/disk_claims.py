@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ...module_utils.resources.file_systems import CLASSES
+from ...module_utils.disks.file_systems import CLASSES
 
 _OPTIONS = {
     "pve_storage_local": ("devices", *CLASSES),

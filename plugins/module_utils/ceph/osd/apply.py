@@ -66,13 +66,13 @@ class Applier:
         self.disks = safety.disks
         self.timeout = timeout
         self.drain_timeout = drain_timeout
-        self.done: list[steps.Step] = []
+        self.done: list[steps.OsdStep] = []
 
     @property
     def path(self) -> str:
         return f"/nodes/{self.client.node}/ceph/osd"
 
-    def apply(self, plan: Sequence[steps.Step]) -> None:
+    def apply(self, plan: Sequence[steps.OsdStep]) -> None:
         leaving = [step for step in plan if isinstance(step, steps.Destroy)]
         drained = False
         for step in plan:
@@ -91,7 +91,7 @@ class Applier:
             self.done.append(step)
 
     @functools.singledispatchmethod
-    def _take(self, step: steps.Step) -> None:
+    def _take(self, step: steps.OsdStep) -> None:
         raise TypeError(f"unknown step {step}")
 
     @_take.register(steps.Forget)

@@ -15,14 +15,14 @@ from .default_sizes import DefaultSizes
 from .disk_safety import DiskSafety
 from .disks import Disk, VolumeGroup
 from .options import GIB, OsdEntry
-from .steps import Clean, Complete, Configure, Create, Destroy, Forget, Plan, Purge, Start, Step, Wipe
+from .steps import Clean, Complete, Configure, Create, Destroy, Forget, OsdPlan, OsdStep, Purge, Start, Wipe
 
 ORDER = (Start, Purge, Clean, Destroy, Forget, Wipe, Create, Configure)
 # The metadata of a new physical volume takes the room of one extent
 _LVM_OVERHEAD = 4 << 20
 
 
-class Creation(Plan):
+class Creation(OsdPlan):
     """C(kept): OSDs that exist already, by the index of their entry."""
 
     def __init__(
@@ -34,11 +34,11 @@ class Creation(Plan):
         self.kept: dict[int, list[Osd]] = {}
         self.named: set[str] = set()
 
-    def plan(self, entries: Sequence[OsdEntry], orphans: Sequence[Osd], *, start_failed: bool = True) -> list[Step]:
+    def plan(self, entries: Sequence[OsdEntry], orphans: Sequence[Osd], *, start_failed: bool = True) -> list[OsdStep]:
         found = self._data_disks(entries)
         beside = [self.disks.find(device) for entry in entries for _kind, device, _size in entry.db_devices()]
         self.named = {disk.path for disk in [*found.values(), *beside] if disk}
-        starts: list[Step] = []
+        starts: list[OsdStep] = []
         # several OSDs may move their host: once is enough
         settings: dict[object, Configure] = {}
         for entry in entries:

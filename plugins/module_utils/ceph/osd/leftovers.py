@@ -21,7 +21,7 @@ from ..connection import Ceph, CephError
 from ..osd_map import Osd
 from .disk_safety import DiskSafety, only_osd_parts
 from .options import OsdEntry
-from .steps import Clean, Plan
+from .steps import Clean, OsdPlan
 
 # ceph-volume writes a command into its log before it runs it (ceph_volume/process.py); logrotate keeps a week
 LOG = "/var/log/ceph/ceph-volume.log"
@@ -71,7 +71,7 @@ def _audited(machine: Machine, ceph: Ceph, uuids: Collection[str]) -> set[str]:
     return found
 
 
-def clean(plan: Plan, where: str, osds: Sequence[Osd]) -> None:
+def clean(plan: OsdPlan, where: str, osds: Sequence[Osd]) -> None:
     """Plans to remove OSDs whose creation was interrupted, from all disks that have a part of them."""
     safety = plan.safety
     for osd in osds:
@@ -92,7 +92,7 @@ def clean(plan: Plan, where: str, osds: Sequence[Osd]) -> None:
         plan.steps.append(Clean(where, osd, tagged, tuple(whole)))
 
 
-def clean_db_devices(plan: Plan, entry: OsdEntry, interrupted: Sequence[Osd]) -> None:
+def clean_db_devices(plan: OsdPlan, entry: OsdEntry, interrupted: Sequence[Osd]) -> None:
     """Plans to wipe DB and WAL devices on which a creation was interrupted before any OSD was identifiable."""
     safety = plan.safety
     for kind, device, _size in entry.db_devices():

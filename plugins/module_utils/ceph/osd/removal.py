@@ -15,17 +15,17 @@ from . import leftovers
 from .disk_safety import DiskSafety
 from .disks import Disk
 from .options import OsdEntry
-from .steps import Destroy, Plan, Step, Wipe
+from .steps import Destroy, OsdPlan, OsdStep, Wipe
 
 
-class Removal(Plan):
+class Removal(OsdPlan):
     """C(cleanup): the disks of the removed OSDs are wiped, too."""
 
     def __init__(self, safety: DiskSafety, node: str, force: Collection[int], *, cleanup: bool) -> None:
         super().__init__(safety, node, force)
         self.cleanup = cleanup
 
-    def plan(self, entries: Sequence[OsdEntry], numbers: Sequence[int]) -> list[Step]:
+    def plan(self, entries: Sequence[OsdEntry], numbers: Sequence[int]) -> list[OsdStep]:
         for entry in entries:
             if disk := self.disks.find(entry.device):
                 self._entry(entry, disk)

@@ -12,18 +12,18 @@ from collections.abc import Callable, Sequence
 from ...core.errors import TaskError, Timeout
 from ..health import CephWait
 from .apply import Applier
-from .steps import Start, Step
+from .steps import OsdStep, Start
 
 # Seconds for the OSDs to come up, and for their placement groups to be clean. A longer recovery goes on by itself.
 UP_SECONDS, CLEAN_SECONDS = 60, 20
 
 
-def is_revival(step: Step) -> bool:
+def is_revival(step: OsdStep) -> bool:
     """Whether it starts an OSD that has worked on this machine."""
     return isinstance(step, Start) and not (step.activate or step.osd.new)
 
 
-def revive(applier: Applier, planned: Sequence[Step], warn: Callable[[str], None]) -> list[Start]:
+def revive(applier: Applier, planned: Sequence[OsdStep], warn: Callable[[str], None]) -> list[Start]:
     """Take these steps. Return those that systemd has accepted."""
     started = []
     for step in (one for one in planned if isinstance(one, Start) and is_revival(one)):

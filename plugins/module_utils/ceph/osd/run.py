@@ -31,7 +31,7 @@ from .disks import Disk, Disks
 from .gathering import gathered
 from .options import OsdEntry
 from .removal import Removal
-from .steps import Configure, Create, Plan, Step
+from .steps import Configure, Create, OsdPlan, OsdStep
 
 if TYPE_CHECKING:
     from ...core.options import Options
@@ -105,8 +105,8 @@ class OsdRun:
         disks = Disks(self.machine, self.devices)
         self.safety = DiskSafety(self.machine, disks, OsdMap.read(self.ceph) if self.ceph else OsdMap())
 
-    def _plan(self, entries: list[OsdEntry]) -> list[Step]:
-        plan: Plan
+    def _plan(self, entries: list[OsdEntry]) -> list[OsdStep]:
+        plan: OsdPlan
         if self.params["state"] == "absent":
             plan = removal = Removal(self.safety, self.node, self.params["force"], cleanup=self.params["cleanup"])
             removal.plan(entries, self.params["osds"])
@@ -134,7 +134,7 @@ class OsdRun:
         plan.plan(entries, orphans, start_failed=self.params["start_failed"])
         return plan
 
-    def _awaited(self, planned: list[Step]) -> list[Step]:
+    def _awaited(self, planned: list[OsdStep]) -> list[OsdStep]:
         """The steps that have to succeed."""
         return [step for step in planned if self.params["start_failed"] or not reviving.is_revival(step)]
 
@@ -142,7 +142,7 @@ class OsdRun:
         timeout, drain = float(self.params["timeout"]), float(self.params["drain_timeout"])
         return Applier(self.client, ceph, self.safety, timeout=timeout, drain_timeout=drain)
 
-    def _apply(self, ceph: Ceph, planned: list[Step], entries: list[OsdEntry]) -> None:
+    def _apply(self, ceph: Ceph, planned: list[OsdStep], entries: list[OsdEntry]) -> None:
         timeout = float(self.params["timeout"])
         left = planned
         for attempt in range(_ATTEMPTS):
@@ -171,7 +171,7 @@ class OsdRun:
             raise
         self._remove_marks()
 
-    def _wait(self, ceph: Ceph, planned: list[Step], entries: list[OsdEntry], timeout: float) -> bool:
+    def _wait(self, ceph: Ceph, planned: list[OsdStep], entries: list[OsdEntry], timeout: float) -> bool:
         """Waits until new and started OSDs are up, and in unless somebody took them out. Whether there were any."""
         created = {step.entry.index for step in planned if isinstance(step, Create)}
         numbers = set()
@@ -199,7 +199,7 @@ class OsdRun:
                 raise
         return bool(planned or numbers)
 
-    def _rest(self, entries: list[OsdEntry]) -> list[Step]:
+    def _rest(self, entries: list[OsdEntry]) -> list[OsdStep]:
         """Device classes and CRUSH locations of the new OSDs; anything else would be a mistake in the plan."""
         plan = self._creation(entries, ())
         _refuse(plan.problems)

@@ -22,7 +22,7 @@ Side = dict[str, dict[str, Any]]
 
 
 @dataclasses.dataclass(frozen=True)
-class Step:
+class OsdStep:
     """C(where) names the entry or the OSD in errors."""
 
     where: str
@@ -52,7 +52,7 @@ class Step:
 
 
 @dataclasses.dataclass(frozen=True)
-class Purge(Step):
+class Purge(OsdStep):
     """Removes a number that was allocated here for an OSD that was never up and has no disk."""
 
     osd: Osd
@@ -66,7 +66,7 @@ class Purge(Step):
 
 
 @dataclasses.dataclass(frozen=True)
-class Clean(Step):
+class Clean(OsdStep):
     """Removes what an interrupted creation left: an OSD that was never up, None if it has no number, and its disks.
 
     C(zap): ceph-volume removes its volumes. C(disks): those that are wiped as a whole.
@@ -90,7 +90,7 @@ class Clean(Step):
 
 
 @dataclasses.dataclass(frozen=True)
-class Forget(Step):
+class Forget(OsdStep):
     """Removes a volume for a DB or WAL that no OSD ever got."""
 
     volume: str
@@ -104,7 +104,7 @@ class Forget(Step):
 
 
 @dataclasses.dataclass(frozen=True)
-class Wipe(Step):
+class Wipe(OsdStep):
     """Wipes a disk with the consent of the user."""
 
     disk: Disk
@@ -118,7 +118,7 @@ class Wipe(Step):
 
 
 @dataclasses.dataclass(frozen=True)
-class Create(Step):
+class Create(OsdStep):
     entry: OsdEntry
     disk: Disk
     effects = (MOVES_DATA,)
@@ -149,7 +149,7 @@ class Complete(Create):
 
 
 @dataclasses.dataclass(frozen=True)
-class Start(Step):
+class Start(OsdStep):
     """C(activate): the unit of this OSD was never created on this machine."""
 
     osd: Osd
@@ -164,7 +164,7 @@ class Start(Step):
 
 
 @dataclasses.dataclass(frozen=True)
-class Configure(Step):
+class Configure(OsdStep):
     """One command of Ceph, such as a new device class. C(change): (property, before, after)."""
 
     osd: Osd
@@ -182,7 +182,7 @@ class Configure(Step):
 
 
 @dataclasses.dataclass(frozen=True)
-class Destroy(Step):
+class Destroy(OsdStep):
     """Removes an OSD. C(dead): its disk is gone already. C(known): Proxmox's API finds it on this node.
 
     C(replaced): a new OSD takes its place in the same run, so its data need not be elsewhere first.
@@ -227,7 +227,7 @@ def _wiped(disks: Sequence[Disk]) -> tuple[Side, Side]:
     return before, {disk.path: {"contents": "nothing"} for disk in disks}
 
 
-def diff(steps: Sequence[Step]) -> dict[str, Side]:
+def diff(steps: Sequence[OsdStep]) -> dict[str, Side]:
     """By disk and by OSD, only what changes."""
     before: Side = {}
     after: Side = {}
@@ -240,7 +240,7 @@ def diff(steps: Sequence[Step]) -> dict[str, Side]:
     return {"before": before, "after": after}
 
 
-class Plan:
+class OsdPlan:
     """C(steps) in their order, the C(problems) that prevent them, and C(warnings).
 
     C(node): its name. C(force): numbers of OSDs that are removed although Ceph does not call it safe.
@@ -252,7 +252,7 @@ class Plan:
         self.osd_map = safety.osd_map
         self.node = node
         self.force = set(force)
-        self.steps: list[Step] = []
+        self.steps: list[OsdStep] = []
         self.problems: list[str] = []
         self.warnings: list[str] = []
 

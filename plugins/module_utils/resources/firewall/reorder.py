@@ -55,7 +55,7 @@ class _Entry:
 
 
 @dataclass(frozen=True)
-class Step:
+class RuleEdit:
     """One call on the list C(before). C(values): the rule to create, or the settings to update; C(to): where to move it."""
 
     action: str
@@ -65,7 +65,7 @@ class Step:
     to: int = 0
 
 
-def steps(now: Sequence[Rule], goal: Sequence[Rule]) -> list[Step]:
+def steps(now: Sequence[Rule], goal: Sequence[Rule]) -> list[RuleEdit]:
     return _Table(now, goal).all()
 
 
@@ -99,9 +99,9 @@ class _Table:
         self.goal = [tidy(rule) for rule in goal]
         places = pairs(now, self.goal)
         self.entries = [_Entry(tidy(rule), place) for rule, place in zip(now, places, strict=True)]
-        self.steps: list[Step] = []
+        self.steps: list[RuleEdit] = []
 
-    def all(self) -> list[Step]:
+    def all(self) -> list[RuleEdit]:
         self._create()
         self._change(early=True)
         self._move()
@@ -109,7 +109,7 @@ class _Table:
         return self.steps
 
     def _do(self, action: str, position: int, values: Rule, to: int = 0) -> None:
-        self.steps.append(Step(action, position, values, tuple(one.rule for one in self.entries), to))
+        self.steps.append(RuleEdit(action, position, values, tuple(one.rule for one in self.entries), to))
 
     def _create(self) -> None:
         there = {one.goal for one in self.entries}

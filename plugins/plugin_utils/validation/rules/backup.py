@@ -13,7 +13,7 @@ from ansible.errors import AnsibleFilterError
 
 from ....module_utils.core.findings import Finding, did_you_mean, listed
 from ....module_utils.core.kinds import option_name
-from ....module_utils.resources.file_systems import MOUNTS
+from ....module_utils.disks.file_systems import MOUNTS
 from ...common.findings import Place
 from ...common.switches import read_switch
 from ...decisions.backup_stagger import backup_stagger

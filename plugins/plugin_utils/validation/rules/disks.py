@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ....module_utils.core.findings import Finding, missing
-from ....module_utils.resources import luns, shared_lvm
-from ....module_utils.resources.file_systems import CLASSES, CONSENTS, FileSystem, check
+from ....module_utils.disks import luns, shared_lvm
+from ....module_utils.disks.file_systems import CLASSES, CONSENTS, FileSystem, check
 from ....module_utils.resources.storage import Storage
 from ...common.findings import Place
 from ...storage import disk_claims

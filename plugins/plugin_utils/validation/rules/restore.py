@@ -11,10 +11,10 @@ from typing import Any
 
 from ....module_utils.core import units
 from ....module_utils.core.findings import Finding, Invalid, expected
-from ....module_utils.resources.backups.choice import before
-from ....module_utils.resources.backups.drill import read_check
-from ....module_utils.resources.backups.space import read_mapping
 from ....module_utils.resources.new_vmids import VMIDS
+from ....module_utils.restores.choice import before
+from ....module_utils.restores.drill import read_check
+from ....module_utils.restores.space import read_mapping
 from ..inventory import Inventory
 
 

@@ -25,7 +25,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.operations impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_backup import GuestBackup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_drill import GuestDrill
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups import (
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import (
     journal,
     probes,
 )

@@ -18,7 +18,12 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks, converge, links, steps
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Maintenance, Record, State, Step
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import (
+    Disruption,
+    Maintenance,
+    Record,
+    State,
+)
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_gate
@@ -223,7 +228,7 @@ def test_open_step_of_another_node_is_refused_or_waited_for(cluster, monkeypatch
     monkeypatch.setattr(steps, "Deadline", functools.partial(Deadline, clock=time.time, sleep=threading.Event().wait))
     until = time.time() + 1
     with cluster.record.edit() as state:
-        state.steps["pve2"] = Step("reboot", "first", until)
+        state.steps["pve2"] = Disruption("reboot", "first", until)
     assert "has not finished the reboot of pve2" in cluster.gate("entered", step="reboot")["msg"]
     cluster.be("second")
     cluster.passes("entered", step="reboot")

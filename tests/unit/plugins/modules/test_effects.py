@@ -38,7 +38,7 @@ def test_destroyed_osd(world, lines):
 
 
 def test_every_osd_step_declares_effects():
-    assert [one for one in steps.Step.__subclasses__() if "effects" not in vars(one)] == []
+    assert [one for one in steps.OsdStep.__subclasses__() if "effects" not in vars(one)] == []
 
 
 def test_only_a_running_gateway_is_interrupted(node, lines, monkeypatch):

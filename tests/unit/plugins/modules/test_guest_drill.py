@@ -9,8 +9,8 @@ from __future__ import annotations
 import itertools
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.isolation import isolated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.saved import Saved
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.isolation import isolated
 from ansible_collections.baremetal.proxmox.plugins.modules import usage_info
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import ages
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (

@@ -12,7 +12,7 @@ import os
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.restorer import Restorer
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.restorer import Restorer
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
     Killed,
     fixture_site,  # noqa: F401

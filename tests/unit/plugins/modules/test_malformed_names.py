@@ -8,23 +8,23 @@ import re
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge as disks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.checks import check_interfaces
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mds import CephMds
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr import CephMgr
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import disks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
 from ansible_collections.baremetal.proxmox.plugins.modules import (
     apt_repositories,
     cluster,
     node_settings,
 )
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.disks import fake_disks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import (
     FakeClient,
     FakeTransport,
     run_module,
 )
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.resources import fake_disks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     backup_site,
     contract,

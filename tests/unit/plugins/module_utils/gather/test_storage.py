@@ -7,13 +7,13 @@
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge as module
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import storage
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import disks as module
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import inventory_files
 from validate_in_process import judge
 
-from ..resources.fake_disks import FakeApi, Shelf, layout, link, tree
+from ..disks.fake_disks import FakeApi, Shelf, layout, link, tree
 
 TANK = {"storage": "tank", "type": "zfspool", "pool": "tank"}
 

@@ -17,7 +17,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import lock
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
-from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import PATH, Holder, Record, Step
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import PATH, Disruption, Holder, Record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common import runs
 
@@ -76,7 +76,7 @@ def test_other_controller_is_refused_at_the_first_sign_of_life(record, clock, mo
     assert clock.now == 5
 
 
-@pytest.mark.parametrize(("steps", "seconds"), [({}, 181), ({"pve1": Step("reboot", "first", 900)}, 901)])
+@pytest.mark.parametrize(("steps", "seconds"), [({}, 181), ({"pve1": Disruption("reboot", "first", 900)}, 901)])
 def test_silent_run_is_taken_over_and_then_refused(record, clock, monkeypatch, steps, seconds):
     with record.edit() as state:
         state.steps = steps
@@ -108,7 +108,7 @@ def test_modules_of_one_run_share_the_lease(record, clock, monkeypatch, alone, s
 
 def test_work_waits_for_the_reboot_of_a_dead_run(record, clock, monkeypatch):
     with record.edit() as state:
-        state.steps["pve2"] = Step("reboot", "first", 100)
+        state.steps["pve2"] = Disruption("reboot", "first", 100)
     take(record, monkeypatch, Run("second", "ops@desk", "desk", ended="first"))
     assert clock.now == 100
 

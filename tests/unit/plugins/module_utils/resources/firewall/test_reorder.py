@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.reorder import (
-    Step,
+    RuleEdit,
     combine,
     longest,
     steps,
@@ -33,7 +33,7 @@ def rules(names: str) -> list[Rule]:
     return [rule(one.strip("!"), **({"enable": False} if one[0] == "!" else {})) for one in names.split()]
 
 
-def done(table: list[Rule], step: Step) -> list[Rule]:
+def done(table: list[Rule], step: RuleEdit) -> list[Rule]:
     """What Proxmox makes of one call."""
     table = [dict(one) for one in table]
     if step.action == "create":
@@ -70,7 +70,7 @@ def accepted(table: Sequence[Rule], packet: frozenset[str]) -> bool:
     return False
 
 
-def shown(steps_: Sequence[Step]) -> list[str]:
+def shown(steps_: Sequence[RuleEdit]) -> list[str]:
     return [f"{one.action} {one.position}" + (f" to {one.to}" if one.action == "move" else "") for one in steps_]
 
 

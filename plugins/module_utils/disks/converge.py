@@ -1,0 +1,252 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Storage on the disks of a single machine: file systems, ZFS pools and volume groups.
+
+Both products create them (src/api2/node/disks/*.rs, PVE/API2/Disks/*.pm), and refuse disks that are in use. These modules only
+format disks that are empty in every respect, and check all of them before they change any. They never wipe a disk.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from ..api.client import Client
+from ..api.connection import Api
+from ..api.product import BACKUP_SERVER
+from ..ceph.osd.disks import Disks
+from ..core.changes import refuse
+from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
+from ..core.findings import Finding, listed
+from ..node.machine import Machine
+from . import btrfs, luns, takeover, zpool, zpool_import
+from .file_systems import CONSENTS, DATASTORE_SPEC, MOUNTS, NODE_MOUNTS, STORAGE_SPEC, FileSystem, check, unusable
+
+if TYPE_CHECKING:
+    from ..core.options import Options
+
+WORKERS = frozenset({"dircreate", "zfscreate", "lvmcreate", "lvmthincreate"})
+_API = "/nodes/{node}/disks"
+
+
+def _arguments(spec: dict[str, Any]) -> dict[str, Any]:
+    return {"config": {"type": "list", "elements": "dict", "required": True, "options": spec}}
+
+
+DATASTORE_ARGUMENTS, STORAGE_ARGUMENTS = map(_arguments, (DATASTORE_SPEC, STORAGE_SPEC))
+STORAGE_ARGUMENTS |= {name: {"type": "list", "elements": "str", "default": []} for name in CONSENTS}
+
+# Rows of GET /storage by name
+Storages = Mapping[str, Mapping[str, Any]]
+
+
+@dataclass(frozen=True)
+class DiskPlan:
+    """C(missing) do not exist yet. C(steps) import and change ZFS pools, and take over datastores."""
+
+    missing: list[FileSystem]
+    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount]
+    warnings: list[Finding]
+
+
+def plan(api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Storages | None = None) -> DiskPlan:
+    """C(api) is None before the installation. Raises C(Refused) with every finding."""
+    refuse([one.inside("config") for one in check(wanted)])
+    existing = _existing(api, wanted)
+    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount] = []
+    findings: list[Finding] = []
+    missing = []
+    for one in wanted:
+        if one.name not in existing and takeover.candidate(disks, one):
+            for taken in takeover.plan(disks, one):
+                (findings if isinstance(taken, Finding) else steps).append(taken)
+            continue
+        if one.name not in existing and zpool_import.waiting(disks, one):
+            for entry in zpool_import.plan(disks, one):
+                (findings if isinstance(entry, Finding) else steps).append(entry)
+            continue
+        wrong = list((_misplaced if one.name in existing else _taken)(disks, one))
+        findings += wrong
+        if one.name not in existing:
+            missing.append(one)
+            steps += zpool.added(one)
+        elif api and one.kind == "zfs" and not wrong:
+            for found in zpool.compare(api.get(f"{_API}/zfs/{one.name}"), disks, one):
+                (findings if isinstance(found, Finding) else steps).append(found)
+    findings = [one.inside("config") for one in [*findings, *_other_type(wanted, known or {})]]
+    refuse([one for one in findings if not one.warning])
+    return DiskPlan(missing, steps, findings)
+
+
+def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
+    for number, one in enumerate(missing):
+        # the API creates one vdev
+        paths = [disks.real(device) for device in (one.layout[1][0] if one.vdevs else one.devices)]
+        # Proxmox Backup Server wants the names of disks
+        server = one.mounts == MOUNTS
+        names = [path.rpartition("/")[2] for path in paths] if server else paths
+        single = {"disk" if server else "device": names[0]}
+        try:
+            if one.kind == "zfs":
+                options = dict(one.options)
+                if draid := options.pop("draid", None):
+                    given = {name: draid[name] for name in ("data", "spares") if draid.get(name) is not None}
+                    options["draid-config"] = ",".join(f"{name}={value}" for name, value in given.items())
+                api.post(f"{_API}/zfs", name=one.name, devices=",".join(names), raidlevel=one.raidlevel, **options)
+            elif one.kind == "btrfs":
+                btrfs.create(disks, one)
+            elif one.kind in ("lvm", "lvmthin"):
+                api.post(f"{_API}/{one.kind}", name=one.name, **single)
+            else:
+                api.post(f"{_API}/directory", name=one.name, **single, filesystem=one.kind)
+        except ProxmoxError as error:
+            if isinstance(error, (TaskError, Timeout)):
+                error.message = f"config[{one.name}]: {error.message}"
+                error.hint = f"Check {listed(one.devices)}, which may be partly set up. This module never wipes a disk."
+                error.fields["changed"] = True
+            elif number:
+                error.fields["changed"] = True
+            raise
+
+
+def storages(api: Api | None, wanted: Sequence[FileSystem]) -> Storages:
+    """Those of the cluster that have the name of an item. A backup server has none."""
+    names = {one.name for one in wanted if one.mounts == NODE_MOUNTS}
+    return {row["storage"]: row for row in (api.get("/storage") if api and names else ()) if row["storage"] in names}
+
+
+def _other_type(wanted: Sequence[FileSystem], known: Storages) -> Iterator[Finding]:
+    for one in wanted:
+        if one.name in known and known[one.name]["type"] != one.definition["type"]:
+            yield one.finding("name", f"the cluster has a storage of this name, of type {known[one.name]['type']}")
+
+
+def unlisted(node: str, wanted: Sequence[FileSystem], known: Storages) -> list[FileSystem]:
+    """Those that are no storage of the cluster yet, or not on this node."""
+    return [
+        one
+        for one in wanted
+        if one.mounts == NODE_MOUNTS
+        and (one.name not in known or node not in str(known[one.name].get("nodes") or node).split(","))
+    ]
+
+
+def publish(api: Api, missing: Sequence[FileSystem], known: Storages) -> None:
+    """Other nodes and settings of a storage stay as they are."""
+    for one in missing:
+        if one.name in known:
+            nodes = sorted({*str(known[one.name]["nodes"]).split(","), api.client.node})
+            api.put(f"/storage/{one.name}", nodes=",".join(nodes))
+        else:
+            api.post("/storage", storage=one.name, **one.definition, nodes=api.client.node)
+
+
+def _existing(api: Api | None, wanted: Sequence[FileSystem]) -> set[str]:
+    """The names of all that the server has, including those that an interrupted run started to create."""
+    if api is None:
+        return set()
+    api.finish(WORKERS)
+    needed = {one.kind if one.kind in ("zfs", "lvm", "lvmthin") else "directory" for one in wanted}
+    return {name for kind in sorted(needed) for name in _names(kind, _rows(api, kind))}
+
+
+def _rows(api: Api, kind: str) -> Any:
+    try:
+        return api.get(f"{_API}/{kind}")
+    except ApiError as error:
+        # in check mode, before the role pve_host installs it
+        if "zfsutils-linux not installed" in str(error):
+            return []
+        raise
+
+
+def _names(kind: str, answer: Any) -> Iterator[str]:
+    for row in answer["children"] if kind == "lvm" else answer:
+        if kind == "directory":
+            # Proxmox VE has no name here, and that of Proxmox Backup Server starts with a slash since 3.3
+            yield str(row["path"]).removeprefix(f"{MOUNTS}/").removeprefix(f"{NODE_MOUNTS}/")
+        elif kind != "lvmthin":
+            yield str(row["name"])
+        elif row["lv"] == row["vg"]:
+            yield str(row["lv"])
+
+
+def _misplaced(disks: Disks, one: FileSystem) -> Iterator[Finding]:
+    """An existing file system has to be mounted, and on the disks that are listed."""
+    found = [disk.name for disk in disks.all.values() if one.on(disk)]
+    others = [device for device in one.devices if (disk := disks.find(device)) is None or not one.on(disk)]
+    if one.kind == "zfs" and (len(others) < len(one.devices) or one.replace_healthy):
+        # some may be dead or new
+        others = []
+    elif one.kind == "btrfs":
+        # dead ones do not exist
+        others = [device for device in others if disks.find(device)]
+    if not found:
+        if one.mounted:
+            yield one.finding("", f"exists, but is not mounted on {one.path}", "Check its mount unit")
+        else:
+            yield one.finding("", "exists, but none of its disks can be found")
+    elif others:
+        yield one.finding("devices", f"already exists on {listed(found)}, not on {listed(others)}")
+
+
+def _taken(disks: Disks, one: FileSystem) -> Iterator[Finding]:
+    if one.kind == "btrfs" and btrfs.unmounted(disks, one):
+        return
+    for option, devices in one.groups.items():
+        yield from unusable(disks, one, option, devices)
+
+
+def converge_storages(
+    module: Options, connect: Callable[[], Client] | None = None, machine: Machine | None = None
+) -> dict[str, Any]:
+    """The module C(node_storage)."""
+    return _converge(module, connect or (lambda: Client.local(reads=module.check_mode)), machine)
+
+
+def converge_datastores(
+    module: Options, connect: Callable[[], Client] | None = None, machine: Machine | None = None
+) -> dict[str, Any]:
+    """The module C(pbs_disk)."""
+    return _converge(module, connect or (lambda: Client.local(BACKUP_SERVER, reads=module.check_mode)), machine)
+
+
+def _converge(module: Options, connect: Callable[[], Client], machine: Machine | None) -> dict[str, Any]:
+    with contextlib.closing(connect()) as client:
+        if not client.installed and not module.check_mode:
+            product = client.product
+            hint = f"Install it first (role {product.role})."
+            raise NotInstalled(f"{product.title} is not installed on this host.", hint=hint)
+        api = Api(client) if client.installed else None
+        present = Disks(machine or Machine())
+        wanted = [FileSystem.from_config(one, module.params) for one in module.params["config"]]
+        known = storages(api, wanted)
+        planned = plan(api, present, wanted, known)
+        for warning in planned.warnings:
+            module.warn(f"{warning}.")
+        # the installer has made a storage in the pool that the node boots from
+        boot = {
+            one.name
+            for one in wanted
+            if one.kind == "zfs" and any(one.on(disk) for disk in present.all.values() if disk.facts["boot"])
+        }
+        added = unlisted(client.node if api else "", [one for one in wanted if one.name not in boot], known)
+        if api:
+            imported = [step.pool for step in planned.steps if isinstance(step, zpool_import.Import)]
+            joined = [one for one in wanted if one.name in known and one in (*added, *planned.missing, *imported)]
+            refuse(
+                [found.inside("config") for one in joined for found in luns.taken(api, present, one, known[one.name])]
+            )
+        if api and not module.check_mode:
+            create(api, present, planned.missing)
+            for step in planned.steps:
+                step.run(present.machine)
+            publish(api, added, known)
+    created = [one.summary() for one in [*planned.missing, *planned.steps]]
+    created += [one.summary("add") for one in added if one not in planned.missing]
+    wwns = {} if client.product is BACKUP_SERVER else {"wwns": luns.claimed(present, wanted)}
+    return {"changed": bool(created), "changes": created, **wwns, "diff": {"before": [], "after": created}}

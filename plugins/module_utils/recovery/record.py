@@ -1,0 +1,48 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a recovery has changed on a backup server and has to put back. It is written before each such change."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict, dataclass, field
+from typing import Any
+
+from ..core.errors import InputError
+from ..node.files import write
+from ..node.machine import MARKS, Machine
+
+FILE = f"{MARKS}/recovery"
+
+
+@dataclass
+class Record:
+    """C(server): the one that is recovered. C(settings): earlier values by API path. C(acl): removed entries.
+
+    C(owners): earlier owners by group. C(stores): the datastores that are recovered on this server.
+    """
+
+    server: str
+    settings: dict[str, dict[str, Any]] = field(default_factory=dict)
+    acl: list[dict[str, Any]] = field(default_factory=list)
+    owners: dict[str, str] = field(default_factory=dict)
+    stores: list[str] = field(default_factory=list)
+    format: int = 1
+
+    @classmethod
+    def read(cls, machine: Machine, server: str) -> Record | None:
+        if (text := machine.read(FILE)) is None:
+            return None
+        try:
+            record = cls(**json.loads(text))
+        except (ValueError, TypeError) as error:
+            raise InputError(f"{FILE} cannot be read: {error}") from error
+        if record.server != server:
+            raise InputError(f"this server is held for the recovery of {record.server}.", hint="Finish that one first.")
+        return record
+
+    def save(self, machine: Machine) -> None:
+        machine.path(MARKS).mkdir(parents=True, exist_ok=True)
+        write(machine.path(FILE), json.dumps(asdict(self), indent=2), 0o600)

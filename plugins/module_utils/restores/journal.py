@@ -1,0 +1,127 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Restores that have begun, and the results of drills: one JSON file in the cluster file system.
+
+An entry is written before Proxmox is asked, so that the next run knows what a killed one may have left.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass, field
+
+from ..core.errors import ProxmoxError
+from ..node import cfs
+from ..node.files import write
+from ..node.machine import Machine
+
+PATH = "/etc/pve/priv/baremetal-proxmox-restores.json"
+FORMAT = 1
+
+
+@dataclass
+class Entry:
+    """A restore under C(vmid) to C(storages). C(tasks), C(volumes), C(firewall): what that VMID had before, and is not ours.
+
+    C(replaced): those volumes that Proxmox destroys for it, and whose names new ones may get. C(stopped): their guest was shut
+    down. C(mark): the notes of a temporary copy. C(moves): storages by slot. C(restored): only its start is left.
+    C(unlisted): storages where it is unknown which volumes the VMID had before.
+    """
+
+    vmid: int
+    type: str
+    node: str
+    backup: str
+    run: str
+    storages: list[str] = field(default_factory=list)
+    tasks: list[str] = field(default_factory=list)
+    volumes: list[str] = field(default_factory=list)
+    replaced: list[str] = field(default_factory=list)
+    firewall: bool = False
+    mark: str = ""
+    stopped: bool = False
+    moves: dict[str, str] = field(default_factory=dict)
+    start: bool = False
+    restored: bool = False
+    unlisted: list[str] = field(default_factory=list)
+
+    @property
+    def path(self) -> str:
+        return f"/nodes/{self.node}/{self.type}/{self.vmid}"
+
+    @property
+    def file(self) -> str:
+        return f"/etc/pve/nodes/{self.node}/{'lxc' if self.type == 'lxc' else 'qemu-server'}/{self.vmid}.conf"
+
+
+@dataclass
+class Drill:
+    """The last drill of the guest C(name): its C(time), and its C(error) if it failed.
+
+    Of the last one that passed: C(passed), its time; C(seconds) for the restore; C(booted), whether the boot was checked.
+    """
+
+    name: str
+    time: int
+    error: str | None = None
+    passed: int | None = None
+    seconds: float | None = None
+    booted: bool = False
+
+
+@dataclass
+class State:
+    restores: dict[int, Entry] = field(default_factory=dict)
+    drills: dict[int, Drill] = field(default_factory=dict)
+
+
+class Journal:
+    def __init__(self, machine: Machine) -> None:
+        self.machine = machine
+
+    def read(self) -> State:
+        # pmxcfs resolves the path for each block, so a reader can get parts of two versions
+        for _attempt in range(3):
+            text = self.machine.read(PATH)
+            with contextlib.suppress(ProxmoxError):
+                return _parse(text)
+        return _parse(text)
+
+    @contextlib.contextmanager
+    def edit(self) -> Iterator[State]:
+        with cfs.locked(self.machine.root, "baremetal-proxmox-restores"):
+            text = self.machine.read(PATH)
+            state = _parse(text)
+            yield state
+            if state == State():
+                self.machine.path(PATH).unlink(missing_ok=True)
+            elif state != _parse(text):
+                write(self.machine.path(PATH), json.dumps({"format": FORMAT, **asdict(state)}) + "\n", 0o600)
+
+    def put(self, entry: Entry) -> None:
+        with self.edit() as state:
+            state.restores[entry.vmid] = entry
+
+    def drop(self, *vmids: int) -> None:
+        with self.edit() as state:
+            state.restores = {vmid: one for vmid, one in state.restores.items() if vmid not in vmids}
+
+
+def _parse(text: str | None) -> State:
+    if not text:
+        return State()
+    try:
+        data = json.loads(text)
+        if data["format"] != FORMAT:
+            raise ProxmoxError(f"{PATH} has format {data['format']}.", hint="Use a newer release of this collection.")
+        return State(
+            {int(vmid): Entry(**one) for vmid, one in data["restores"].items()},
+            {int(vmid): Drill(**one) for vmid, one in data["drills"].items()},
+        )
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        hint = "Remove it, and look for guests with the tag drill or the lock create."
+        raise ProxmoxError(f"{PATH} is damaged ({error}).", hint=hint) from error

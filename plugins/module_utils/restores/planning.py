@@ -1,0 +1,293 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What C(guest_restore) will do. Everything that can be known beforehand is checked here."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from ..core import units, wording
+from ..core.effects import DESTROYS, INTERRUPTS
+from ..core.findings import Finding, Invalid, listed, missing
+from ..resources.backups.catalog import Backup, Catalog
+from ..resources.backups.saved import Saved
+from ..resources.cluster import KINDS
+from ..resources.guests import located, settling
+from ..resources.guests.placement import Placement
+from ..resources.new_vmids import VMIDS, NewVmids
+from . import choice
+from .choice import Item
+from .journal import Entry
+from .restorer import Restorer
+from .space import Layout, Space, read_mapping
+
+# A guest whose backups end this long before those of the others was probably removed on purpose
+STALE = 8 * units.DAY
+
+
+@dataclass(frozen=True)
+class Job:
+    """C(vmid): the new one. C(replaces): the guest that has it now. C(settings): what differs from the backup."""
+
+    vmid: int
+    node: str
+    backup: Backup
+    saved: Saved
+    layout: Layout
+    start: bool
+    settings: Mapping[str, bool]
+    replaces: Saved | None = None
+    interrupts: bool = False
+
+    @property
+    def title(self) -> str:
+        return f"{KINDS[self.backup.type]} {self.vmid} {self.saved.name}".strip()
+
+    def summary(self) -> dict[str, Any]:
+        action = "replace" if self.replaces else "restore"
+        values = {
+            "action": action,
+            "vmid": self.vmid,
+            "name": self.saved.name,
+            "node": self.node,
+            "backup": self.backup.volume,
+            "source": self.backup.vmid,
+            "time": self.backup.time,
+            "size": self.backup.size,
+            "start": self.start,
+            **self.settings,
+        }
+        effects = [*([DESTROYS] if self.replaces else []), *([INTERRUPTS] if self.interrupts else [])]
+        return wording.guest(values, action, effects, place=f"from {self.backup.volume}")
+
+
+class RestorePlan:
+    """C(present): the guests by VMID, without leftovers. C(waiting): restores that only lack their start.
+
+    C(resumed): those of C(waiting) that this run names, and whether they start. C(kept): guests that exist and stay as they are.
+    """
+
+    def __init__(
+        self,
+        restorer: Restorer,
+        options: Mapping[str, Any],
+        present: Mapping[int, located.Row],
+        waiting: Mapping[int, Entry],
+    ) -> None:
+        self.restorer, self.options, self.present, self.waiting = restorer, options, present, waiting
+        self.jobs: list[Job] = []
+        self.resumed: dict[int, bool] = {}
+        self.kept: list[dict[str, Any]] = []
+        self.findings: list[Finding] = []
+        self._targets: set[int] = set()
+        items = options["guests"]
+        named = {str(one["backup"]).partition(":")[0] if one["backup"] else "" for one in items}
+        storages = named if all(named) and not options["all"] else list(filter(None, [options["backup_storage"]]))
+        vmids = [one["vmid"] for one in items] if not options["all"] and all(one["vmid"] for one in items) else []
+        self.catalog = Catalog(restorer.api, storages, vmids)
+        self.space = Space(restorer.api, self.catalog, checked=options["check_space"])
+
+    def make(self) -> RestorePlan:
+        try:
+            self._mapping = read_mapping(self.options["storages"])
+        except Invalid as error:
+            self.findings.append(error.finding.inside("storages"))
+            return self
+        items = [one for one in self.options["guests"] if not self._resume(one)]
+        if not (items or self.options["all"]):
+            return self
+        if self.catalog.problems:
+            hint = "To use only one storage, name it"
+            self.findings += [Finding("backup_storage", text, hint) for text in self.catalog.problems]
+            return self
+        if self.options["all"] or not all(one["backup"] for one in items):
+            # no error, because a lost node is a common reason for a restore
+            for node, storage in self.catalog.offline:
+                problem = f"{node} is offline, so the backups on its storage {storage} are left out"
+                self.findings.append(Finding("", problem, "They may be newer than the chosen ones", warning=True))
+        sources = {one["vmid"] for one in self.options["guests"]}
+        # those that have a node come first, so that others can avoid it
+        for number, item in sorted(enumerate(items), key=lambda one: not one[1]["node"]):
+            try:
+                sources.add(vmid := choice.vmid_of(item, self.catalog, self._names))
+                self._add(vmid, item, choice.label(item, number))
+            except Invalid as error:
+                self.findings.append(error.finding.inside(choice.label(item, number)))
+        if self.options["all"]:
+            self._add_others([one for one in self.catalog.vmids if one not in sources | self._targets])
+            unknown = {one.vmid for one in self.catalog.future()} - {
+                *self.catalog.vmids,
+                *sources,
+                *self.options["exclude"],
+            }
+            for vmid in sorted(unknown):
+                self.findings += [one.inside(f"guests[{vmid}]") for one in choice.passed_over(self.catalog, vmid)]
+        return self
+
+    @cached_property
+    def _names(self) -> dict[int, str]:
+        return {vmid: self.restorer.existing(row).name for vmid, row in self.present.items()}
+
+    @cached_property
+    def _drained(self) -> dict[str, str]:
+        return located.drained(self.restorer.api)
+
+    @cached_property
+    def _placement(self) -> Placement:
+        return Placement(self.restorer.api.get("/cluster/resources"), self._drained)
+
+    def _resume(self, item: Item, backup: str | None = None) -> bool:
+        entry = self.waiting.get(item.get("new_vmid") or item["vmid"])
+        if entry is None or entry.backup != (backup or item["backup"]):
+            return False
+        self.resumed[entry.vmid] = entry.start if item.get("start") is None else item["start"]
+        self._targets.add(entry.vmid)
+        return True
+
+    def _add_others(self, vmids: Sequence[int]) -> None:
+        """Guests that only the backups know."""
+        newest = max((self.catalog.of(vmid)[0].time for vmid in self.catalog.vmids), default=0)
+        limit = self.options["before"]
+        for vmid in (one for one in vmids if one not in self.options["exclude"]):
+            item: dict[str, Any] = {"vmid": vmid}
+            try:
+                end = choice.before({"before": limit})
+                if vmid in self.present and not self._may_replace(vmid):
+                    self.resumed |= {vmid: self.waiting[vmid].start} if vmid in self.waiting else {}
+                    continue
+                if end is not None and self.catalog.of(vmid)[-1].time >= end:
+                    continue
+                backup, saved = choice.choose(self.catalog, vmid, {"before": limit})
+                if saved.is_copy:
+                    continue
+                if backup.time < min(newest, end or newest) - STALE:
+                    item |= {"start": False, "onboot": False}
+                    problem = f"its last backup is much older than the others ({backup}), so it is not started"
+                    self.findings.append(Finding(f"guests[{vmid}]", problem, warning=True))
+                self._add(vmid, item, f"guests[{vmid}]")
+            except Invalid as error:
+                found = error.finding
+                hint = ". ".join(filter(None, [found.hint, "To go on without this guest, exclude its VMID"]))
+                self.findings.append(Finding(found.path, found.problem, hint).inside(f"guests[{vmid}]"))
+
+    def _consent(self, vmid: int) -> str:
+        return f"{vmid} {self._names[vmid]}".strip()
+
+    def _may_replace(self, vmid: int) -> bool:
+        return self._consent(vmid) in (" ".join(one.split()) for one in self.options["allow_replace"])
+
+    def _add(self, source: int, item: Item, where: str) -> None:
+        """Raises Invalid."""
+        vmid = source if item.get("new_vmid") is None else item["new_vmid"]
+        if vmid not in VMIDS:
+            raise Invalid(f"expected a VMID from {VMIDS[0]} to {VMIDS[-1]}, found {vmid}")
+        if vmid in self._targets:
+            raise Invalid(f"the VMID {vmid} is listed twice")
+        self._targets.add(vmid)
+        row, wanted = self.present.get(vmid), dict(item)
+        if wanted.get("before") is None and wanted.get("backup") is None:
+            wanted["before"] = self.options["before"]
+        choice.before(wanted)
+        stays = row is not None and not self._may_replace(vmid)
+        known = item.get("name") == self._names.get(vmid) or not (item.get("name") or self.catalog.of(source))
+        if stays and vmid == source and known and not item.get("backup"):
+            # it needs no backup
+            self._keep(vmid, item)
+            return
+        if row is not None and not stays and vmid == source and not item.get("name"):
+            # another cluster, or an earlier guest, may have left backups with this VMID
+            wanted["name"] = self._names[vmid]
+        backup, saved = choice.choose(self.catalog, source, wanted)
+        if self._resume({**item, "vmid": vmid}, backup.volume):
+            return
+        if row is not None and stays:
+            if (row["type"], self._names[vmid]) != (backup.type, saved.name):
+                problem = f"the VMID {vmid} is taken by the {KINDS[row['type']]} {self._names[vmid]} on {row['node']}"
+                raise Invalid(problem, f"Set new_vmid, or allow to replace '{self._consent(vmid)}'")
+            self._keep(vmid, item)
+            return
+        layout = Layout.of(saved, self._mapping)
+        node = self._node(item, row, backup, saved, layout)
+        found = [*self.space.findings(node, backup, saved, layout), *self._gaps(saved)]
+        found += self._obstacles(row, backup, saved) if row else self._of_new_vmid(vmid)
+        found += choice.doubts(self.catalog, backup, item, self.restorer.existing(row) if row else None)
+        self.findings += [one.inside(where) for one in found]
+        if all(one.warning for one in found):
+            self.space.take(node, backup, saved, layout)
+            self._placement.promise(node, saved.memory)
+            self._placement.nodes[vmid] = node
+            self.jobs.append(self._job(vmid, node, backup, saved, layout, item))
+
+    def _keep(self, vmid: int, item: Item) -> None:
+        if entry := self.waiting.get(vmid):
+            self._resume({**item, "vmid": vmid}, entry.backup)
+        else:
+            self.kept.append({"vmid": vmid, "name": self._names[vmid], "node": self.present[vmid]["node"]})
+
+    def _job(self, vmid: int, node: str, backup: Backup, saved: Saved, layout: Layout, item: Item) -> Job:
+        """Beside its original, a guest must not have the same MAC address, nor come up with the same IP address unasked."""
+        row = self.present.get(vmid)
+        twin = vmid != backup.vmid and self._names.get(backup.vmid) == saved.name
+        settings = {"unique": True, "onboot": False} if twin else {}
+        settings |= {name: item[name] for name in ("unique", "onboot") if item.get(name) is not None}
+        runs = row is not None and (self.restorer.running(located.path(row)) or settling.will_start(row))
+        start = item.get("start")
+        if start is None:
+            start = runs if row else saved.on("onboot") and not twin
+        old = self.restorer.existing(row) if row else None
+        return Job(vmid, node, backup, saved, layout, start and not saved.on("template"), settings, old, runs)
+
+    def _node(self, item: Item, row: located.Row | None, backup: Backup, saved: Saved, layout: Layout) -> str:
+        """Raises Invalid. If no node will do, one whose problems are then named."""
+        node = row["node"] if row else item.get("node") or (None if backup.shared else backup.node)
+        if not node:
+            placement = self._placement
+            apart = {placement.nodes.get(one) for one in item.get("apart_from") or ()}
+            avoided = {*filter(None, apart), *(item.get("avoid_nodes") or ())}
+
+            def fits(one: str) -> bool:
+                return all(found.warning for found in self.space.findings(one, backup, saved, layout))
+
+            node = placement.choose(saved.memory, (), fits, avoided) or min(placement.memory, default=backup.node)
+        if node not in self.catalog.online:
+            raise Invalid(f"{missing('node', node, self.catalog.online)} that is online", path="node")
+        if node in self._drained:
+            raise Invalid(self._drained[node], "End the maintenance first", "node")
+        return str(node)
+
+    def _of_new_vmid(self, vmid: int) -> Iterator[Finding]:
+        """Only a warning, because Proxmox refuses before it changes anything."""
+        if objection := NewVmids.read(self.restorer.api, self.restorer.machine).objection(vmid):
+            hint = "If the restore is refused, turn enforce off for it, or set new_vmid"
+            yield Finding("", f"the datacenter option next-id {objection}", hint, warning=True)
+
+    @staticmethod
+    def _gaps(saved: Saved) -> Iterator[Finding]:
+        if slots := [str(one) for one in saved.left_out]:
+            result = "comes back empty" if saved.type == "lxc" else "does not come back"
+            yield Finding("", f"{listed(slots)} was not backed up, and {result}", warning=True)
+
+    def _obstacles(self, row: located.Row, backup: Backup, saved: Saved) -> Iterator[Finding]:
+        """Of a replacement. Proxmox destroys all volumes of a container, but only those of a VM that the backup has, too."""
+        old = self.restorer.existing(row)
+        title = located.title({**row, "name": old.name})
+        if row["type"] != backup.type:
+            yield Finding("", f"a {KINDS[backup.type]} cannot replace {title}", "Remove it, or set new_vmid")
+        if old.on("template"):
+            yield Finding("", f"{title} is a template, which linked clones may need", "Remove it, or set new_vmid")
+        if old.on("protection"):
+            yield Finding("", f"{title} is protected", "Set protection: false first")
+        if lock := old.settings.get("lock"):
+            yield Finding("", f"{title} is locked ({lock})", "Wait until its task has ended")
+        held = {one.slot for one in saved.volumes if one.held}
+        lost = [one.slot for one in old.allocated if one.slot not in held] if old.type == "lxc" else []
+        lost += [key for key in old.settings if old.type == "lxc" and re.fullmatch(r"unused\d+", key)]
+        if lost:
+            problem = f"{listed(lost)} of {title} is not in the backup, and Proxmox would destroy it"
+            yield Finding("", problem, "Give that volume to another guest or remove it first, or set new_vmid")

@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a copy without a network has booted (PVE/API2/Qemu/Agent.pm, C(pct exec))."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from ..api.connection import Api
+from ..core.errors import ApiError, CliError, ProxmoxError, Timeout
+from ..core.kinds import Repeated, parse_property_string
+from ..core.wait import Deadline
+from ..node.commands import Command
+from ..resources.backups.catalog import reason
+from ..resources.backups.saved import Saved, is_on
+from .journal import Entry
+from .restorer import Restorer
+
+EXEC = Command(("pct", "exec"), ("vmid",), rest="words")
+# Units that need the network fail, which leaves systemd degraded. Other init systems do not tell when they are done.
+_BOOTED = (
+    "/bin/sh",
+    "-c",
+    'case $(readlink -f /sbin/init) in *systemd) state=$(systemctl is-system-running); echo "systemd: $state";'
+    ' [ "$state" = running ] || [ "$state" = degraded ]; esac',
+)
+
+
+def can_tell(saved: Saved, check: Sequence[str]) -> bool:
+    """A container with its own entry point may have no shell."""
+    if saved.on("template"):
+        return False
+    if saved.type == "lxc":
+        return bool(check) or "entrypoint" not in saved.settings
+    return is_on(parse_property_string(saved.settings.get("agent", ""), "enabled").get("enabled"))
+
+
+def await_boot(restorer: Restorer, entry: Entry, check: Sequence[str], seconds: int) -> None:
+    """Raises ProxmoxError."""
+    deadline = Deadline(seconds)
+
+    def attempt(probe: Callable[[], None]) -> tuple[bool, str]:
+        if not restorer.running(entry.path):
+            raise ProxmoxError("it has stopped by itself")
+        try:
+            probe()
+        except (ApiError, Timeout, _Failed) as error:
+            return False, reason(error)
+        return True, ""
+
+    def in_container() -> None:
+        try:
+            words = ["--", *(check or _BOOTED)]
+            restorer.machine.cli.run(EXEC, vmid=entry.vmid, words=words, timeout=max(deadline.left, 5))
+        except CliError as error:
+            # what the site's own check prints may be secret
+            output = "" if check else f": {error.fields.get('stdout') or error.fields.get('stderr')}"
+            raise _Failed(f"exit code {error.fields.get('rc')}{output}") from None
+
+    def in_vm() -> None:
+        restorer.api.post(f"{entry.path}/agent/ping")
+        if check:
+            _with_agent(restorer.api, entry, check, deadline)
+
+    what = "its check to pass" if check else "its system to boot" if entry.type == "lxc" else "its guest agent"
+    deadline.until(what, lambda: attempt(in_container if entry.type == "lxc" else in_vm), interval=1)
+
+
+class _Failed(ProxmoxError):
+    """It may still pass later."""
+
+
+def _with_agent(api: Api, entry: Entry, check: Sequence[str], deadline: Deadline) -> None:
+    pid = api.post(f"{entry.path}/agent/exec", command=Repeated(check))["pid"]
+
+    def ended() -> tuple[bool, object]:
+        status = api.get(f"{entry.path}/agent/exec-status", pid=pid)
+        return bool(status.get("exited")), status.get("exitcode", "none")
+
+    if code := deadline.until("its check to end", ended, interval=1):
+        raise _Failed(f"exit code {code}")

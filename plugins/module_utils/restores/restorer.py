@@ -1,0 +1,261 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""One restore, and whatever it leaves when it fails or is killed (create_vm in PVE/API2/Qemu.pm and PVE/API2/LXC.pm).
+
+Proxmox keeps an empty configuration of a VM whose restore has failed. After a killed task, that is locked, and the new volumes
+belong to nothing.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import uuid
+from collections.abc import Collection, Mapping
+from itertools import islice
+from typing import Any
+
+from ..api.connection import Api
+from ..core.errors import ApiError, ProxmoxError, TaskError, writing
+from ..core.kinds import TAGS
+from ..core.wait import Deadline
+from ..lease.identity import Run
+from ..node.files import write
+from ..node.machine import Machine
+from ..resources.backups.catalog import Backup, reason
+from ..resources.backups.saved import COPY_NOTE, Saved, is_on
+from ..resources.content_types import generic
+from ..resources.guests import located, settling
+from ..resources.guests.drained import own_tags
+from ..resources.guests.startup import Startup
+from ..resources.new_vmids import NewVmids
+from . import isolation
+from .journal import Entry, Journal
+from .space import Layout
+
+# What is left of an entry
+NOTHING, STUB, COPY, UNFINISHED, ORIGINAL, WAITING = "nothing", "stub", "copy", "unfinished", "original", "waiting"
+_STUB_LINE = re.compile(r"lock: (?:create|destroyed)|memory: 128|meta: .*")
+_SPARES = 1000
+
+
+class Restorer:
+    def __init__(self, api: Api, machine: Machine) -> None:
+        self.api, self.machine, self.journal = api, machine, Journal(machine)
+
+    def config(self, entry: Entry) -> Saved | None:
+        text = self.machine.read(entry.file)
+        return None if text is None else Saved(entry.type, text)
+
+    def existing(self, row: located.Row) -> Saved:
+        """The list of guests is some seconds behind, and the API does not show all of a configuration."""
+        return self.config(Entry(int(row["vmid"]), row["type"], row["node"], "", "")) or Saved(row["type"], "")
+
+    def entry(self, vmid: int, node: str, backup: Backup, layout: Layout, **more: Any) -> Entry:
+        found = Entry(vmid, backup.type, node, backup.volume, Run.current().id, layout.storages, **more)
+        found.tasks = [row["upid"] for row in self._tasks(found)]
+        found.volumes = self._volumes(found)
+        if found.type == "lxc" and self.config(found) is None:
+            # without a container, its volumes count as images (list_volumes in PVE/Storage/Plugin.pm)
+            rows = (row for row in self.api.get("/storage") if row["storage"] in found.storages)
+            found.unlisted = [row["storage"] for row in rows if "images" not in generic(row.get("content"))]
+        found.firewall = self.machine.lstat(_firewall(found)) is not None
+        return found
+
+    def restore(self, entry: Entry, storage: str | None, **settings: Any) -> None:
+        """Requires that the journal has the entry. After a failure, nothing of it is left."""
+        source = {"ostemplate": entry.backup, "restore": True} if entry.type == "lxc" else {"archive": entry.backup}
+        # Proxmox overwrites them before it reads the disks of a VM, and removes them with a container that has failed
+        rules = self.machine.read(_firewall(entry))
+        try:
+            self.api.post(f"/nodes/{entry.node}/{entry.type}", vmid=entry.vmid, storage=storage, **source, **settings)
+        except (ApiError, TaskError) as error:
+            try:
+                kept = self.settle(entry) == UNFINISHED
+                if not kept and rules is not None and self.machine.read(_firewall(entry)) != rules:
+                    write(self.machine.path(_firewall(entry)), rules, 0o640)
+            except ProxmoxError as second:
+                error.hint = f"What it has left is removed by the next run, because now that failed: {reason(second)}."
+            raise
+
+    def finish(self, entry: Entry) -> None:
+        """The tags of a maintenance would keep a node in it."""
+        saved = self.config(entry) or Saved(entry.type, "")
+        noun = "volume" if entry.type == "lxc" else "disk"
+        for volume in (one for one in saved.volumes if entry.moves.get(one.slot, one.storage) != one.storage):
+            storage = entry.moves[volume.slot]
+            self.api.post(f"{entry.path}/move_{noun}", storage=storage, delete=True, **{noun: volume.slot})
+        tags = TAGS.read(saved.settings.get("tags", "")) or []
+        if own_tags(tags) != list(tags):
+            left = ";".join(own_tags(tags))
+            self.api.put(f"{entry.path}/config", **({"tags": left} if left else {"delete": "tags"}))
+        # the entries of a whole site have to fit into one file of pmxcfs
+        entry.restored, entry.tasks = True, []
+        self.journal.put(entry)
+
+    def running(self, path: str) -> bool:
+        return bool(settling.current(self.api, path)[1]["status"] == "running")
+
+    def switch(self, path: str, running: bool, down: int | None = None) -> None:
+        path = settling.until_settled(self.api, path, Deadline(self.api.patience))
+        # a guest that is about to start would count as stopped
+        path = settling.until_settled(self.api, path, Deadline(settling.SECONDS), started=not running)
+        if self.running(path) is not running:
+            settling.switch(self.api, path, running, down)
+
+    def stop(self, entry: Entry) -> None:
+        saved = self.config(entry)
+        self.switch(entry.path, False, Startup.read(saved.settings.get("startup") if saved else None).down)
+
+    # -- temporary copies
+
+    def copy(self, node: str, backup: Backup, saved: Saved, layout: Layout, first: int) -> Entry:
+        """Restores under a spare VMID. If the node reboots before the copy is cut off, onboot keeps it from starting."""
+        entry = self._claim(node, backup, layout, first)
+        name = f"drill-{saved.name.partition('.')[0] or backup.vmid}"[:63].rstrip("-")
+        title = {"hostname" if entry.type == "lxc" else "name": name}
+        self.restore(
+            entry, layout.storage, description=entry.mark, tags="drill", onboot=False, protection=False, **title
+        )
+        self._isolate(entry)
+        return entry
+
+    def _claim(self, node: str, backup: Backup, layout: Layout, first: int) -> Entry:
+        """Proxmox attaches all volumes with its VMID to a restored VM, so their owner would lose them with the copy."""
+        used = {*map(int, located.guests(self.api)), *self.journal.read().restores}
+        # a permission would open the copy and go with it, and HA would start it before it is cut off
+        claims = [row["path"] for row in self.api.get("/access/acl")]
+        claims += [row["sid"] for row in self.api.get("/cluster/ha/resources")]
+        used |= {int(found[1]) for one in claims if (found := re.fullmatch(r"(?:/vms/|vm:|ct:)(\d+)", one))}
+        mark = f"{COPY_NOTE} {uuid.uuid4().hex}. It is removed by the next drill or restore."
+        limits = NewVmids.read(self.api, self.machine)
+        for vmid in (one for one in islice(limits.spares(first), _SPARES) if one not in used):
+            entry = self.entry(vmid, node, backup, layout, mark=mark)
+            if not (entry.volumes or entry.firewall):
+                with self.journal.edit() as state:
+                    if state.restores.setdefault(vmid, entry) is entry:
+                        return entry
+        if limits != NewVmids():
+            raise ProxmoxError(
+                "spare_vmid: the datacenter option next-id leaves no VMID for a copy.", hint="Widen its range."
+            )
+        raise ProxmoxError(f"spare_vmid: none of the {_SPARES} VMIDs from {first} on is free.")
+
+    def _isolate(self, entry: Entry) -> None:
+        """In the file, because the API would release the addresses that the original has in an SDN, and keeps C(lxc.*)."""
+        saved = self.config(entry)
+        if saved and (text := isolation.isolated(saved, entry.vmid)) != saved.text:
+            write(self.machine.path(entry.file), text)
+
+    # -- leftovers
+
+    def verdict(self, entry: Entry) -> str:
+        """What is there. A guest that somebody else has put under this VMID since is none of ours."""
+        saved = self.config(entry)
+        if entry.restored:
+            return WAITING if saved else NOTHING
+        tasks = [row for row in self._tasks(entry) if row["upid"] not in entry.tasks]
+        restores = sorted((row for row in tasks if row["type"].endswith("restore")), key=lambda row: row["starttime"])
+        if saved is None:
+            return NOTHING
+        if entry.mark and f"#{entry.mark}" in saved.lines:
+            return COPY
+        if restores[1:] or any(row["type"].endswith("create") for row in tasks):
+            # an entry stands for one task, so somebody else has used the VMID since
+            return NOTHING
+        status = self._status(entry, restores[-1]) if restores else ""
+        if status.upper() == "RUNNING":
+            return COPY if entry.mark else UNFINISHED
+        if all(map(_STUB_LINE.fullmatch, saved.lines)):
+            return STUB
+        if entry.mark:
+            return NOTHING
+        return UNFINISHED if status.startswith(("OK", "WARNINGS")) else ORIGINAL
+
+    def _status(self, entry: Entry, task: Mapping[str, Any]) -> str:
+        """The list shows a task as running until pvedaemon or pvestatd has noticed its end."""
+        if task.get("endtime") and task.get("status"):
+            return str(task["status"])
+        now = self.api.get(f"/nodes/{entry.node}/tasks/{task['upid']}/status")
+        return str(now.get("exitstatus", "")) if now["status"] == "stopped" else "RUNNING"
+
+    def settle(self, entry: Entry) -> str:
+        """Completes or removes what an entry has left, and returns the verdict."""
+        self._await_tasks(entry)
+        verdict = self.verdict(entry)
+        if verdict == UNFINISHED:
+            self.finish(entry)
+        elif verdict == COPY:
+            self._destroy(entry)
+        elif verdict == STUB:
+            self._remove_stub(entry)
+        elif verdict == NOTHING and entry.mark and str(entry.vmid) not in located.guests(self.api):
+            self._remove_volumes(entry)
+        elif verdict == ORIGINAL:
+            if (self.config(entry) or Saved(entry.type, "")).settings.get("lock") == "create" and entry.replaced:
+                self._remove_volumes(entry)
+                self._unlock(entry, "create")
+            if entry.stopped:
+                self.switch(entry.path, True)
+        if verdict not in (UNFINISHED, WAITING):
+            self.journal.drop(entry.vmid)
+        return verdict
+
+    def _await_tasks(self, entry: Entry) -> None:
+        """Not for consoles, which stay open."""
+        for row in self._tasks(entry) if not entry.restored else ():
+            if not row.get("endtime") and not re.search("vnc|spice|term", row["type"]):
+                with contextlib.suppress(TaskError):
+                    self.api.client.task(row["upid"], self.api.patience)
+
+    def _destroy(self, entry: Entry) -> None:
+        # a backup job for all guests has no task with this VMID
+        def free() -> tuple[bool, str | None]:
+            lock = (self.config(entry) or Saved(entry.type, "")).settings.get("lock")
+            return lock not in ("backup", "snapshot", "snapshot-delete"), lock
+
+        Deadline(self.api.patience).until(f"the backup of the copy {entry.vmid} to end", free, interval=2)
+        self._unlock(entry, "create")
+        self._isolate(entry)
+        if self.running(entry.path):
+            self.api.post(f"{entry.path}/status/stop")
+        self.api.delete(entry.path)
+        # Proxmox only warns of a volume that it cannot remove
+        self._remove_volumes(entry)
+
+    def _unlock(self, entry: Entry, lock: str) -> None:
+        saved = self.config(entry)
+        if saved and saved.settings.get("lock") == lock:
+            write(self.machine.path(entry.file), saved.text.replace(f"lock: {lock}\n", "", 1))
+
+    def _remove_stub(self, entry: Entry) -> None:
+        """Destroying it would also remove the permissions and firewall rules that wait for this VMID."""
+        self._remove_volumes(entry, entry.replaced)
+        for name in (*([] if entry.firewall else [_firewall(entry)]), entry.file):
+            with writing(name):
+                self.machine.path(name).unlink(missing_ok=True)
+
+    def _remove_volumes(self, entry: Entry, doomed: Collection[str] = ()) -> None:
+        for volume in (one for one in self._volumes(entry) if one not in entry.volumes or one in doomed):
+            storage = volume.partition(":")[0]
+            if storage in entry.storages and storage not in entry.unlisted:
+                self.api.delete(f"/nodes/{entry.node}/storage/{storage}/content/{volume}")
+
+    def _volumes(self, entry: Entry) -> list[str]:
+        """With the VMID of the entry, on the storages of its node that answer."""
+        found = []
+        for row in self.api.get(f"/nodes/{entry.node}/storage", enabled=True):
+            if is_on(row.get("active")) and {"images", "rootdir"} & generic(row.get("content")):
+                rows = self.api.get(f"/nodes/{entry.node}/storage/{row['storage']}/content", vmid=entry.vmid)
+                own = (one for one in rows if str(one.get("vmid")) == str(entry.vmid))
+                found += [str(one["volid"]) for one in own if {"images", "rootdir"} & generic(one.get("content"))]
+        return found
+
+    def _tasks(self, entry: Entry) -> list[Mapping[str, Any]]:
+        return list(self.api.get(f"/nodes/{entry.node}/tasks", vmid=entry.vmid, source="all"))
+
+
+def _firewall(entry: Entry) -> str:
+    return f"/etc/pve/firewall/{entry.vmid}.fw"

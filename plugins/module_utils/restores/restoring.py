@@ -1,0 +1,152 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(guest_restore)."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from typing import Any
+
+from ..api.connection import Api
+from ..core import wording
+from ..core.changes import judge
+from ..core.errors import ProxmoxError
+from ..node.machine import Machine
+from ..resources.backups.catalog import reason
+from ..resources.backups.saved import Saved
+from ..resources.guests import identity, located
+from ..resources.guests.startup import Startup
+from .journal import Entry
+from .planning import Job, RestorePlan
+from .restorer import Restorer
+from .session import SPARE_VMID, Session, opened
+
+GUEST: dict[str, Any] = {
+    "vmid": {"type": "int"},
+    "name": {"type": "str"},
+    "backup": {"type": "str"},
+    "before": {"type": "str"},
+    "new_vmid": {"type": "int"},
+    "node": {"type": "str"},
+    "apart_from": {"type": "list", "elements": "int"},
+    "avoid_nodes": {"type": "list", "elements": "str"},
+    "start": {"type": "bool"},
+    "onboot": {"type": "bool"},
+    "unique": {"type": "bool"},
+}
+ARGUMENTS: dict[str, Any] = {
+    "guests": {"type": "list", "elements": "dict", "default": [], "options": GUEST},
+    "all": {"type": "bool", "default": False},
+    "exclude": {"type": "list", "elements": "int", "default": []},
+    "before": {"type": "str"},
+    "backup_storage": {"type": "str"},
+    "storages": {"type": "dict", "default": {}},
+    "check_space": {"type": "bool", "default": True},
+    "allow_replace": {"type": "list", "elements": "str", "default": []},
+    "defer_start": {"type": "bool", "default": False},
+    "spare_vmid": {"type": "int", "default": SPARE_VMID},
+}
+
+
+def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> dict[str, Any]:
+    options = module.params
+    with opened(module, api, machine, "restore") as session:
+        plan = RestorePlan(session.restorer, options, session.present, session.waiting).make()
+        judge(module, plan.findings)
+        starts = dict(plan.resumed)
+        for job in plan.jobs:
+            if not module.check_mode:
+                session.waiting[job.vmid] = _carry_out(session.restorer, job, options["spare_vmid"])
+                starts[job.vmid] = job.start
+            session.changes.append(job.summary())
+        resumed = [
+            {"vmid": vmid, "backup": session.waiting[vmid].backup, "start": start}
+            for vmid, start in plan.resumed.items()
+        ]
+        if not options["defer_start"]:
+            _start(module, session, starts, [job for job in plan.jobs if module.check_mode and job.start])
+    return {
+        "changed": bool(session.changes),
+        "changes": session.changes,
+        "kept": plan.kept,
+        "resumed": resumed,
+        "diff": {
+            "before": {job.title: _shown(job.replaces) for job in plan.jobs if job.replaces},
+            "after": {job.title: {**_shown(job.saved), "backup": job.backup.volume} for job in plan.jobs},
+        },
+    }
+
+
+def _shown(saved: Saved) -> dict[str, Any]:
+    """Other settings may be secret."""
+    return {
+        "name": saved.name,
+        "volumes": {one.slot: one.size for one in saved.volumes if one.storage and not one.cdrom},
+    }
+
+
+def _carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
+    """Proxmox destroys the old volumes before it has read the backup, so a replacement is tried under a spare VMID first."""
+    stage = f"the trial of the {job.backup} failed, and the guest is unchanged"
+    try:
+        if job.replaces:
+            restorer.settle(restorer.copy(job.node, job.backup, job.saved, job.layout, spare))
+        stage = f"the {job.backup} could not be restored"
+        more = {"moves": dict(job.layout.moves), "start": job.start, "stopped": job.interrupts}
+        entry = restorer.entry(job.vmid, job.node, job.backup, job.layout, **more)
+        entry.replaced = [
+            one.source for one in (job.replaces.volumes if job.replaces else ()) if one.slot in job.layout.placed
+        ]
+        restorer.journal.put(entry)
+        if job.interrupts:
+            restorer.stop(entry)
+        restorer.restore(entry, job.layout.storage, **_overwriting(restorer, job, entry), **job.settings)
+        stage = "it is restored, but not all volumes are on their storages"
+        restorer.finish(entry)
+    except ProxmoxError as error:
+        error.message = f"{job.title} on {job.node}: {stage}: {reason(error)}"
+        raise
+    return entry
+
+
+def _overwriting(restorer: Restorer, job: Job, entry: Entry) -> dict[str, bool]:
+    """The guest is read again, because it may have got its identity since the plan was made."""
+    existing = restorer.config(entry) if job.replaces else None
+    if existing and identity.conflict(existing.settings, job.saved.settings):
+        return {"force": True, "allow-identity-mismatch": True}
+    return {"force": True} if job.replaces else {}
+
+
+def _start(module: Any, session: Session, starts: Mapping[int, bool], predicted: list[Job]) -> None:
+    """In the order of the whole cluster. One that fails does not hold up the others."""
+    restorer = session.restorer
+    entries = {vmid: session.waiting[vmid] for vmid, start in starts.items() if start}
+    # the HA manager may have moved some of them
+    rows = located.guests(restorer.api) if entries else {}
+    guests = {
+        vmid: restorer.existing(rows[str(vmid)]) if str(vmid) in rows else Saved(one.type, "")
+        for vmid, one in entries.items()
+    }
+    guests = {vmid: one for vmid, one in guests.items() if not one.on("template")}
+    guests |= {job.vmid: job.saved for job in predicted}
+    order = {vmid: Startup.read(saved.settings.get("startup")) for vmid, saved in guests.items()}
+    failed: dict[int, str] = {}
+    delay = 0
+    for vmid in sorted(guests, key=lambda one: (order[one].order, one)):
+        try:
+            if vmid in entries and restorer.running(entries[vmid].path):
+                continue
+            if not module.check_mode:
+                time.sleep(delay)
+                restorer.switch(entries[vmid].path, True)
+                delay = order[vmid].up
+            session.changes.append(wording.guest({"action": "start", "vmid": vmid, "name": guests[vmid].name}, "start"))
+        except ProxmoxError as error:
+            failed[vmid] = f"guest {vmid} {guests[vmid].name} is restored, but does not start: {reason(error)}"
+    if starts and not module.check_mode:
+        restorer.journal.drop(*starts.keys() - failed.keys())
+    if failed:
+        raise ProxmoxError("; ".join(failed.values()), hint="Correct that and run again, or set start: false for it.")

@@ -1,0 +1,113 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The storages that a backup is restored to, and whether they have room for it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ..api.connection import Api
+from ..core import units
+from ..core.findings import Finding, Invalid, expected, missing
+from ..resources.backups.catalog import Backup, Catalog
+from ..resources.backups.saved import Saved, is_on
+from ..resources.content_types import takes
+
+OTHERS = "*"
+
+
+def read_mapping(given: Mapping[Any, Any]) -> dict[str, str]:
+    """Raises Invalid."""
+    for old, new in given.items():
+        if not isinstance(new, str) or not new.strip():
+            raise expected("the name of a storage", new).inside(str(old))
+    return {str(old).strip(): new.strip() for old, new in given.items()}
+
+
+@dataclass(frozen=True)
+class Layout:
+    """Proxmox restores all volumes to one C(storage), or those of a VM to where they were (None). Then C(moves) follow, by slot.
+
+    C(placed): the storage of each slot right after the restore.
+    """
+
+    storage: str | None
+    placed: Mapping[str, str]
+    moves: Mapping[str, str]
+
+    @classmethod
+    def of(cls, saved: Saved, mapping: Mapping[str, str]) -> Layout:
+        volumes = saved.allocated
+        if saved.type == "lxc" and not any(one.slot == "rootfs" for one in volumes):
+            raise Invalid("its root file system was no volume of a storage", "Restore it with 'pct restore --rootfs'")
+        wanted = {one.slot: mapping.get(one.storage, mapping.get(OTHERS, one.storage)) for one in volumes}
+        if saved.type == "qemu" and all(wanted[one.slot] == one.storage for one in volumes):
+            return cls(None, wanted, {})
+        first = wanted[max(volumes, key=lambda one: one.size).slot]
+        return cls(first, dict.fromkeys(wanted, first), {slot: one for slot, one in wanted.items() if one != first})
+
+    @property
+    def storages(self) -> list[str]:
+        return sorted({*self.placed.values(), *self.moves.values()})
+
+
+class Space:
+    """Counts down what the restores of one run take. C(checked): whether room matters. C(strict): for all that they may take."""
+
+    def __init__(self, api: Api, catalog: Catalog, *, checked: bool = True, strict: bool = False) -> None:
+        self.api, self.catalog, self.checked, self.strict = api, catalog, checked, strict
+        self._rows: dict[str, dict[str, Mapping[str, Any]]] = {}
+        self._taken: dict[tuple[str, str], int] = {}
+
+    def _on(self, node: str) -> dict[str, Mapping[str, Any]]:
+        if node not in self._rows:
+            self._rows[node] = {row["storage"]: row for row in self.api.get(f"/nodes/{node}/storage", enabled=True)}
+        return self._rows[node]
+
+    def _key(self, node: str, storage: str) -> tuple[str, str]:
+        return storage, "" if is_on(self._on(node)[storage].get("shared")) else node
+
+    def findings(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> Iterator[Finding]:
+        if node not in self.catalog.nodes(backup.storage) or not (backup.shared or node == backup.node):
+            yield Finding("", f"{node} cannot read the {backup}")
+        content = "rootdir" if saved.type == "lxc" else "images"
+        for storage in layout.storages:
+            row = self._on(node).get(storage)
+            if row is None:
+                hint = f"Create it, or map it to another one, such as {{{storage}: local-lvm}}"
+                yield Finding("", f"{missing('storage', storage, self._on(node))} on {node}", hint)
+            elif not takes(row.get("content"), content):
+                yield Finding("", f"the storage {storage} does not take the content {content}", "Map it to another one")
+            elif not is_on(row.get("active")):
+                yield Finding("", f"the storage {storage} is not active on {node}")
+            elif self.checked and row.get("total"):
+                free = max(0, int(row.get("avail") or 0) - self._taken.get(self._key(node, storage), 0))
+                least, most = self._need(storage, backup, saved, layout)
+                if most > free:
+                    need = units.size(least) if least > free else f"up to {units.size(most)}"
+                    problem = f"it needs {need} on the storage {storage} of {node}, which has {units.size(free)} left"
+                    hint = "Free some space, or map the storage to another one"
+                    yield Finding("", problem, hint, warning=least <= free and not self.strict)
+
+    def take(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> None:
+        for storage in layout.storages:
+            key = self._key(node, storage)
+            self._taken[key] = self._taken.get(key, 0) + self._need(storage, backup, saved, layout)[0]
+
+    def _need(self, storage: str, backup: Backup, saved: Saved, layout: Layout) -> tuple[int, int]:
+        """At least and at most. A backup server lists the files of a container, but the whole disks of a VM."""
+        slots = {slot for one in (layout.placed, layout.moves) for slot, target in one.items() if target == storage}
+        full = sum(one.size for one in saved.allocated if one.slot in slots)
+        definition = self.catalog.definitions[storage]
+        zfs = definition["type"] in ("zfspool", "zfs") and saved.type == "qemu" and not is_on(definition.get("sparse"))
+        if definition["type"] == "lvm" or zfs:
+            return full, full
+        whole, on_server = slots == set(layout.placed), self.catalog.definitions[backup.storage]["type"] == "pbs"
+        if whole and on_server and saved.type == "lxc":
+            return backup.size, backup.size
+        least = backup.size if whole and not on_server else 0
+        return max(least, 1), max(least, full, 1)
