@@ -1,5 +1,5 @@
 ---
-# Makes the plan (plugins/plugin_utils/plan). plan.yml shows it, and site.yml skips the steps that have nothing to do.
+# Makes the plan. plan.yml shows it, and site.yml skips the steps that have nothing to do. See plugins/plugin_utils/plan.
 - name: Compare the rack with the inventory
   hosts: &rack >-
     {{ (query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve' if 'pve' in groups else 'all:!all'))

@@ -1,5 +1,5 @@
 ---
-# Packages and shared addresses inside the guests, over SSH. Without such guests, nothing is executed remotely.
+# Sets up packages and shared addresses inside the guests. Without such guests, nothing is executed remotely.
 - name: Read the host keys of the guests
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true

@@ -1,6 +1,6 @@
 ---
-# What is configured through the API of the cluster, in one call: the phases mapping, storage, guest, access, datacenter, sdn,
-# firewall and backup. The playbook of each phase does the same for that phase alone.
+# Runs the phases mapping, storage, guest, access, datacenter, sdn, firewall and backup in one call, through the API of the
+# cluster. The playbook of each phase does the same for that phase alone.
 - name: Configure the resources of the cluster
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true

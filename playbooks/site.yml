@@ -1,5 +1,5 @@
 ---
-# All phases, in order. To run a single phase, use playbooks/PHASE.yml or --tags PHASE.
+# Runs all phases in order. To run a single phase, use playbooks/PHASE.yml or --tags PHASE.
 - name: Validate
   ansible.builtin.import_playbook: validate.yml
 

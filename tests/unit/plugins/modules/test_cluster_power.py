@@ -10,6 +10,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_record, shutdown_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.shutdown_record import Shutdown
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import cluster_power as cluster_operation
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import node_power as node_operation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.power import controller, guests, node
 from ansible_collections.baremetal.proxmox.plugins.modules import cluster_power, node_power, resources
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph, Then
@@ -53,7 +55,7 @@ class Power:
         monkeypatch.setattr(Client, "local", lambda **_options: Client(self.api))
         monkeypatch.setattr(Client, "installed", True)
         monkeypatch.setattr(guests, "time", type("Clock", (), {"sleep": self.delays.append}))
-        for module in (cluster_power, node_power, resources):
+        for module in (cluster_operation, node_operation, resources):
             monkeypatch.setattr(module, "Machine", lambda: self.machine)
 
     def send(self, method, path, params, timeout):

@@ -257,7 +257,7 @@ def test_replacement_is_tried_first(site):
         ("POST", "/nodes/pve1/qemu", {"vmid": "110", "archive": volume, "force": "1"}),
         ("POST", "/nodes/pve1/qemu/110/status/start", {}),
     ]
-    assert result["changes"][0].effects == ("destroys", "interrupts")
+    assert result["changes"][0].changes[0].effects == ("destroys", "interrupts")
     assert site.holds(110) and site.volumes() == [DISK]
 
 
