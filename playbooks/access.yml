@@ -17,7 +17,7 @@
       when: __pve_site is undefined
 
     - name: Run the hooks before the phase
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'before_resources.tasks') }}"
       loop_control: {loop_var: __pve_hook}
       vars: {__pve_phases: [access]}
@@ -28,7 +28,7 @@
         rolespec_validate: false
 
     - name: Run the hooks after the phase
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'after_resources.tasks') }}"
       loop_control: {loop_var: __pve_hook}
       vars: {__pve_phases: [access]}

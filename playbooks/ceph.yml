@@ -23,7 +23,7 @@
       when: __pve_site is undefined
 
     - name: Run the hooks before the phase
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'before_ceph.tasks') }}"
       loop_control: {loop_var: __pve_hook}
 
@@ -33,6 +33,6 @@
         rolespec_validate: false
 
     - name: Run the hooks after the phase
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'after_ceph.tasks') }}"
       loop_control: {loop_var: __pve_hook}

@@ -29,6 +29,6 @@
       run_once: true
 
     - name: Run the hooks after the phase
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'after_guest_system.tasks') }}"
       loop_control: {loop_var: __pve_hook}

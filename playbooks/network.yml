@@ -18,7 +18,7 @@
       when: __pve_site is undefined
 
     - name: Run the hooks before the phase
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'before_network.tasks') }}"
       loop_control: {loop_var: __pve_hook}
 
@@ -28,6 +28,6 @@
         rolespec_validate: false
 
     - name: Run the hooks after the phase
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'after_network.tasks') }}"
       loop_control: {loop_var: __pve_hook}

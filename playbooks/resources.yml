@@ -80,7 +80,7 @@
 
     - name: Run the hooks before the phase
       ansible.builtin.include_tasks:
-        file: "{{ __pve_hook }}"
+        file: "{{ __pve_hook.file }}"
         apply: {tags: [always]}
       loop: "{{ query('baremetal.proxmox.decided', 'before_resources.tasks') }}"
       loop_control: {loop_var: __pve_hook}
@@ -161,7 +161,7 @@
 
     - name: Run the hooks after the phase
       ansible.builtin.include_tasks:
-        file: "{{ __pve_hook }}"
+        file: "{{ __pve_hook.file }}"
         apply: {tags: [always]}
       loop: "{{ query('baremetal.proxmox.decided', 'after_resources.tasks') }}"
       loop_control: {loop_var: __pve_hook}

@@ -56,7 +56,7 @@
   tags: [upgrade]
   tasks:
     - name: Run the hooks before the upgrade of the node
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'before_upgrade_node.tasks') }}"
       loop_control: {loop_var: __pve_hook}
 
@@ -66,7 +66,7 @@
         rolespec_validate: false
 
     - name: Run the hooks after the upgrade of the node
-      ansible.builtin.include_tasks: "{{ __pve_hook }}"
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'after_upgrade_node.tasks') }}"
       loop_control: {loop_var: __pve_hook}
 

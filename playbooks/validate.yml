@@ -58,6 +58,10 @@
       no_log: true
       when: pve_guest_netbox is defined
 
+    - name: Pin the hooks
+      ansible.builtin.set_fact:
+        pve_task_hooks: "{{ pve_task_hooks | default([]) }}"
+
     - name: Pin the backup storages
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_backup

@@ -53,6 +53,13 @@ options:
     description: Ask neither quorum nor Ceph, for a step that repairs them. The lock of another run still counts.
     type: bool
     default: false
+  require_manager:
+    description:
+      - Whether Ceph needs an active manager before a restart of its daemons, and after a step. Without one, the state of
+        its data is unknown. Only turn this off for restarts of monitors and managers.
+    type: bool
+    default: true
+    version_added: 0.3.0
   patience:
     description: Time in seconds to wait for tasks, HA, quorum and Ceph.
     type: int

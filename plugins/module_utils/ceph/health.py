@@ -61,9 +61,14 @@ class CephWait:
         what = f"the OSDs {', '.join(map(str, sorted(numbers)))}" if numbers else "all OSDs"
         self.until(f"{what} to be up and in", lambda: not_up(self.ceph.command("osd dump"), numbers))
 
-    def pgs(self) -> None:
-        """All placement groups are active and clean."""
-        self.until("all placement groups to be active+clean", lambda: not_clean(self.ceph.command("status")))
+    def pgs(self, *, manager: bool = True) -> None:
+        """All placement groups are active and clean. Not C(manager): or no manager reports them."""
+
+        def unmet() -> str | None:
+            status = self.ceph.command("status")
+            return not_clean(status) if manager or not outdated(status) else None
+
+        self.until("all placement groups to be active+clean", unmet)
 
     def mds(self, filesystem: str | None = None) -> None:
         """The file system, or each, has as many active metadata servers as it wants."""

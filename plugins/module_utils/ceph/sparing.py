@@ -49,8 +49,13 @@ class Daemons:
         if self.osds and self.buckets:
             self.ceph.command("osd set-group", flags="noout", who=self.buckets)
 
-    def until_healthy(self, accept: Collection[str], deadline: Deadline, *, release: bool = False) -> None:
-        """All daemons and data are back. C(release) undoes C(hold) as soon as the daemons are."""
+    def until_healthy(
+        self, accept: Collection[str], deadline: Deadline, *, release: bool = False, manager: bool = True
+    ) -> None:
+        """All daemons and data are back. C(release) undoes C(hold) as soon as the daemons are.
+
+        Not C(manager): Ceph may be without one, and then knows nothing of its data.
+        """
         waits = CephWait(self.ceph, deadline)
         dump = self.ceph.command("osd dump")
         inside = {int(one["osd"]) for one in dump["osds"] if one["in"]}
@@ -60,5 +65,6 @@ class Daemons:
         if release and self.flagged:
             self.ceph.command("osd unset-group", flags="noout", who=self.buckets)
             flagged.difference_update(self.buckets)
-        waits.pgs()
+        waits.pgs(manager=manager)
+        accept = accept if manager else {*accept, "MGR_DOWN"}
         waits.health({*accept, _OWN_CHECK} if flagged else accept)

@@ -40,6 +40,7 @@ ARGUMENTS: dict[str, Any] = {
     "reason": {"type": "str", "default": "maintenance"},
     "accept": {"type": "list", "elements": "str", "default": []},
     "force": {"type": "bool", "default": False},
+    "require_manager": {"type": "bool", "default": True},
     "patience": {"type": "int", "default": 600},
     "timeout": {"type": "int", "default": 900},
 }
@@ -182,7 +183,8 @@ class Gate:
             if away or (kind == "reboot" and len(read_membership(self.machine).members) > 2):
                 checks.patiently(self.module, lambda deadline: daemons.can_stop(accept, deadline, away))
             else:
-                checks.patiently(self.module, lambda deadline: daemons.until_healthy(accept, deadline))
+                manager = self.params["require_manager"] or kind != "restart"
+                checks.patiently(self.module, lambda deadline: daemons.until_healthy(accept, deadline, manager=manager))
         # a node may have failed during the waits
         votes()
 
@@ -191,7 +193,8 @@ class Gate:
             if not self.params["force"]:
                 checks.until_back(self.machine, self.record.read().steps.get(self.node), self._patience())
             if self.ceph:
-                Daemons(self.ceph, self.node).until_healthy(self.params["accept"], self._patience())
+                accept, manager = self.params["accept"], self.params["require_manager"]
+                Daemons(self.ceph, self.node).until_healthy(accept, self._patience(), manager=manager)
             with self._edit() as state:
                 state.steps.pop(self.node, None)
                 _drop(state, _STEP)

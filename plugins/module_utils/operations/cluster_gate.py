@@ -53,6 +53,11 @@ options:
     description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY).
   force:
     description: Ask neither quorum nor Ceph, for a step that repairs them. The lock of another run still counts.
+  require_manager:
+    description:
+      - Whether Ceph needs an active manager before a restart of its daemons, and after a step. Without one, the state of its
+        data is unknown. Only turn this off for restarts of monitors and managers.
+    version_added: 0.3.0
   patience:
     description: Time in seconds to wait for tasks, HA, quorum and Ceph.
   timeout:

@@ -234,7 +234,9 @@ class Batch:
         found = placement.options(given, rules=rules)
         if given["missing"] == "skip" and client.installed:
             sids = [one["sid"] for one in given["guests"] or ()]
-            self.connections.skipped |= postponing.missing_guests(Api(client), sids)
+            api = Api(client)
+            api.planned = self.planned
+            self.connections.skipped |= postponing.missing_guests(api, sids)
         self.notes = placement.notes(given["placement"] or (), rules or ())
         return found
 

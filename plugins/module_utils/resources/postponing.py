@@ -48,5 +48,6 @@ def guests(resource: Resource, api: Api, items: Sequence[Wanted]) -> dict[str, s
 
 
 def missing_guests(api: Api, sids: Iterable[str]) -> set[tuple[type, str]]:
-    """For C(api.skipped): the guests of these HA resources that do not exist."""
-    return {(Guest, vmid) for vmid in {sid.partition(":")[2] for sid in sids} - Guest().names(api)}
+    """For C(api.skipped): the guests of these HA resources that do not exist, and that the plan would not create."""
+    known = Guest().names(api) | api.expected(Guest)
+    return {(Guest, vmid) for vmid in {sid.partition(":")[2] for sid in sids} - known}

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from ...module_utils.node import ceph_releases
 from . import ceph_cluster, gate
 from .ceph_cluster import nodes
 from .context import Data, Host
@@ -92,14 +93,21 @@ def lock(host: Host) -> Work:
     yield gate.call(host, "locked", reason=_REASON)
 
 
+def _health(host: Host) -> dict[str, object]:
+    """On the way to Umbrella, the managers may be gone from the restart of the monitors until their own."""
+    dropping = ceph_releases.NUMBERS[host.values["pve_ceph_release"]] >= ceph_releases.NUMBERS["umbrella"]
+    early = host.result("__pve_turn").get("step") in ("mon", "mgr")
+    return {"accept": host.result(_CHECKED)["accept"], **({"require_manager": False} if dropping and early else {})}
+
+
 @PHASE.step("cluster_gate")
 def enter(host: Host) -> Work:
-    yield gate.call(host, "entered", step="restart", accept=host.result(_CHECKED)["accept"])
+    yield gate.call(host, "entered", step="restart", **_health(host))
 
 
 @PHASE.step("cluster_gate")
 def leave(host: Host) -> Work:
-    yield gate.call(host, "left", accept=host.result(_CHECKED)["accept"])
+    yield gate.call(host, "left", **_health(host))
 
 
 @PHASE.step("cluster_gate")

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
+from ...module_utils.core.effects import Change
 from ..common import hooks
 from .context import Data, Host
 from .model import Call, Phase, Problem, Unknown, Work
@@ -47,6 +48,9 @@ def listed(host: Host, moment: str, names: Sequence[str]) -> list[Data]:
 
 
 def _selected(host: Host, place: Place, moment: str) -> Sequence[str]:
+    # Ansible evaluates a loop before the condition that leaves the play out of a restore
+    if host.run.variables.get("__pve_builds") is False:
+        return []
     if not place.names:
         return [place.play]
     # restore.yml runs this play again when the guests are back
@@ -55,18 +59,19 @@ def _selected(host: Host, place: Place, moment: str) -> Sequence[str]:
     return (host.run.only or ()) if host.run.planning else list(host.run.variables["__pve_phases"])
 
 
-def _work(host: Host, hook: Data, moment: str) -> Work:
-    file = hooks.path(hook, host.values.read("inventory_dir").value)
-    try:
-        checksum = hashlib.sha256(file.read_bytes()).hexdigest()[:16]
-    except OSError as error:
-        yield Problem(f"{host.name}: {hooks.VARIABLE}: {file} cannot be read: {error.strerror}")
-        return
-    if host.run.planning:
+def _work(host: Host, own: Sequence[Data], moment: str) -> Work:
+    files = [hooks.path(hook, host.values.read("inventory_dir").value) for hook in own]
+    for hook, file in zip(own, files, strict=True):
+        try:
+            checksum = hashlib.sha256(file.read_bytes()).hexdigest()[:16]
+        except OSError as error:
+            yield Problem(f"{host.name}: {hooks.VARIABLE}: {file} cannot be read: {error.strerror}")
+            continue
         # an approval covers this text, and so the content of the file
-        yield Unknown(f"run {hook['tasks']} {moment} {hook[moment]} (checksum {checksum})")
-    else:
-        yield Call(changes=(), item=str(file))
+        text = f"run {hook['tasks']} {moment} {hook[moment]} (checksum {checksum})"
+        # Ansible runs equal items of all hosts together, which would change the order of lists that differ
+        item = {"file": str(file), "among": list(map(str, files))}
+        yield Unknown(text) if host.run.planning else Call(changes=[Change("", text)], item=item)
 
 
 def _phase(place: Place, moment: str) -> Phase:
@@ -80,8 +85,7 @@ def _phase(place: Place, moment: str) -> Phase:
 
     @phase.step(opaque=True)
     def tasks(host: Host) -> Work:
-        for hook in listed(host, moment, _selected(host, place, moment)):
-            yield from _work(host, hook, moment)
+        return _work(host, listed(host, moment, _selected(host, place, moment)), moment)
 
     return phase
 

@@ -149,8 +149,11 @@ def _entry(step: Step, call: Call) -> Data:
     return {"step": step.phase.title or step.phase.name, "id": step.id, "modules": modules, **call.comparison}
 
 
-def describe(host: Host) -> tuple[list[Line], list[Data]]:
-    """The lines that the state of a host tells, and the steps that planned_changes has to compare on it."""
+def describe(host: Host, *, only_hooks: bool = False) -> tuple[list[Line], list[Data]]:
+    """The lines that the state of a host tells, and the steps that planned_changes has to compare on it.
+
+    C(only_hooks): they need no state.
+    """
     run, kinds, tags = host.run, _kinds(host), _selected(host.run)
     run.planning = run.check_mode = True
     run.only = [tag for tag in resources.OF_CLUSTER if tag in tags]
@@ -158,7 +161,7 @@ def describe(host: Host) -> tuple[list[Line], list[Data]]:
     lines: list[Line] = []
     entries: list[Data] = []
     for step in registry.STEPS.values():
-        if not step.planned or not tags & set(step.phase.tags or [step.phase.name]):
+        if not step.planned or (only_hooks and not step.opaque) or not tags & set(step.phase.tags or [step.phase.name]):
             continue
         own = host is first if step.once else step.phase.hosts in kinds
         source = host if own else first if step.delegates else None
@@ -192,9 +195,11 @@ def check(host: Host) -> Work:
 def collect(run: Run) -> list[Line]:
     """The lines of all hosts in the order of the run. What two steps would both find, the first one does."""
     lines: list[Line] = []
-    start = next(iter(registry.STEPS.values()))
+    start = next(step for step in registry.STEPS.values() if not step.opaque)
     for name in taking_part(run):
         lines += _of_host(run.host(name), start, "problem")
+    for name in silent(run):
+        lines += describe(run.host(name), only_hooks=True)[0]
     lines += [remark(start, name, f"{name} {postponement.REASON}", "unknown", POSTPONE) for name in run.postponed]
     if guests(run.own) and (first := _first(run)):
         created = {one["subject"] for one in lines if one["action"] == "create"}
@@ -269,7 +274,9 @@ def plan(host: Host) -> Work:
     run.planning = True
     lines = collect(run)
     work: dict[str, list[str]] = {}
-    for one in (one for one in lines if not _is_advice(one)):
+    # plan.yml runs no hook, so the health that it checks is that of now
+    idle = {name for name, step in registry.STEPS.items() if step.opaque and run.variables.get("__pve_planning")}
+    for one in (one for one in lines if not _is_advice(one) and one["id"] not in idle):
         for name in (one["id"], f"{one['id']} {one['subject'].partition(' ')[0]}"):
             work[name] = sorted({*work.get(name, ()), one["host"]})
     changes = [one for one in lines if one["kind"] != "unknown" or registry.STEPS[one["id"]].opaque]

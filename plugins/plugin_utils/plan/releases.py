@@ -24,5 +24,5 @@ def untested(versions: Mapping[str, str | None]) -> Iterator[str]:
     if newer:
         yield (
             f"Proxmox VE {listed(sorted(set(map(str, newer.values()))))} on {listed(newer)} is newer than"
-            f" {'.'.join(map(str, TESTED))}, with which this collection was tested. Settings that it does not know are kept."
+            f" {'.'.join(map(str, TESTED))}, the newest release that this collection knows. Unknown settings are kept."
         )

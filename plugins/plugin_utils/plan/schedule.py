@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from ..phases.context import Data, Run
 from ..phases.model import Phase, Step
 from ..phases.registry import POSITION, STEPS
@@ -28,6 +30,7 @@ class Schedule:
     def __init__(self, run: Run) -> None:
         plan: Data = _plan(run) if run.variables.get(SITE) else {}
         self.approved, self.known = bool(plan.get("approved")), bool(plan.get("complete"))
+        self._lines: Sequence[Data] = plan.get("lines", ())
         # hosts by step, and by step and kind of subject
         self._work: Data = plan.get("work", {})
         self._prepared = min((POSITION[name] for name in plan.get("prepares", ())), default=len(POSITION))
@@ -35,6 +38,9 @@ class Schedule:
     @property
     def idle(self) -> bool:
         return self.known and not self._work
+
+    def lists(self, host: str, text: str) -> bool:
+        return any((one["host"], one["change"]) == (host, text) for one in self._lines)
 
     def current(self, step: Step) -> bool:
         """Whether no earlier step changes what this one was compared with."""

@@ -47,6 +47,14 @@ def task(run: Run, name: str) -> Task:
     if changes and not schedule.approved and approval.required(run.own):
         hint = "Run site.yml, with --tags for single phases, and do not skip the tag compare."
         raise InputError(f"{run.own.name}: pve_plan_approved: this run has not been compared with the plan.", hint=hint)
+    if step.opaque and schedule.approved:
+        # the variable or the file may have changed during the run
+        texts = [str(change) for call in calls for change in call.changes or ()]
+        if extra := [text for text in texts if not schedule.lists(run.own.name, text)]:
+            hint = "Run plan.yml again, and approve the new plan."
+            raise InputError(
+                f"{run.own.name}: pve_plan_approved: the approved plan does not have: {extra[0]}.", hint=hint
+            )
     problems, notes = ([str(one) for one in work if isinstance(one, kind)] for kind in (Problem, Note))
     return Task(step, calls, problems, notes)
 

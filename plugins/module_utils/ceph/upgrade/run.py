@@ -30,7 +30,7 @@ from ..connection import Ceph, NotAvailable
 from ..health import key_advice
 from .daemons import REDUNDANT_MONITORS, Restarts
 from .local import Packages, old_gateways, restart_gateway
-from .state import ORDER, Running, obstacles, running
+from .state import ORDER, Running, has_manager, obstacles, running
 
 if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -156,6 +156,9 @@ class Upgrade:
 
     def _turns(self) -> list[dict[str, str]]:
         old = [(one.kind, one.host) for one in self._waiting(*ORDER) if self._reached(one)]
+        if self._dropped() and not has_manager(self.cluster.ceph):
+            # any host may have a gateway, and a turn only restarts an old one
+            old += [("rgw", host) for host in self.params["hosts"] or sorted({host for _kind, host in old})]
         # a host with an active daemon and a standby has the later turn
         turns = reversed(dict.fromkeys(reversed(old)))
         return [{"step": kind, "host": (self.params["hosts"] or {}).get(host, host)} for kind, host in turns]
@@ -285,6 +288,7 @@ class Upgrade:
         cluster = self.cluster
         if self._due() and self._does(f"require {self.release} of all OSDs, and restore noout and the file systems"):
             self._require_turn(*ORDER[:-1])
+            cluster.waits.manager()
             if self.record:
                 cluster.restore_filesystems(self.record)
             # Ceph lists a gateway for a while after it has stopped

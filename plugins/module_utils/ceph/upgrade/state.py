@@ -36,12 +36,18 @@ class Running:
         return f"ceph-{self.kind}@{self.name}"
 
 
+def has_manager(ceph: Ceph) -> bool:
+    """Only a manager knows the object gateways."""
+    return bool(ceph.command("mgr dump")["available"])
+
+
 def running(ceph: Ceph, *kinds: str) -> list[Running]:
     """Return all monitors, and the other daemons that are up, in the order of their upgrade."""
     found = []
     for kind in kinds:
         if kind == "rgw":
-            rows = ceph.command("service dump")["services"].get("rgw", {}).get("daemons", {}).values()
+            services = ceph.command("service dump")["services"] if has_manager(ceph) else {}
+            rows = services.get("rgw", {}).get("daemons", {}).values()
             about = [(row["metadata"]["id"], False, row["metadata"]) for row in rows if isinstance(row, Mapping)]
         else:
             members = _members(ceph, kind)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -47,7 +48,24 @@ def _problem(file: Path) -> str | None:
         return "is not valid YAML"
     if not (isinstance(tasks, list) and all(isinstance(one, dict) for one in tasks)):
         return "is not a list of tasks"
-    return "is a playbook, not a list of tasks" if any("hosts" in one for one in tasks) else None
+    if any("hosts" in one for one in tasks):
+        return "is a playbook, not a list of tasks"
+    # the tags of the phase would select such a task
+    never = any("never" in re.findall(r"[\w-]+", str(one.get("tags"))) for one in tasks)
+    return "has a task with the tag never, which would run all the same. Use when instead" if never else None
 
 
-RULES = (files,)
+def hosts(inventory: Inventory) -> Iterator[Finding]:
+    """A hook of all hosts is for those in its phase. One that none of these has is in the wrong group."""
+    places, reached = {}, set()
+    for host in inventory.all():
+        for place, hook in host.items(hooks.VARIABLE):
+            key = tuple(hook.get(name) for name in ("tasks", *hooks.MOMENTS))
+            places[key] = place
+            if host.name in (inventory.servers if "backup_server" in key[1:] else inventory.hosts):
+                reached.add(key)
+    for key in (one for one in places if one not in reached):
+        yield places[key].finding("never runs, because no host that has it takes part in that phase", warning=True)
+
+
+RULES = (files, hosts)

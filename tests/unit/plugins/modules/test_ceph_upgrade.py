@@ -61,7 +61,7 @@ class Cluster:
                 "mgr dump": self.mgr_dump,
                 "osd dump": self.osd_dump,
                 "fs dump": self.fs_dump,
-                "service dump": {"services": {}},
+                "service dump": self.service_dump,
                 "status": {"pgmap": {}},
                 "health *": self.health,
                 "pg ls-by-osd *": lambda _given: {"pg_stats": [{"reported_epoch": self.reported}]},
@@ -105,6 +105,9 @@ class Cluster:
 
     def mgr_dump(self, _given):
         return {"active_name": "pve1", "available": True, "standbys": [{"name": host} for host in HOSTS[1:]]}
+
+    def service_dump(self, _given):
+        return {"services": {}} if self.mgr_dump({})["available"] else CephError("service dump", 110, "no manager")
 
     def osd_dump(self, _given):
         osds = [{"osd": number, "up": 1, "up_from": 9} for number in range(6)]

@@ -11,6 +11,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     fixture_api,  # noqa: F401
 )
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_planned_changes import planned
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_resources import run
 
 CONFIG = [{"vmid": 110, "cores": 2}, {"vmid": 130, "cores": 2}, {"vmid": 131, "name": "new", "node": "pve3"}]
@@ -85,3 +86,14 @@ def test_a_job_only_waits_for_a_postponed_pool_that_is_new(api, monkeypatch, exi
     }
     result = run(api, config, monkeypatch)
     assert (result["failed"], [path for _method, path, _sent in api.writes]) == (False, writes), result
+
+
+def test_the_plan_has_ha_for_a_guest_that_it_creates(api, monkeypatch):
+    steps = [
+        {"step": "guests", "modules": {"vm": {"config": [{"vmid": 131, "name": "new"}], "offline": "skip"}}},
+        {"step": "ha", "modules": {"ha": {"guests": [{"sid": "vm:131"}, {"sid": "vm:132"}], "missing": "skip"}}},
+    ]
+    assert [line for _step, _kind, line in planned(api, monkeypatch, *steps)] == [
+        "create vm 131",
+        "create ha_resource vm:131",
+    ]

@@ -8,10 +8,11 @@ import pytest
 import yaml
 from ansible.errors import AnsibleLookupError
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup_server, hooks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import SEEN
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ill_cluster import WELL, run
 from validate_in_process import judge
@@ -53,7 +54,8 @@ def test_files_in_the_order_of_the_list(inventory):
     (other := inventory / "other.yml").write_text(TASKS)
     listed = [{"after": "host", "tasks": str(other)}, {"before": "host", "tasks": "hooks/one.yml"}]
     given = with_hooks(inventory, *listed, {"after": "host", "tasks": "hooks/one.yml"})
-    assert tasks.decided(given, "after_host.tasks") == [str(other), str(inventory / "hooks/one.yml")]
+    files = [str(other), str(inventory / "hooks/one.yml")]
+    assert tasks.decided(given, "after_host.tasks") == [{"file": file, "among": files} for file in files]
     assert [tasks.decided(given, name) for name in ("before_host", "before_ceph")] == [True, False]
 
 
@@ -70,6 +72,7 @@ def test_the_line_of_the_plan_changes_with_the_file(inventory):
     [
         ({"__pve_phases": ["storage", "guest"]}, 1),
         ({"__pve_phases": ["storage"]}, 0),
+        ({"__pve_builds": False, "pve_plan_approved": "plan.json"}, 0),
         ({"__pve_phases": ["guest"], "__pve_before_guests": True}, 0),
     ],
 )
@@ -91,6 +94,23 @@ def test_no_hook_runs_past_an_approval_or_is_left_out(inventory, file, variables
         list(tasks.looked_up(["after_host.tasks"], given.variables, DataLoader()))
 
 
+def test_a_file_that_changes_after_the_approval_does_not_run(inventory):
+    hook = {"after": "host", "tasks": "hooks/one.yml"}
+    (text,) = planned(with_hooks(inventory, hook), "after_host.tasks")
+    plan = {"approved": True, "lines": [{"host": "pve1", "change": text}]}
+    given = with_hooks(inventory, hook, pve_plan_approved="plan.json", __pve_site=True, __pve_plan=plan)
+    assert len(tasks.decided(given, "after_host.tasks")) == 1
+    (inventory / "hooks/one.yml").write_text(TASKS * 2)
+    with pytest.raises(InputError, match="the approved plan does not have: run hooks/one"):
+        tasks.decided(given, "after_host.tasks")
+
+
+def test_the_plan_has_the_hooks_of_a_host_that_cannot_be_read(inventory):
+    given = with_hooks(inventory, {"after": "host", "tasks": "hooks/one.yml"})
+    lines = [one for one in comparison.collect(given) if one["step"] == "hooks"]
+    assert [one["host"] for one in lines] == ["pve1", "pve2", "pve3"]
+
+
 @pytest.mark.parametrize(("moment", "early"), [("before", False), ("after", True)])
 def test_no_installation_starts_ahead_of_a_hook(inventory, moment, early):
     bare = {SEEN: {"node": {"packages": {"proxmox-backup-server": None}}}, "ansible_skip_tags": []}
@@ -109,6 +129,7 @@ def test_no_installation_starts_ahead_of_a_hook(inventory, moment, early):
         ({"after": "host", "tasks": "hooks/two.yml"}, TASKS, "two.yml cannot be read: No such file"),
         ({"after": "host", "tasks": "hooks"}, TASKS, "cannot be read: Is a directory"),
         ({"after": "host"}, "- hosts: all\n  tasks: []\n", "is a playbook, not a list of tasks"),
+        ({"after": "host"}, "- {ansible.builtin.ping: {}, tags: [never, wipe]}\n", "the tag never"),
         ({"after": "host"}, "name: one\n", "is not a list of tasks"),
         ({"after": "host"}, "- a: [\n", "is not valid YAML"),
     ],
@@ -120,3 +141,10 @@ def test_validation(inventory, hook, content, error):
     (inventory / "hosts.yml").write_text(yaml.safe_dump(hosts))
     errors = judge(inventory / "hosts.yml").errors
     assert [error in one for one in errors] == ([True] if error else []), errors
+
+
+def test_a_hook_in_the_wrong_group_gets_a_warning(inventory):
+    hosts = yaml.safe_load((ROOT / "tests/inventories/base.yml").read_text())
+    hosts["all"].setdefault("vars", {})["pve_task_hooks"] = [{"tasks": "hooks/one.yml", "after": "backup_server"}]
+    (inventory / "hosts.yml").write_text(yaml.safe_dump(hosts))
+    assert ["never runs" in one for one in judge(inventory / "hosts.yml").warnings] == [True]

@@ -185,3 +185,12 @@ def test_the_recovery_of_a_revived_osd_is_not_awaited(more, waits):
 
 def test_no_later_step_depends_on_the_start_of_an_osd():
     assert [STEPS["ceph.osds"].prepares(action) for action in ("start", "create")] == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("release", "turn", "required"), [("umbrella", "mgr", False), ("umbrella", "osd", True), ("squid", "mon", True)]
+)
+def test_the_gate_does_without_a_manager_only_on_the_way_to_umbrella(release, turn, required):
+    given = run(WELL, pve_ceph_release=release, __pve_turn={"step": turn}, __pve_ceph_upgrade={"accept": []})
+    for step in ("ceph_upgrade.enter", "ceph_upgrade.leave"):
+        assert task(given, step).calls[0].arguments.get("require_manager", True) is required
