@@ -40,7 +40,7 @@ _value:
 
 from typing import Any
 
-from ..plugin_utils.decisions.acme_options import acme_options
+from ..plugin_utils.certificates.acme import acme_options
 
 
 class FilterModule:

@@ -63,8 +63,8 @@ _value:
 
 from typing import Any
 
-from ..plugin_utils.decisions.backup_definitions import backup_definitions
-from ..plugin_utils.storage import key_files
+from ..plugin_utils.backups import key_files
+from ..plugin_utils.backups.definitions import backup_definitions
 
 
 class FilterModule:

@@ -57,8 +57,8 @@ _value:
 
 from typing import Any
 
-from ..plugin_utils.decisions.backup_plan import backup_plan
-from ..plugin_utils.storage import key_files
+from ..plugin_utils.backups import key_files
+from ..plugin_utils.backups.plan import backup_plan
 
 
 class FilterModule:

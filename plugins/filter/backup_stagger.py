@@ -50,7 +50,7 @@ _value:
 
 from typing import Any
 
-from ..plugin_utils.decisions.backup_stagger import backup_stagger
+from ..plugin_utils.backups.stagger import backup_stagger
 
 
 class FilterModule:

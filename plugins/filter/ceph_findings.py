@@ -61,7 +61,7 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.decisions.ceph_findings import ceph_findings
+from ..plugin_utils.ceph.findings import ceph_findings
 
 
 class FilterModule:

@@ -142,7 +142,7 @@ _value:
       elements: str
 """
 
-from ..plugin_utils.decisions.ceph_plan import ceph_plan
+from ..plugin_utils.ceph.plan import ceph_plan
 
 
 class FilterModule:

@@ -45,7 +45,7 @@ _value:
 
 from typing import Any
 
-from ..plugin_utils.storage.ceph_release import choose
+from ..plugin_utils.ceph.release import choose
 
 
 def ceph_release(nodes: dict[str, Any], release: str | None = None, url: str | None = None) -> dict[str, Any]:

@@ -72,7 +72,7 @@ _value:
       elements: str
 """
 
-from ..plugin_utils.decisions.cluster_plan import cluster_plan
+from ..plugin_utils.cluster.plan import cluster_plan
 
 
 class FilterModule:

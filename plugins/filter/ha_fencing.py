@@ -44,7 +44,7 @@ _value:
 
 from typing import Any
 
-from ..plugin_utils.decisions.ha_fencing import ha_fencing
+from ..plugin_utils.cluster.fencing import ha_fencing
 
 
 class FilterModule:

@@ -64,7 +64,7 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.decisions.host_findings import host_findings
+from ..plugin_utils.host.findings import host_findings
 
 
 class FilterModule:

@@ -43,7 +43,7 @@ _value:
 
 from collections.abc import Callable
 
-from ..plugin_utils.decisions.host_upgrade_due import host_upgrade_due
+from ..plugin_utils.host.upgrade import host_upgrade_due
 
 
 class FilterModule:

@@ -65,7 +65,7 @@ _value:
   elements: dict
 """
 
-from ..plugin_utils.decisions.network_pings import network_pings
+from ..plugin_utils.network.pings import network_pings
 
 
 class FilterModule:

@@ -39,9 +39,9 @@ _value:
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils.decisions.plan_summary import plan_summary
 from ..plugin_utils.plan.lines import complete
 from ..plugin_utils.plan.page import page
+from ..plugin_utils.report.change_summary import plan_summary
 from ..plugin_utils.validation.raw import plain
 
 

@@ -48,7 +48,7 @@ _value:
   type: dict
 """
 
-from ..plugin_utils.decisions.preflight_targets import preflight_targets
+from ..plugin_utils.preflight.probes import preflight_targets
 
 
 class FilterModule:

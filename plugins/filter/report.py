@@ -57,7 +57,7 @@ _value:
   type: str
 """
 
-from ..plugin_utils.decisions.report import report
+from ..plugin_utils.report.document import report
 
 
 class FilterModule:

@@ -37,7 +37,7 @@ _value:
 
 from collections.abc import Callable
 
-from ..plugin_utils.decisions.switch import switch
+from ..plugin_utils.common.filters import switch
 
 
 class FilterModule:

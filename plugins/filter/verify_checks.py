@@ -46,7 +46,7 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.decisions.verify_checks import verify_checks
+from ..plugin_utils.verify.site_checks import verify_checks
 
 
 class FilterModule:

@@ -47,7 +47,7 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.decisions.verify_findings import verify_findings
+from ..plugin_utils.verify.findings import verify_findings
 
 
 class FilterModule:

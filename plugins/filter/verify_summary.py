@@ -34,7 +34,7 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.decisions.verify_summary import verify_summary
+from ..plugin_utils.verify.summary import verify_summary
 
 
 class FilterModule:

@@ -5,7 +5,10 @@ from pathlib import Path
 
 PLUGINS = Path(__file__).parents[2] / "plugins"
 # From the top. A package may import those after it. Above all are the plugins, which import no other plugins.
-CONTROLLER = "plan phases validation decisions gather report preflight install guests storage common"
+CONTROLLER = (
+    "plan phases validation decisions gather verify report preflight install guests"
+    " backups certificates ceph cluster network host disks common"
+)
 NODE = (
     "operations gather power maintenance restores recovery certificates resources disks"
     " gate network cluster ceph lease bmc idrac api node core"

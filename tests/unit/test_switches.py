@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.errors import AnsibleFilterError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.network_pings import network_pings
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.switch import switch
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.filters import switch
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.network.pings import network_pings
 from site_playbook import ROOT, Play
 from validate_in_process import judge
 

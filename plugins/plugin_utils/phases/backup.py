@@ -12,10 +12,10 @@ from typing import Any
 
 from ...module_utils.core import master_key
 from ...module_utils.core.effects import Change
-from ..decisions.backup_definitions import backup_definitions
-from ..decisions.backup_plan import backup_plan, read
-from ..decisions.backup_stagger import backup_stagger
-from ..storage.backups import Storage
+from ..backups.definitions import backup_definitions
+from ..backups.plan import backup_plan, read
+from ..backups.stagger import backup_stagger
+from ..backups.storages import Storage
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 

@@ -15,10 +15,10 @@ from ...module_utils.recovery import sharing
 from ...module_utils.recovery.run import malformed
 from ...module_utils.resources.pbs.common import SAFE
 from ...module_utils.resources.pbs.contents import joined
-from ..decisions.backup_plan import read as read_storages
-from ..storage import sync_copies
-from ..storage.backups import Storage
-from ..storage.file_backups import Account
+from ..backups import sync_copies
+from ..backups.file_backups import Account
+from ..backups.plan import read as read_storages
+from ..backups.storages import Storage
 from . import backup, backup_server
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work

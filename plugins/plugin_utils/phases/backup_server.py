@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 
 from ...module_utils.core.effects import Change
-from ..storage import sync_copies
+from ..backups import sync_copies
 from . import debian, hooks, resources
 from .context import READ, SEEN, Data, Host
 from .debian import PBS

@@ -10,7 +10,7 @@ from typing import Any
 
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.findings import Finding
-from ..storage import ceph_checks
+from ..ceph import checks as ceph_checks
 from . import ceph_cluster, hooks
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import SEEN, Data, Host

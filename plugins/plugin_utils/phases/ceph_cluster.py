@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..decisions.ceph_plan import ceph_plan
-from ..storage.ceph_release import Choice, choose
+from ..ceph.plan import ceph_plan
+from ..ceph.release import Choice, choose
 from . import debian
 from .context import SEEN, Data, Host, cached
 from .model import Call, Work

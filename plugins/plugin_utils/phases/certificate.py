@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..decisions.acme_options import acme_options
+from ..certificates.acme import acme_options
 from .context import Data, Host
 from .model import Call, Phase, Work
 

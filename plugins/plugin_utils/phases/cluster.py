@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from ...module_utils.core.effects import Change
-from ..decisions.cluster_plan import cluster_plan
+from ..cluster.plan import cluster_plan
 from . import gate
 from .context import READ, Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work

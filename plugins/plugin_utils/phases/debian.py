@@ -12,7 +12,7 @@ from typing import Any
 
 from ...module_utils.core.effects import Change
 from ...module_utils.node import secure_boot
-from ..decisions.host_findings import host_findings
+from ..host.findings import host_findings
 from .context import Data, Host
 from .model import Call, Problem, Work
 

@@ -11,10 +11,10 @@ import json
 from collections.abc import Iterator
 
 from ...module_utils.node.file_backup_jobs import key_text
-from ..decisions.backup_plan import read
-from ..storage import file_backups
-from ..storage.backups import Storage
-from ..storage.file_backups import VARIABLE, Account, Job
+from ..backups import file_backups
+from ..backups.file_backups import VARIABLE, Account, Job
+from ..backups.plan import read
+from ..backups.storages import Storage
 from . import debian, guest
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Problem, Work

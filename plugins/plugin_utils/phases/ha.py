@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..decisions.ha_fencing import ha_fencing
+from ..cluster.fencing import ha_fencing
 from . import guest
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work

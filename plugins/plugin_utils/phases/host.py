@@ -9,7 +9,7 @@ from __future__ import annotations
 from ...module_utils.core.effects import Change
 from ...module_utils.disks import file_systems
 from ...module_utils.node.settings import required_packages
-from ..decisions.host_upgrade_due import host_upgrade_due
+from ..host.upgrade import host_upgrade_due
 from . import debian, ha
 from .context import Data, Host
 from .debian import PVE

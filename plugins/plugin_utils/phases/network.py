@@ -7,8 +7,8 @@
 from __future__ import annotations
 
 from ...module_utils.core.effects import Change
-from ..decisions.host_findings import foreign_member
-from ..decisions.network_pings import network_pings
+from ..host.findings import foreign_member
+from ..network.pings import network_pings
 from . import gate
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work

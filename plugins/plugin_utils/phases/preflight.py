@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.node.interfaces import stack
-from ..decisions.preflight_targets import preflight_targets
+from ..preflight.probes import preflight_targets
 from ..validation.raw import plain
 from .context import SEEN, Host
 from .model import Call, Phase, Work

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 
 from ...module_utils.resources.backups.guards import Predecessor
 from ...module_utils.resources.cluster import KINDS
-from ..decisions.backup_plan import read
+from ..backups.plan import read
+from ..backups.storages import Storage
+from ..backups.survivors import Survivors
 from ..guests.listed import Listed, listed
-from ..storage.backups import Storage
-from ..storage.survivors import Survivors
 from . import backup, guest
 from .context import Host, cached
 from .model import Call, Work

@@ -11,14 +11,14 @@ from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Any
 
-from ..decisions.ceph_findings import ceph_findings
-from ..decisions.plan_summary import plan_summary
-from ..decisions.report import report
-from ..decisions.verify_checks import verify_checks
-from ..decisions.verify_findings import verify_findings
-from ..decisions.verify_summary import verify_summary
+from ..ceph import checks as ceph_checks
+from ..ceph.findings import ceph_findings
 from ..report import ages
-from ..storage import ceph_checks
+from ..report.change_summary import plan_summary
+from ..report.document import report
+from ..verify.findings import verify_findings
+from ..verify.site_checks import verify_checks
+from ..verify.summary import verify_summary
 from . import backup, guest_system
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Problem, Work

@@ -13,7 +13,7 @@ from typing import Any
 
 from ...module_utils.core.findings import Finding
 from ...module_utils.disks import luns
-from ..storage import disk_claims
+from ..disks import claims as disk_claims
 from . import network
 from .limits import Machine, number
 from .machine import find

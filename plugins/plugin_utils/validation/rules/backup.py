@@ -14,10 +14,10 @@ from ansible.errors import AnsibleFilterError
 from ....module_utils.core.findings import Finding, did_you_mean, listed
 from ....module_utils.core.kinds import option_name
 from ....module_utils.disks.file_systems import MOUNTS
+from ...backups import storages as backups
+from ...backups.stagger import backup_stagger
 from ...common.findings import Place
 from ...common.switches import read_switch
-from ...decisions.backup_stagger import backup_stagger
-from ...storage import backups
 from ..inventory import Host, Inventory
 from .disks import checked
 

@@ -13,9 +13,9 @@ from typing import Any
 from ....module_utils.core.findings import Finding, Invalid, missing
 from ....module_utils.node.certificates import fingerprint
 from ....module_utils.resources.pbs.datastores import Datastore
+from ...backups.sync_copies import Server
 from ...common.findings import Place
 from ...common.switches import read_switch
-from ...storage.sync_copies import Server
 from ..inventory import Host, Inventory
 from .addresses import uses
 

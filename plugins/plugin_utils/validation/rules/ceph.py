@@ -15,10 +15,10 @@ from ....module_utils.ceph.osd import options
 from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.resources.ceph.flags import KNOWN as FLAGS
 from ....module_utils.resources.ceph.pools import CODING
+from ...ceph import networks as ceph_networks
 from ...common import ip
 from ...common.findings import Place, listed, missing_reference
 from ...common.ip import network
-from ...storage import ceph_networks
 from ..inventory import Host, Inventory
 from . import addresses
 from .networks import CIDR

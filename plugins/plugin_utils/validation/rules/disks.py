@@ -14,7 +14,7 @@ from ....module_utils.disks import luns, shared_lvm
 from ....module_utils.disks.file_systems import CLASSES, CONSENTS, FileSystem, check
 from ....module_utils.resources.storage import Storage
 from ...common.findings import Place
-from ...storage import disk_claims
+from ...disks import claims as disk_claims
 from ..inventory import Host, Inventory
 from ..resources import readable
 

@@ -12,9 +12,9 @@ from dataclasses import replace
 from ....module_utils.core.findings import Finding, Invalid, missing
 from ....module_utils.node.file_backup_jobs import check
 from ....module_utils.resources.storage import Storage
+from ...backups import storages as backups
+from ...backups.file_backups import OF_GUESTS, VARIABLE, Job
 from ...common.switches import read_switch
-from ...storage import backups
-from ...storage.file_backups import OF_GUESTS, VARIABLE, Job
 from ..inventory import Host, Inventory
 
 

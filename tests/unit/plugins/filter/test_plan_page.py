@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.baremetal.proxmox.plugins.filter.plan_page import plan_page
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.plan_summary import LEGEND
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.change_summary import LEGEND
 
 
 def change(host: str, what: str, *effects: str, step: str = "host", kind: str = "change") -> dict[str, Any]:

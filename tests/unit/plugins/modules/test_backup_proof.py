@@ -25,7 +25,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import storage_keys
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.plugins.modules import pbs_test_cleanup, storage_pbs_test
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.backup_plan import backup_plan
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.plan import backup_plan
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module

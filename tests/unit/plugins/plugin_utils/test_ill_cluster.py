@@ -6,12 +6,12 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph import checks as ceph_checks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import ceph as ceph_phase
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest, ha
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import POSTPONED, SEEN, Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import postponement
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import STEPS, decided, task
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.storage import ceph_checks
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
 
 NODES, OFF = ["pve1", "pve2", "pve3"], {"unreachable": True, "msg": "No route to host"}

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ...module_utils.core import identifiers
 from ...module_utils.core.findings import Finding
-from .switch import switch
+from ..common.filters import switch
 
 
 def _address_finding(variable: str, address: str, owned: list[str]) -> Finding | None:

@@ -13,9 +13,9 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..storage import key_files
-from ..storage.backups import Storage
-from .backup_plan import fingerprints, read
+from . import key_files
+from .plan import fingerprints, read
+from .storages import Storage
 
 
 def backup_definitions(

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ansible.errors import AnsibleFilterError
 
-from ..common.switches import read_switch
+from .switches import read_switch
 
 
 def switch(value: object, name: str) -> bool:

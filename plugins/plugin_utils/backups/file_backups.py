@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.node.file_backup_runner import repository
-from .backups import WRITES, Storage
+from .storages import WRITES, Storage
 
 VARIABLE = "pve_backup_files"
 Job = Mapping[str, Any]

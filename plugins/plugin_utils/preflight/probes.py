@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..preflight.network import targets
+from .network import targets
 
 
 def preflight_targets(hostvars: Any, host: str, members: list[str], facts: str, networks: dict) -> dict[str, Any]:

@@ -11,7 +11,8 @@ from dataclasses import replace
 from typing import Any
 
 from ..common import awx
-from ..storage import backups, key_files
+from . import key_files
+from . import storages as backups
 
 
 def backup_plan(

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import time
 
-from ..report import changes as _changes
-from ..report import model, page
+from . import changes as _changes
+from . import model, page
 
 
 def report(

@@ -15,7 +15,7 @@ from ...module_utils.core.findings import Finding, listed
 from ...module_utils.core.units import in_future
 from ...module_utils.resources.backups.catalog import Backup, key_problem
 from ..common.findings import Place
-from .backups import STORAGES, Storage, fingerprint_of
+from .storages import STORAGES, Storage, fingerprint_of
 
 
 class Survivors:

@@ -12,7 +12,7 @@ from typing import Any
 
 from ...module_utils.network.interfaces.address_checks import addresses, destinations
 from ...module_utils.node.interfaces import terms
-from .switch import switch
+from ..common.filters import switch
 
 Interfaces = Sequence[Mapping[str, Any]]
 

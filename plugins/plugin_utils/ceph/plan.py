@@ -10,8 +10,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
-from ..storage import ceph_networks, ceph_release
-from .switch import switch
+from ..common.filters import switch
+from . import networks as ceph_networks
+from . import release as ceph_release
 
 VARIABLES = {"mons": "pve_ceph_mons", "mgrs": "pve_ceph_mgrs", "mds": "pve_ceph_mds", "rgw": "pve_ceph_rgw"}
 # As node_info names incomplete ones
