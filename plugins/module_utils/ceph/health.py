@@ -116,9 +116,16 @@ def not_up(dump: Mapping[str, Any], numbers: Collection[int] | None = None) -> s
         one = osds.get(number)
         if one is None:
             unmet.append(f"osd.{number} does not exist")
-        elif not (one["up"] and one["in"]):
-            unmet.append(f"osd.{number} is {'up' if one['up'] else 'down'} and {'in' if one['in'] else 'out'}")
+        elif problem := osd_problem(number, one):
+            unmet.append(problem)
     return "; ".join(unmet) or None
+
+
+def osd_problem(number: int, osd: Mapping[str, Any]) -> str | None:
+    """Of one OSD in C(osd dump) or in the result of node_info. None if it is up and in."""
+    if osd["up"] and osd["in"]:
+        return None
+    return f"osd.{number} is {'up' if osd['up'] else 'down'} and {'in' if osd['in'] else 'out'}"
 
 
 def not_clean(status: Mapping[str, Any]) -> str | None:
