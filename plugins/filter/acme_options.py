@@ -38,11 +38,18 @@ _value:
   sample: {acme: {account: default}, acmedomain0: {domain: pve1.example.org, plugin: cloudflare}, acmedomain1: null}
 """
 
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils.certificates.acme import acme_options
+from ..plugin_utils.certificates import acme
+from ..plugin_utils.common.filters import filter_errors
+
+
+def acme_options(domains: Sequence[Mapping[str, Any]], account: str = "default") -> dict[str, Any]:
+    with filter_errors():
+        return acme.node_options(domains, account)
 
 
 class FilterModule:
-    def filters(self) -> dict[str, Any]:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"acme_options": acme_options}

@@ -61,12 +61,36 @@ _value:
   elements: dict
 """
 
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils.backups import key_files
-from ..plugin_utils.backups.definitions import backup_definitions
+from ansible.errors import AnsibleFilterError
+
+from ..plugin_utils.backups.definitions import new_secrets, storage_definitions
+from ..plugin_utils.backups.inventory import read_storages
+from ..plugin_utils.backups.key_files import Decrypt
+from ..plugin_utils.backups.observed import Observed
+from ..plugin_utils.common.filters import filter_errors, with_vault
+
+
+def backup_definitions(
+    config: Any,
+    hostvars: Mapping[str, Any],
+    user: str,
+    servers: Sequence[Mapping[str, Any]],
+    known: Mapping[str, Any],
+    accounts: Sequence[Mapping[str, Any]] | None = None,
+    tokens: Sequence[Mapping[str, Any]] | None = None,
+    decrypt: Decrypt | None = None,
+) -> list[dict[str, Any]]:
+    if accounts is None and tokens is None:
+        raise AnsibleFilterError("backup_definitions: accounts is required.")
+    wanted = read_storages(config, hostvars, user, decrypt=decrypt)
+    secrets = new_secrets([*(accounts or ()), *(tokens or ())])
+    with filter_errors():
+        return storage_definitions(wanted, Observed.read(servers, known), secrets)
 
 
 class FilterModule:
-    def filters(self) -> dict[str, Any]:
-        return {"backup_definitions": key_files.with_vault(backup_definitions)}
+    def filters(self) -> dict[str, Callable[..., object]]:
+        return {"backup_definitions": with_vault(backup_definitions)}

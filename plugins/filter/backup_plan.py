@@ -55,12 +55,37 @@ _value:
   type: dict
 """
 
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils.backups import key_files
-from ..plugin_utils.backups.plan import backup_plan
+from ..plugin_utils.backups.inventory import read_storages
+from ..plugin_utils.backups.key_files import Decrypt
+from ..plugin_utils.backups.observed import Observed
+from ..plugin_utils.backups.plan import plan_backups
+from ..plugin_utils.common.filters import with_vault
+
+
+def backup_plan(
+    config: Any,
+    host: str,
+    hostvars: Mapping[str, Any],
+    user: str,
+    servers: Sequence[Mapping[str, Any]] = (),
+    known: Mapping[str, Any] | None = None,
+    decrypt: Decrypt | None = None,
+) -> dict[str, Any]:
+    variables = hostvars[host]
+    wanted = read_storages(config, hostvars, user, str(variables.get("pve_cluster_name") or host), decrypt)
+    plan = plan_backups(host, wanted, variables, Observed.read(servers, known))
+    return {
+        "findings": [str(one) for one in plan.findings],
+        "servers": plan.accounts,
+        "asked": plan.logins,
+        "new": plan.new,
+        "save": [{"storage": one.name, "path": one.key_file} for one in plan.unsaved],
+    }
 
 
 class FilterModule:
-    def filters(self) -> dict[str, Any]:
-        return {"backup_plan": key_files.with_vault(backup_plan)}
+    def filters(self) -> dict[str, Callable[..., object]]:
+        return {"backup_plan": with_vault(backup_plan)}

@@ -48,11 +48,20 @@ _value:
   elements: dict
 """
 
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils.backups.stagger import backup_stagger
+from ..plugin_utils.backups import stagger
+from ..plugin_utils.common.filters import filter_errors
+
+
+def backup_stagger(
+    jobs: Sequence[Mapping[str, Any]], start: str = "22:00", end: str = "06:00", step: int = 5
+) -> list[dict[str, Any]]:
+    with filter_errors():
+        return stagger.spread(jobs, stagger.Window(start, end, step))
 
 
 class FilterModule:
-    def filters(self) -> dict[str, Any]:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"backup_stagger": backup_stagger}

@@ -61,9 +61,26 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.ceph.findings import ceph_findings
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..plugin_utils.ceph.findings import ceph_problems
+from ..plugin_utils.ceph.layout import Daemons
+
+
+def ceph_findings(
+    ceph: Mapping[str, Any],
+    names: Mapping[str, str],
+    mons: Sequence[str],
+    mgrs: Sequence[str] | None = None,
+    mds: Sequence[str] | None = None,
+    rgw: Sequence[str] | None = None,
+    accept: Sequence[str] | None = None,
+) -> list[str]:
+    wanted = Daemons(mons, mgrs or (), mds or (), rgw or ())
+    return [str(one) for one in ceph_problems(ceph, names, wanted, accept or ())]
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"ceph_findings": ceph_findings}

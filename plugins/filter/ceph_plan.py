@@ -142,9 +142,62 @@ _value:
       elements: str
 """
 
-from ..plugin_utils.ceph.plan import ceph_plan
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..plugin_utils.ceph.layout import KINDS, Daemons, Layout, Networks, Source
+from ..plugin_utils.ceph.members import Members
+from ..plugin_utils.ceph.plan import plan_ceph
+from ..plugin_utils.common.filters import switch
+
+
+def ceph_plan(
+    nodes: Mapping[str, Any],
+    ceph: Mapping[str, Any],
+    mons: Sequence[str],
+    mgrs: Sequence[str] | None = None,
+    mds: Sequence[str] | None = None,
+    rgw: Sequence[str] | None = None,
+    osds: Mapping[str, Any] | None = None,
+    osds_remove: Mapping[str, Any] | None = None,
+    remove: Mapping[str, Any] | None = None,
+    hosts: Sequence[str] | None = None,
+    network: str | None = None,
+    cluster_network: str | None = None,
+    networks: Mapping[str, Any] | None = None,
+    release: str | None = None,
+    repository: str | None = None,
+    early: bool = False,
+    url: str | None = None,
+) -> dict[str, Any]:
+    layout = Layout(
+        daemons=Daemons(mons, mgrs or (), mds or (), rgw or ()),
+        networks=Networks.choose(network, cluster_network, networks or {}),
+        source=Source(release, repository, url),
+        leaving=Daemons(**{kind: (remove or {}).get(kind) or () for kind in KINDS}),
+        osds=osds or {},
+        leaving_osds=osds_remove or {},
+    )
+    plan = plan_ceph(
+        Members(nodes, ceph), layout, list(nodes) if hosts is None else hosts, early=switch(early, "early")
+    )
+    return {
+        "new": plan.new,
+        "first": plan.first,
+        "network": plan.networks.public,
+        "cluster_network": plan.networks.cluster,
+        "mons": list(plan.create.mons),
+        "mgrs": list(plan.create.mgrs),
+        "mds": list(plan.create.mds),
+        "rgw": plan.gateways,
+        "remove": {kind: list(plan.remove.of(kind)) for kind in KINDS},
+        "osds_remove": {host: [{"device": one} for one in devices] for host, devices in plan.remove_osds.items()},
+        "silent": plan.silent,
+        "findings": [str(one) for one in plan.findings],
+        "notes": [str(one) for one in plan.notes],
+    }
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"ceph_plan": ceph_plan}

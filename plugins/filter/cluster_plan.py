@@ -72,9 +72,27 @@ _value:
       elements: str
 """
 
-from ..plugin_utils.cluster.plan import cluster_plan
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..plugin_utils.cluster.plan import plan_cluster
+
+
+def cluster_plan(
+    nodes: Mapping[str, Any], name: str, hosts: Sequence[str] | None = None, links: Mapping[str, Any] | None = None
+) -> dict[str, Any]:
+    plan = plan_cluster(nodes, name, list(nodes) if hosts is None else hosts, links or {})
+    return {
+        "names": plan.names,
+        "creator": plan.creator,
+        "seed": plan.seed,
+        "members": plan.members,
+        "joiners": plan.joiners,
+        "links": plan.links,
+        "findings": [str(one) for one in plan.findings],
+    }
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"cluster_plan": cluster_plan}

@@ -42,11 +42,20 @@ _value:
       elements: str
 """
 
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils.cluster.fencing import ha_fencing
+from ..plugin_utils.cluster.fencing import watchdog_finding
+
+
+def ha_fencing(watchdogs: Mapping[str, Sequence[Mapping[str, Any]]], wanted: Mapping[str, str]) -> dict[str, list[str]]:
+    found = [one for host, own in watchdogs.items() if (one := watchdog_finding(host, own, str(wanted[host])))]
+    return {
+        "findings": [str(one) for one in found if not one.warning],
+        "notes": [str(one) for one in found if one.warning],
+    }
 
 
 class FilterModule:
-    def filters(self) -> dict[str, Any]:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"ha_fencing": ha_fencing}

@@ -64,9 +64,29 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.host.findings import host_findings
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..plugin_utils.common.filters import switch
+from ..plugin_utils.host.findings import Candidate, host_problems
+
+
+def host_findings(
+    node: Mapping[str, Any],
+    host: str,
+    name: str,
+    address: str,
+    cluster_name: str,
+    repository_url: str,
+    releases: Sequence[str],
+    prefix: str = "pve_host",
+    installed: bool | None = None,
+) -> list[str]:
+    wanted = Candidate(host, prefix, name, address, cluster_name, repository_url)
+    present = node["proxmox"]["installed"] if installed is None else switch(installed, "installed")
+    return [str(one) for one in host_problems(node, wanted, releases, installed=present)]
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"host_findings": host_findings}

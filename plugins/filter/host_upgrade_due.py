@@ -41,11 +41,16 @@ _value:
   type: bool
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
 
-from ..plugin_utils.host.upgrade import host_upgrade_due
+from ..plugin_utils.host.upgrade import upgrade_due
+
+
+def host_upgrade_due(node: Mapping[str, Any], mons: Sequence[str], external: int) -> bool:
+    return upgrade_due(node, own_ceph=bool(mons), external_ceph=bool(external))
 
 
 class FilterModule:
-    def filters(self) -> dict[str, Callable[..., bool]]:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"host_upgrade_due": host_upgrade_due}

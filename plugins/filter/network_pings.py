@@ -65,9 +65,34 @@ _value:
   elements: dict
 """
 
-from ..plugin_utils.network.pings import network_pings
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import asdict
+from typing import Any
+
+from ..plugin_utils.common.filters import switch
+from ..plugin_utils.network.pings import Interfaces, Peer, required_pings
+
+
+def network_pings(
+    wanted: Mapping[str, Interfaces],
+    host: str,
+    present: Mapping[str, Sequence[str]],
+    networks: Mapping[str, Any] | None = None,
+    one_by_one: bool = False,
+    gateways: bool = True,
+    mtus: Mapping[str, Mapping[str, int]] | None = None,
+    members: Sequence[str] = (),
+) -> list[dict[str, Any]]:
+    peers = {
+        name: Peer(interfaces, present.get(name, ()), (mtus or {}).get(name, {}), name in (members or ()))
+        for name, interfaces in wanted.items()
+    }
+    one_by_one, gateways = switch(one_by_one, "one_by_one"), switch(gateways, "gateways")
+    return [
+        asdict(one) for one in required_pings(host, peers, networks or {}, one_by_one=one_by_one, gateways=gateways)
+    ]
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"network_pings": network_pings}

@@ -48,9 +48,19 @@ _value:
   type: dict
 """
 
-from ..plugin_utils.preflight.probes import preflight_targets
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..plugin_utils.preflight.probes import Member, probes_from
+
+
+def preflight_targets(
+    hostvars: Mapping[str, Any], host: str, members: Sequence[str], facts: str, networks: Mapping[str, Any]
+) -> dict[str, Any]:
+    probes = probes_from(host, {name: Member.read(name, hostvars[name], facts) for name in members}, networks)
+    return {"targets": probes.targets, "names": probes.names, "addresses": probes.addresses}
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"preflight_targets": preflight_targets}

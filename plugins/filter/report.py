@@ -57,9 +57,24 @@ _value:
   type: str
 """
 
-from ..plugin_utils.report.document import report
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..plugin_utils.report.document import Readings, report_text
+
+
+def report(
+    nodes: Mapping[str, Any],
+    facts: Mapping[str, Any],
+    usage: Mapping[str, Any],
+    format: str = "html",
+    findings: Sequence[str] | None = None,
+    changes: Sequence[str] | None = None,
+    previous: str = "",
+) -> str:
+    return report_text(Readings(nodes, facts, usage), format, findings or [], changes or [], previous)
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"report": report}

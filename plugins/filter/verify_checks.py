@@ -46,9 +46,19 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.verify.site_checks import verify_checks
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..plugin_utils.report.checks import findings
+from ..plugin_utils.report.document import Readings
+
+
+def verify_checks(
+    nodes: Mapping[str, Any], facts: Mapping[str, Any], usage: Mapping[str, Any], checks: Sequence[Mapping[str, Any]]
+) -> list[str]:
+    return [str(one) for one in findings(checks, Readings(nodes, facts, usage).data())]
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"verify_checks": verify_checks}

@@ -47,9 +47,21 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.verify.findings import verify_findings
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ..plugin_utils.verify.findings import cluster_problems
+
+
+def verify_findings(
+    nodes: Mapping[str, Any],
+    cluster_name: str,
+    ha_guests: Sequence[str] | None = None,
+    results: Mapping[str, Any] | None = None,
+) -> list[str]:
+    return [str(one) for one in cluster_problems(nodes, cluster_name, ha_guests or (), results or {})]
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"verify_findings": verify_findings}

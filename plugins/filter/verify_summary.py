@@ -34,9 +34,16 @@ _value:
   elements: str
 """
 
-from ..plugin_utils.verify.summary import verify_summary
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ..plugin_utils.verify.summary import summary_lines
+
+
+def verify_summary(nodes: Mapping[str, Any], ceph: Mapping[str, Any] | None = None) -> list[str]:
+    return summary_lines(nodes, ceph or {})
 
 
 class FilterModule:
-    def filters(self) -> dict:
+    def filters(self) -> dict[str, Callable[..., object]]:
         return {"verify_summary": verify_summary}

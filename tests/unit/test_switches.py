@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.errors import AnsibleFilterError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.filters import switch
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.network.pings import network_pings
+from ansible_collections.baremetal.proxmox.plugins.filter.network_pings import network_pings
+from ansible_collections.baremetal.proxmox.plugins.filter.switch import switch
 from site_playbook import ROOT, Play
 from validate_in_process import judge
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Create storage definitions for Proxmox Backup Server. The filter backup_definitions documents the arguments."""
+"""Create storage definitions for Proxmox Backup Server."""
 
 from __future__ import annotations
 
@@ -11,38 +11,32 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
+from ...module_utils.core.errors import InputError
 from . import key_files
-from .plan import fingerprints, read
+from .observed import Observed
 from .storages import Storage
 
+# New secrets by server and token
+Secrets = Mapping[tuple[str, str], str]
 
-def backup_definitions(
-    config: Any,
-    hostvars: Mapping[str, Any],
-    user: str,
-    servers: Sequence[Mapping[str, Any]],
-    known: Mapping[str, Any],
-    accounts: Sequence[Mapping[str, Any]] | None = None,
-    tokens: Sequence[Mapping[str, Any]] | None = None,
-    decrypt: key_files.Decrypt | None = None,
-) -> list[dict[str, Any]]:
-    if accounts is None and tokens is None:
-        raise AnsibleFilterError("backup_definitions: accounts is required.")
-    pins = fingerprints(servers)
-    secrets = {
+
+def storage_definitions(wanted: Sequence[Storage], observed: Observed, secrets: Secrets) -> list[dict[str, Any]]:
+    """Return the config of the module storage. Raises InputError for a key file that cannot be used."""
+    return [
+        one.definition(observed.fingerprints.get(one.server.name))
+        | _secret(secrets.get((one.server.name, one.token)))
+        | _keys(one, observed.state(one))
+        for one in wanted
+    ]
+
+
+def new_secrets(results: Sequence[Mapping[str, Any]]) -> Secrets:
+    """C(results): of a loop over the servers, of M(pbs_token) or of M(resources) with it."""
+    return {
         (str(one["item"]), token): secret
-        for one in (*(accounts or ()), *(tokens or ()))
-        # by their form, because both may be passed in the same position
+        for one in results
         for token, secret in ((one["modules"]["pbs_token"] if "modules" in one else one).get("secrets") or {}).items()
     }
-    return [
-        one.definition(pins.get(one.server.name))
-        | _secret(secrets.get((one.server.name, one.token)))
-        | _keys(one, known.get(one.name) or {})
-        for one in read(config, hostvars, user, decrypt=decrypt)
-    ]
 
 
 def _secret(secret: str | None) -> dict[str, str]:
@@ -62,5 +56,5 @@ def _keys(one: Storage, known: Mapping[str, Any]) -> dict[str, str]:
 def _encoded(path: str, decrypt: key_files.Decrypt | None) -> str:
     text = key_files.read(os.path.expanduser(path), decrypt)
     if text is None:
-        raise AnsibleFilterError(f"master_pubkey_file: {path} cannot be read: No such file or directory")
+        raise InputError(f"master_pubkey_file: {path} cannot be read: No such file or directory")
     return base64.b64encode(text.encode()).decode()

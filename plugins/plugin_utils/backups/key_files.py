@@ -9,32 +9,28 @@ from __future__ import annotations
 import os
 from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
 
-from ansible.errors import AnsibleError, AnsibleFilterError
+from ansible.errors import AnsibleError
 from ansible.parsing.vault import is_encrypted
-from jinja2 import pass_environment
 
+from ...module_utils.core.errors import InputError
 from ..common import awx
-
-if TYPE_CHECKING:
-    from jinja2 import Environment
 
 # Returns the plain text of an encrypted file
 Decrypt = Callable[[str], str]
 
 
 def read(path: str, decrypt: Decrypt | None) -> str | None:
-    """Return the plain text, or None if there is no such file. Raises AnsibleFilterError if it cannot be read."""
+    """Return the plain text, or None if there is no such file. Raises InputError if it cannot be read."""
     try:
         text = Path(path).read_bytes().decode(errors="replace")
         return decrypt(path) if decrypt and is_encrypted(text) else text
     except FileNotFoundError:
         return None
     except OSError as error:
-        raise AnsibleFilterError(f"{path} cannot be read: {error.strerror}") from None
+        raise InputError(f"{path} cannot be read: {error.strerror}") from None
     except AnsibleError:
-        raise AnsibleFilterError(f"{path} cannot be decrypted. Provide its vault password") from None
+        raise InputError(f"{path} cannot be decrypted. Provide its vault password") from None
 
 
 def why_not_kept(path: str) -> str | None:
@@ -44,14 +40,3 @@ def why_not_kept(path: str) -> str | None:
     # the path itself only exists as a dangling link
     nearest = next(one for one in (Path(path), *Path(path).absolute().parents) if os.path.lexists(one))
     return None if nearest.is_dir() and os.access(nearest, os.W_OK | os.X_OK) else f"{nearest} is not writable"
-
-
-def with_vault(function: Callable[..., object]) -> Callable[..., object]:
-    """Give a filter the argument C(decrypt). Filters only reach the vault passwords of a run through a lookup."""
-
-    @pass_environment
-    def call(environment: Environment, *arguments: object, **options: object) -> object:
-        lookup = cast("Callable[..., str]", environment.globals["lookup"])
-        return function(*arguments, **options, decrypt=lambda path: lookup("ansible.builtin.file", path, rstrip=False))
-
-    return call

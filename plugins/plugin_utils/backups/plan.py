@@ -2,93 +2,80 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan users, tokens and permissions on backup servers. The filter backup_plan documents the arguments."""
+"""Plan users, tokens and permissions on backup servers."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any
 
+from ...module_utils.core.findings import Finding
 from ..common import awx
-from . import key_files
-from . import storages as backups
+from . import storages
+from .observed import Observed
+from .storages import Storage
 
 
-def backup_plan(
-    config: Any,
-    host: str,
-    hostvars: Mapping[str, Any],
-    user: str,
-    servers: Sequence[Mapping[str, Any]] = (),
-    known: Mapping[str, Any] | None = None,
-    decrypt: key_files.Decrypt | None = None,
-) -> dict[str, Any]:
-    variables = hostvars[host]
-    wanted = read(config, hostvars, user, str(variables.get("pve_cluster_name") or host), decrypt)
+@dataclass(frozen=True)
+class BackupPlan:
+    """What the storages need before they can be defined.
+
+    accounts  the config of the module resources, by server
+    logins    the config of the module storage_pbs_info
+    new       names of the storages that need a new token secret
+    unsaved   the storages whose encryption key has to be saved on the controller
+    """
+
+    findings: list[Finding]
+    accounts: dict[str, dict[str, Any]]
+    logins: list[dict[str, Any]]
+    new: list[str]
+    unsaved: list[Storage]
+
+
+def plan_backups(host: str, wanted: Sequence[Storage], variables: Mapping[str, Any], observed: Observed) -> BackupPlan:
+    """C(variables): those of C(host), a node of the cluster."""
     jobs = {"pve_backup_jobs": variables.get("pve_backup_jobs")}
-    states = {name: one for name, one in (known or {}).items() if isinstance(one, Mapping)}
-    tokens = {str(one["item"]): one.get("tokens") or {} for one in servers}
-    found = [one for one in backups.findings(host, wanted, variables) if not one.warning]
-    found += [
-        finding
-        for one in wanted
-        for finding in backups.live_findings(host, one, states.get(one.name, {}), tokens.get(one.server.name, {}))
-    ]
+    new = [one.name for one in wanted if observed.state(one).get("secret") != "works"]
+    servers = dict.fromkeys(one.server.name for one in wanted)
+    return BackupPlan(
+        findings=list(_findings(host, wanted, variables, observed)),
+        accounts={name: _account([one for one in wanted if one.server.name == name], jobs, new) for name in servers},
+        logins=[_login(one, observed.fingerprints.get(one.server.name)) for one in wanted],
+        new=new,
+        unsaved=[one for one in wanted if one.key_missing and not awx.disposable()],
+    )
+
+
+def _findings(
+    host: str, wanted: Sequence[Storage], variables: Mapping[str, Any], observed: Observed
+) -> Iterator[Finding]:
+    yield from (one for one in storages.findings(host, wanted, variables) if not one.warning)
+    for one in wanted:
+        yield from storages.live_findings(host, one, observed.state(one), observed.tokens.get(one.server.name, {}))
+    asked = observed.storages is not None
     for one in wanted:
         if one.key_file:
-            found += backups.key_findings(host, one, None if known is None else states.get(one.name, {}))
-        if one.master_file and known is not None:
-            found += backups.master_findings(host, one, states.get(one.name, {}))
-    pins = fingerprints(servers)
-    new = [one.name for one in wanted if states.get(one.name, {}).get("secret") != "works"]
+            yield from storages.key_findings(host, one, observed.state(one) if asked else None)
+        if one.master_file and asked:
+            yield from storages.master_findings(host, one, observed.state(one))
+
+
+def _login(one: Storage, fingerprint: str | None) -> dict[str, Any]:
     return {
-        "findings": [str(one) for one in found],
-        "servers": {
-            name: _needs([one for one in wanted if one.server.name == name], jobs, new) for name in _hosts(wanted)
-        },
-        "asked": [
-            {
-                "storage": one.name,
-                "server": one.address,
-                "username": one.token,
-                **({"port": one.item["port"]} if one.item.get("port") else {}),
-                **({"fingerprint": pins[one.server.name]} if one.pinned and pins.get(one.server.name) else {}),
-            }
-            for one in wanted
-        ],
-        "new": new,
-        "save": [
-            {"storage": one.name, "path": one.key_file} for one in wanted if one.key_missing and not awx.disposable()
-        ],
+        "storage": one.name,
+        "server": one.address,
+        "username": one.token,
+        **({"port": one.item["port"]} if one.item.get("port") else {}),
+        **({"fingerprint": fingerprint} if one.pinned and fingerprint else {}),
     }
 
 
-def read(
-    config: Any, hostvars: Mapping[str, Any], user: str, cluster: str = "", decrypt: key_files.Decrypt | None = None
-) -> list[backups.Storage]:
-    rows = [one for one in config if isinstance(one, Mapping)]
-    names = {str(one["host"]) for one in rows if one.get("host")}
-    # hostvars has an undefined value, and no KeyError, for a host that there is not
-    servers = {
-        name: backups.Server.read(name, hostvars[name] if name in hostvars else None)  # noqa: SIM401
-        for name in names
-    }
-    return [replace(one, decrypt=decrypt) for one in backups.storages(rows, servers, user, cluster)]
-
-
-def fingerprints(servers: Sequence[Mapping[str, Any]]) -> dict[str, str | None]:
-    return {str(one["item"]): one.get("fingerprint") for one in servers}
-
-
-def _hosts(wanted: Sequence[backups.Storage]) -> list[str]:
-    return list(dict.fromkeys(one.server.name for one in wanted))
-
-
-def _needs(wanted: Sequence[backups.Storage], jobs: Mapping[str, Any], new: Sequence[str]) -> dict[str, Any]:
+def _account(wanted: Sequence[Storage], jobs: Mapping[str, Any], new: Sequence[str]) -> dict[str, Any]:
     grants: list[dict[str, Any]] = []
     for one in wanted:
-        role = backups.WRITES_AND_PRUNES if backups.pruners(one, jobs) else backups.WRITES
+        role = storages.WRITES_AND_PRUNES if storages.pruners(one, jobs) else storages.WRITES
         # two storages of one user may be in the same place
         grants += [grant for grant in one.grants(role) if grant not in grants]
     spaces = [space for one in wanted for space in one.namespaces()]

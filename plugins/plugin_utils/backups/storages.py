@@ -12,10 +12,10 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
 from ansible.parsing.vault import is_encrypted
 
 from ...module_utils.core import master_key
+from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
 from ...module_utils.core.kinds import PRUNE, option_name
 from ..common import awx
@@ -120,12 +120,12 @@ class Storage:
         """The key for a storage that has none. Proxmox VE only generates one that the controller can keep."""
         text = self.key()
         if text is None and (reason := key_files.why_not_kept(self.key_file)):
-            raise AnsibleFilterError(
+            raise InputError(
                 f"{self.key_file} does not exist, and a new key could not be kept: {reason}."
                 " Provide the key, see docs/backup.md"
             )
         if text is not None and fingerprint_of(text) is None:
-            raise AnsibleFilterError(f"{self.key_file} contains no Proxmox key")
+            raise InputError(f"{self.key_file} contains no Proxmox key")
         return text or "autogen"
 
     @property
@@ -264,7 +264,7 @@ def _of_master_key(place: Place, one: Storage) -> Iterator[Finding]:
     """A storage that exists keeps its master key without the file."""
     try:
         text = key_files.read(one.master_file, one.decrypt)
-    except AnsibleFilterError as error:
+    except InputError as error:
         yield place.finding(error.message, warning=one.decrypt is None)
         return
     if text is None:
@@ -334,7 +334,7 @@ def key_findings(host: str, one: Storage, known: Mapping[str, Any] | None) -> It
     theirs = (known or {}).get("encryption_key")
     try:
         text = one.key() if theirs or known is None else one.first_key()
-    except AnsibleFilterError as error:
+    except InputError as error:
         yield place.finding(error.message)
         return
     if text is not None and theirs and (own := fingerprint_of(text)) != str(theirs):

@@ -9,8 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
+from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding, listed
 from ...module_utils.core.units import in_future
 from ...module_utils.resources.backups.catalog import Backup, key_problem
@@ -48,7 +47,7 @@ class Survivors:
             return
         try:
             key = self.storage.key()
-        except AnsibleFilterError as error:
+        except InputError as error:
             yield file.finding(error.message)
             return
         present = "" if key is None else fingerprint_of(key)

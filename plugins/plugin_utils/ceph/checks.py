@@ -11,8 +11,8 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ...module_utils.ceph.health import counts
+from .status import Ceph
 
-Ceph = Mapping[str, Any]
 _OF_DATA = (
     "OSD_DOWN", "OSD_HOST_DOWN", "OSD_ORPHAN", "TOO_FEW_OSDS", "PG_AVAILABILITY", "PG_DEGRADED", "OBJECT_MISPLACED",
 )  # fmt: skip

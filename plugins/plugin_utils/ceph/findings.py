@@ -2,17 +2,16 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find problems of a running Ceph cluster. The filter ceph_findings documents the arguments."""
+"""Find problems of a running Ceph cluster."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any
 
-from ...module_utils.ceph.health import counts
+from ...module_utils.ceph.health import counts, osd_problem
 from ...module_utils.core.findings import Finding
-
-Ceph = Mapping[str, Any]
+from .layout import Daemons
+from .status import Ceph, active_managers, first_answer
 
 
 def _monitors(ceph: Ceph, names: Mapping[str, str], mons: Sequence[str]) -> Iterator[Finding]:
@@ -43,13 +42,12 @@ def _satellites(ceph: Ceph, names: Mapping[str, str], wanted: Sequence[str]) -> 
 
 def _osds(ceph: Ceph) -> Iterator[Finding]:
     for osd in ceph["osds"]:
-        if not (osd["up"] and osd["in"]) and not osd["destroyed"]:
-            state = f"{'up' if osd['up'] else 'down'} and {'in' if osd['in'] else 'out'}"
-            yield Finding("", f"osd.{osd['id']} is {state}", host=osd["host"] or osd["bucket"] or "Ceph")
+        if (problem := osd_problem(osd["id"], osd)) and not osd["destroyed"]:
+            yield Finding("", problem, host=osd["host"] or osd["bucket"] or "Ceph")
 
 
 def _cluster(ceph: Ceph, accept: Collection[str]) -> Iterator[Finding]:
-    if not any(mgr["state"] == "active" for mgr in ceph["mgrs"]):
+    if not active_managers(ceph):
         yield Finding("", "no active manager", host="Ceph")
     for one in ceph["filesystems"]:
         if len(one["active"]) < one["max_mds"]:
@@ -72,26 +70,21 @@ def _unavailable(known: Mapping[str, Ceph], hosts: Sequence[str]) -> Iterator[Fi
             yield Finding("", f"Ceph does not answer: {one['error'] or 'it is not initialized'}", host=host)
 
 
-def ceph_findings(
-    ceph: dict,
-    names: dict,
-    mons: list[str],
-    mgrs: list[str] | None = None,
-    mds: list[str] | None = None,
-    rgw: list[str] | None = None,
-    accept: list[str] | None = None,
-) -> list[str]:
-    known = {host: one for host, one in ceph.items() if one}
-    findings = list(_unavailable(known, [*mons, *(mgrs or []), *(mds or [])]))
-    best = next((one for one in known.values() if one["answers"]), None)
+def ceph_problems(
+    cephs: Mapping[str, Ceph], names: Mapping[str, str], wanted: Daemons, accept: Collection[str]
+) -> list[Finding]:
+    """C(cephs) and C(names), the node names, are by host. C(accept): health checks that do not count."""
+    known = {host: one for host, one in cephs.items() if one}
+    findings = list(_unavailable(known, [*wanted.mons, *wanted.mgrs, *wanted.mds]))
+    best = first_answer(known.values())
     if best:
-        findings += _monitors(best, names, mons)
-        findings += _daemons(best, "mgrs", "manager", names, mgrs or [])
-        findings += _daemons(best, "mds", "metadata server", names, mds or [])
-        findings += _daemons(best, "rgw", "running object gateway", names, rgw or [])
-        findings += _satellites(best, names, rgw or [])
+        findings += _monitors(best, names, wanted.mons)
+        findings += _daemons(best, "mgrs", "manager", names, wanted.mgrs)
+        findings += _daemons(best, "mds", "metadata server", names, wanted.mds)
+        findings += _daemons(best, "rgw", "running object gateway", names, wanted.rgw)
+        findings += _satellites(best, names, wanted.rgw)
         findings += _osds(best)
-        findings += _cluster(best, accept or [])
+        findings += _cluster(best, accept)
     elif not findings:
         findings.append(Finding("", "no node answers", host="Ceph"))
-    return [str(finding) for finding in findings]
+    return findings

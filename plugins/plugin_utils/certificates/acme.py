@@ -2,22 +2,21 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Convert ACME domains to node options. The filter acme_options documents the arguments."""
+"""Convert ACME domains to node options."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
+from ...module_utils.core.errors import InputError
 from ...module_utils.resources.datacenter import ACME_DOMAINS
 
 
-def acme_options(domains: Sequence[Mapping[str, Any]], account: str = "default") -> dict[str, Any]:
-    """Without domains, the account is removed as well."""
+def node_options(domains: Sequence[Mapping[str, Any]], account: str) -> dict[str, Any]:
+    """Return the config of the module node_options. Without domains, the account is removed as well."""
     if len(domains) > len(ACME_DOMAINS):
-        raise AnsibleFilterError(
+        raise InputError(
             f"pve_certificate_domains: expected at most {len(ACME_DOMAINS)} domains, found {len(domains)}."
         )
     rows: list[dict[str, Any] | None] = [

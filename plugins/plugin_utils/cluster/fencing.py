@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check the watchdogs that HA uses for fencing. The filter ha_fencing documents the arguments."""
+"""Check the watchdogs that HA uses for fencing."""
 
 from __future__ import annotations
 
@@ -12,26 +12,22 @@ from typing import Any
 from ...module_utils.core.findings import Finding
 
 
-def ha_fencing(watchdogs: Mapping[str, Sequence[Mapping[str, Any]]], wanted: Mapping[str, str]) -> dict[str, list[str]]:
-    findings, notes = [], []
-    for host, found in watchdogs.items():
-        drivers = {_name(one) for one in found}
-        if not found:
-            hint = "Check 'systemctl status watchdog-mux' and the kernel log"
-            findings.append(Finding("pve_ha_watchdog", f"no watchdog, expected {wanted[host]}", hint, host))
-        elif not any(one.get("active") for one in found):
-            hint = "Check 'systemctl status watchdog-mux'"
-            findings.append(Finding("pve_ha_watchdog", f"watchdog {_listed(drivers)} is not in use", hint, host))
-        elif str(wanted[host]) not in drivers:
-            # watchdog-mux only loads a module if /dev/watchdog does not exist yet
-            hint = "Reboot the node to change it"
-            hint += (
-                ""
-                if drivers == {"softdog"}
-                else f", and add {_listed(drivers)} to pve_host_module_blacklist if it persists"
-            )
-            notes.append(Finding("pve_ha_watchdog", f"expected {wanted[host]}, found {_listed(drivers)}", hint, host))
-    return {"findings": [str(one) for one in findings], "notes": [str(one) for one in notes]}
+def watchdog_finding(host: str, watchdogs: Sequence[Mapping[str, Any]], wanted: str) -> Finding | None:
+    """C(watchdogs): from node_info. A working watchdog with another driver than C(wanted) is only a warning."""
+    drivers = {_name(one) for one in watchdogs}
+    if not watchdogs:
+        hint = "Check 'systemctl status watchdog-mux' and the kernel log"
+        return Finding("pve_ha_watchdog", f"no watchdog, expected {wanted}", hint, host)
+    if not any(one.get("active") for one in watchdogs):
+        hint = "Check 'systemctl status watchdog-mux'"
+        return Finding("pve_ha_watchdog", f"watchdog {_listed(drivers)} is not in use", hint, host)
+    if wanted in drivers:
+        return None
+    # watchdog-mux only loads a module if /dev/watchdog does not exist yet
+    hint = "Reboot the node to change it"
+    if drivers != {"softdog"}:
+        hint += f", and add {_listed(drivers)} to pve_host_module_blacklist if it persists"
+    return Finding("pve_ha_watchdog", f"expected {wanted}, found {_listed(drivers)}", hint, host, warning=True)
 
 
 def _name(watchdog: Mapping[str, Any]) -> str:

@@ -2,15 +2,41 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan which nodes create and join a cluster. The filter cluster_plan documents the arguments."""
+"""Plan which nodes create and join a cluster."""
 
 from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
 
 from ...module_utils.core import identifiers
 from ...module_utils.core.findings import Finding
 
+# Results of node_info by host, empty for those that did not answer
+Nodes = Mapping[str, Any]
 
-def _state(node: dict | None, name: str) -> str:
+
+@dataclass(frozen=True)
+class ClusterPlan:
+    """Hosts have their inventory names. The default is the plan without a cluster.
+
+    names    the node names of all hosts, empty unless all have answered
+    creator  the host that creates the cluster, if it does not exist
+    seed     the host through which the joiners join
+    links    the option C(nodes) of the module cluster_links
+    """
+
+    names: list[str] = field(default_factory=list)
+    creator: str | None = None
+    seed: str | None = None
+    members: list[str] = field(default_factory=list)
+    joiners: list[str] = field(default_factory=list)
+    links: list[dict[str, Any]] = field(default_factory=list)
+    findings: list[Finding] = field(default_factory=list)
+
+
+def _state(node: Mapping[str, Any] | None, name: str) -> str:
     """One of unread, foreign, member, unfinished (a create or join of this cluster), alone."""
     if not node:
         return "unread"
@@ -22,7 +48,7 @@ def _state(node: dict | None, name: str) -> str:
     return "member" if cluster["member"] else "alone"
 
 
-def _findings(nodes: dict, name: str, states: dict[str, str], members: list[str]) -> list[Finding]:
+def _findings(nodes: Nodes, name: str, states: dict[str, str], members: list[str]) -> list[Finding]:
     findings = []
     if not identifiers.CLUSTER.fullmatch(name):
         findings.append(Finding("pve_cluster_name", f"expected {identifiers.CLUSTER_MEANING}, found '{name}'"))
@@ -49,7 +75,7 @@ def _findings(nodes: dict, name: str, states: dict[str, str], members: list[str]
     return findings
 
 
-def _name_findings(nodes: dict) -> list[Finding]:
+def _name_findings(nodes: Nodes) -> list[Finding]:
     hosts: dict[str, list[str]] = {}
     for host, node in nodes.items():
         if node:
@@ -61,11 +87,11 @@ def _name_findings(nodes: dict) -> list[Finding]:
     ]
 
 
-def _listed(nodes: dict, members: list[str]) -> set[str]:
+def _listed(nodes: Nodes, members: list[str]) -> set[str]:
     return {node["name"] for host in members for node in nodes[host]["cluster"]["nodes"]}
 
 
-def _offline(nodes: dict, members: list[str], present: list[str]) -> list[str]:
+def _offline(nodes: Nodes, members: list[str], present: Sequence[str]) -> list[str]:
     """Members that are required for quorum, but are offline and not in this run."""
     listed = {node["name"]: node for host in members for node in nodes[host]["cluster"]["nodes"]}
     coming = {nodes[host]["hostname"] for host in members if host in present}
@@ -78,7 +104,8 @@ def _offline(nodes: dict, members: list[str], present: list[str]) -> list[str]:
     return missing if left <= expected / 2 else []
 
 
-def cluster_plan(nodes: dict, name: str, hosts: list[str] | None = None, links: dict | None = None) -> dict:
+def plan_cluster(nodes: Nodes, name: str, present: Sequence[str], links: Mapping[str, Any]) -> ClusterPlan:
+    """C(present): the hosts of this run. C(links): C(pve_cluster_links) by host."""
     states = {host: _state(node, name) for host, node in nodes.items()}
     members = [host for host, state in states.items() if state == "member"]
     unfinished = [host for host, state in states.items() if state == "unfinished"]
@@ -86,7 +113,6 @@ def cluster_plan(nodes: dict, name: str, hosts: list[str] | None = None, links: 
     findings = _findings(nodes, name, states, members) + _name_findings(nodes)
     creator = None if members else next(iter(unfinished + alone), None)
     seed = next((host for host in members if nodes[host]["cluster"]["quorate"]), creator)
-    present = list(nodes) if hosts is None else hosts
     joiners = [host for host in nodes if host in unfinished + alone and host != creator and host in present]
     if creator and creator not in present:
         problem = f"{creator} creates the cluster '{name}', but is not in this run ({', '.join(present)})"
@@ -106,14 +132,12 @@ def cluster_plan(nodes: dict, name: str, hosts: list[str] | None = None, links: 
     names = [node["hostname"] for node in nodes.values() if node]
     if len(names) < len(nodes):
         names = []
-    return {
-        "names": names,
-        "creator": creator,
-        "seed": seed,
-        "members": members,
-        "joiners": joiners,
-        "links": [
-            {"name": nodes[host]["hostname"], "links": links[host]} for host in members if links and links.get(host)
-        ],
-        "findings": [str(finding) for finding in findings],
-    }
+    return ClusterPlan(
+        names=names,
+        creator=creator,
+        seed=seed,
+        members=members,
+        joiners=joiners,
+        links=[{"name": nodes[host]["hostname"], "links": links[host]} for host in members if links.get(host)],
+        findings=findings,
+    )

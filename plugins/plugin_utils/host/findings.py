@@ -2,16 +2,29 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check whether a host can become a Proxmox VE node. The filter host_findings documents the arguments."""
+"""Check whether a host can become a Proxmox VE node."""
 
 from __future__ import annotations
 
 import ipaddress
-from dataclasses import replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
 
 from ...module_utils.core import identifiers
 from ...module_utils.core.findings import Finding
-from ..common.filters import switch
+
+
+@dataclass(frozen=True)
+class Candidate:
+    """What the inventory says of a host. C(role): the prefix of its variables. C(cluster_name) is empty without a cluster."""
+
+    host: str
+    role: str
+    name: str
+    address: str
+    cluster_name: str
+    repository_url: str
 
 
 def _address_finding(variable: str, address: str, owned: list[str]) -> Finding | None:
@@ -30,42 +43,34 @@ def _address_finding(variable: str, address: str, owned: list[str]) -> Finding |
     return None
 
 
-def foreign_member(node: dict, cluster_name: str) -> Finding | None:
+def foreign_member(node: Mapping[str, Any], cluster_name: str) -> Finding | None:
     found = node["cluster"]["name"]
     if cluster_name and found and found != cluster_name:
         return Finding("pve_cluster_name", f"this node is in the cluster '{found}', not '{cluster_name}'")
     return None
 
 
-def host_findings(
-    node: dict,
-    host: str,
-    name: str,
-    address: str,
-    cluster_name: str,
-    repository_url: str,
-    releases: list[str],
-    prefix: str = "pve_host",
-    installed: bool | None = None,
-) -> list[str]:
-    findings = [foreign_member(node, cluster_name)]
-    installed = node["proxmox"]["installed"] if installed is None else switch(installed, "installed")
-    found = node["cluster"]["name"]
-    if "://enterprise.proxmox.com/" in repository_url and not installed:
+def host_problems(
+    node: Mapping[str, Any], wanted: Candidate, releases: Sequence[str], *, installed: bool
+) -> list[Finding]:
+    """C(node): from node_info. C(releases): the supported ones of Debian. C(installed): the product of the role is."""
+    role, name, address = wanted.role, wanted.name, wanted.address
+    findings = [foreign_member(node, wanted.cluster_name)]
+    if "://enterprise.proxmox.com/" in wanted.repository_url and not installed:
         problem = "'enterprise' requires a subscription, which can only be set after the installation"
-        findings.append(Finding(f"{prefix}_repository", problem, "Use 'no-subscription' until then"))
+        findings.append(Finding(f"{role}_repository", problem, "Use 'no-subscription' until then"))
     release = node["debian"]["release"]
     if release not in releases:
         findings.append(Finding("", f"expected Debian {' or '.join(releases)}, found {release or 'no Debian'}"))
     if node["architecture"] != "x86_64":
         findings.append(Finding("", f"expected the architecture x86_64, found {node['architecture']}"))
     if not identifiers.NODE.fullmatch(name):
-        findings.append(Finding(f"{prefix}_name", f"expected {identifiers.NODE_MEANING}, found '{name}'"))
+        findings.append(Finding(f"{role}_name", f"expected {identifiers.NODE_MEANING}, found '{name}'"))
     elif node["proxmox"]["installed"] and node["hostname"] != name:
         problem = f"expected '{node['hostname']}', found '{name}'"
-        findings.append(Finding(f"{prefix}_name", problem, "Proxmox VE nodes cannot be renamed"))
+        findings.append(Finding(f"{role}_name", problem, "Proxmox VE nodes cannot be renamed"))
     # an installed host also works with an outdated entry in /etc/hosts, but cannot join a cluster with it
-    kept = node.get("resolves_to", []) if installed and (found or not cluster_name) else []
+    kept = node.get("resolves_to", []) if installed and (node["cluster"]["name"] or not wanted.cluster_name) else []
     owned = node.get("addresses") or []
-    findings.append(_address_finding(f"{prefix}_address", address, [address] if address in kept else owned))
-    return [str(replace(finding, host=host)) for finding in findings if finding]
+    findings.append(_address_finding(f"{role}_address", address, [address] if address in kept else owned))
+    return [replace(finding, host=wanted.host) for finding in findings if finding]

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether to upgrade a fresh node before it uses Ceph. The filter host_upgrade_due documents the arguments."""
+"""Decide whether to upgrade a fresh node before it uses Ceph."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.node import ceph_keys
@@ -14,10 +14,11 @@ from ...module_utils.node import ceph_keys
 _SERVERS = ("ceph-base", "corosync-qnetd", "proxmox-backup-server")
 
 
-def host_upgrade_due(node: Mapping[str, Any], mons: Sequence[str], external: int) -> bool:
+def upgrade_due(node: Mapping[str, Any], *, own_ceph: bool, external_ceph: bool) -> bool:
+    """C(node): from node_info. The switches tell which kind of Ceph cluster the inventory has."""
     # the installation upgrades all packages itself
     if not node["proxmox"]["installed"] or node["unfinished"]["install"]:
         return False
     if node["cluster"]["member"] or node["guests"] != 0 or any(map(node["packages"].get, _SERVERS)):
         return False
-    return bool(mons or (external and ceph_keys.outdated(node["packages"].get(ceph_keys.LIBRARY))))
+    return own_ceph or bool(external_ceph and ceph_keys.outdated(node["packages"].get(ceph_keys.LIBRARY)))

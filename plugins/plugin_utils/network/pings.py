@@ -2,19 +2,39 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""List the addresses to ping after a network change. The filter network_pings documents the arguments."""
+"""List the addresses to ping after a network change."""
 
 from __future__ import annotations
 
 import ipaddress
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.network.interfaces.address_checks import addresses, destinations
 from ...module_utils.node.interfaces import terms
-from ..common.filters import switch
 
 Interfaces = Sequence[Mapping[str, Any]]
+
+
+@dataclass(frozen=True)
+class Peer:
+    """A host of the run. C(interfaces): those that it is to have. C(addresses), and C(mtus) by address: those that it has."""
+
+    interfaces: Interfaces
+    addresses: Sequence[str]
+    mtus: Mapping[str, int]
+    member: bool
+
+
+@dataclass(frozen=True)
+class Ping:
+    """C(what): the owner of the address, for messages."""
+
+    what: str
+    address: str
+    interface: str
+    mtu: int
 
 
 def _declared(networks: Mapping[str, Any], network: Any) -> int | None:
@@ -42,40 +62,35 @@ def _alone(item: Mapping[str, Any], interfaces: Interfaces, networks: Mapping[st
     return not shared and terms.isolated(item, {str(one["name"]): one for one in interfaces})
 
 
-def network_pings(
-    wanted: Mapping[str, Interfaces],
-    host: str,
-    present: Mapping[str, Sequence[str]],
-    networks: Mapping[str, Any] | None = None,
-    one_by_one: bool = False,
-    gateways: bool = True,
-    mtus: Mapping[str, Mapping[str, int]] | None = None,
-    members: Sequence[str] = (),
-) -> list[dict[str, Any]]:
-    own, networks = wanted[host], networks or {}
-    one_by_one, gateways = switch(one_by_one, "one_by_one"), switch(gateways, "gateways")
-    order = list(wanted)
-    pings: dict[tuple[str, str], dict[str, Any]] = {}
+def required_pings(
+    host: str, peers: Mapping[str, Peer], networks: Mapping[str, Any], *, one_by_one: bool, gateways: bool
+) -> list[Ping]:
+    """C(peers): all hosts in the order of the run, including C(host).
+
+    C(one_by_one): the host changes after the peers before it. Otherwise, it changes before the members of the cluster.
+    """
+    own, order = peers[host].interfaces, list(peers)
+    pings: dict[tuple[str, str], Ping] = {}
     for item in own:
         device = str(item["name"]).partition(":")[0]
         found = addresses(item)
-        for field in ("gateway", "gateway6") if gateways else ():
-            if item.get(field):
+        for key in ("gateway", "gateway6") if gateways else ():
+            if item.get(key):
                 network = next((one.network for one in found), None)
                 # routers are not managed here: more than 1500 is only expected if the network declares it
                 mtu = min(_mtu(item, own, networks, network), _declared(networks, network) or 1500)
-                pings[(device, item[field])] = _ping("the gateway", item[field], device, mtu)
+                pings[(device, item[key])] = Ping("the gateway", item[key], device, mtu)
         for address in found if not _alone(item, own, networks) else ():
             mtu = _mtu(item, own, networks, address.network)
-            for peer in order:
-                if peer == host:
+            for name, peer in peers.items():
+                if name == host:
                     continue
-                later = order.index(peer) > order.index(host) if one_by_one else peer in members
-                for theirs, their_mtu in _of(wanted[peer], networks, address.network):
-                    if (later and theirs not in present.get(peer, ())) or _elsewhere(theirs, address, item, own):
+                later = order.index(name) > order.index(host) if one_by_one else peer.member
+                for theirs, their_mtu in _of(peer.interfaces, networks, address.network):
+                    if (later and theirs not in peer.addresses) or _elsewhere(theirs, address, item, own):
                         continue
-                    current = int((mtus or {}).get(peer, {}).get(theirs, 1500)) if later else their_mtu
-                    pings[(device, theirs)] = _ping(peer, theirs, device, min(mtu, their_mtu, current))
+                    current = int(peer.mtus.get(theirs, 1500)) if later else their_mtu
+                    pings[(device, theirs)] = Ping(name, theirs, device, min(mtu, their_mtu, current))
     return list(pings.values())
 
 
@@ -99,7 +114,3 @@ def _of(interfaces: Interfaces, networks: Mapping[str, Any], network: Any) -> li
         for address in addresses(item)
         if address.network == network
     ]
-
-
-def _ping(what: str, address: str, interface: str, mtu: int) -> dict[str, Any]:
-    return {"what": what, "address": address, "interface": interface, "mtu": mtu}

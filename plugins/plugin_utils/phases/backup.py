@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import base64
 import os
-from typing import Any
 
 from ...module_utils.core import master_key
 from ...module_utils.core.effects import Change
-from ..backups.definitions import backup_definitions
-from ..backups.plan import backup_plan, read
-from ..backups.stagger import backup_stagger
+from ..backups.definitions import new_secrets, storage_definitions
+from ..backups.inventory import read_storages
+from ..backups.observed import Observed
+from ..backups.plan import BackupPlan, plan_backups
+from ..backups.stagger import Window, spread
 from ..backups.storages import Storage
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
@@ -25,7 +26,7 @@ PHASE = Phase("backup", title="resources")
 def modules(host: Host) -> Data:
     options = host.values.pick(config="pve_backup_jobs", state="pve_backup_jobs_state")
     if "config" in options and (window := host.values["pve_backup_window"]):
-        options["config"] = backup_stagger(options["config"], **window)
+        options["config"] = spread(options["config"], Window(**window))
     return {"backup_job": options}
 
 
@@ -37,46 +38,40 @@ def _names(host: Host) -> list[str]:
     return list(dict.fromkeys(one["host"] for one in _storages(host)))
 
 
-def _inventory(host: Host) -> dict[str, Any]:
-    return {
-        "config": _storages(host),
-        "hostvars": {name: host.run.host(name).values for name in (host.name, *_names(host)) if host.run.knows(name)},
-        "user": host.values["pve_backup_user"],
-        "decrypt": host.run.decrypt,
-    }
+def storages_of(host: Host) -> list[Storage]:
+    """Without those on backup servers that are off."""
+    run, values = host.run, host.values
+    servers = {name: run.host(name).values for name in _names(host) if run.knows(name)}
+    cluster = str(values.get("pve_cluster_name") or host.name)
+    return read_storages(_storages(host), servers, values["pve_backup_user"], cluster, run.decrypt)
 
 
-def inventory_of(host: Host) -> dict[str, Any]:
-    """The arguments of C(backup_plan.read)."""
-    return {**_inventory(host), "cluster": str(host.values.get("pve_cluster_name") or host.name)}
-
-
-def _state(host: Host) -> dict[str, Any]:
+def _observed(host: Host) -> Observed:
     """The comparison does not try to log in: a storage that is active can, and C(check) says so of the others."""
     if not host.run.planning:
         found = host.result("__pve_backup_servers").get("results", [])
-        return {"servers": found, "known": host.result("__pve_backup_known").get("storages")}
+        return Observed.read(found, host.result("__pve_backup_known").get("storages"))
     apis = {name: host.run.host(name).node.get("api", {}) for name in _names(host)}
-    return {
-        "servers": [{"item": name, "fingerprint": api.get("backup_fingerprint")} for name, api in apis.items()],
-        "known": {one["storage"]: {**one, "secret": "works", "defined": True} for one in host.node.get("storage", ())},
-    }
+    return Observed(
+        fingerprints={name: api.get("backup_fingerprint") for name, api in apis.items()},
+        storages={one["storage"]: {**one, "secret": "works", "defined": True} for one in host.node.get("storage", ())},
+    )
 
 
 @cached
-def _plan(host: Host) -> Data:
-    return dict(backup_plan(host=host.name, **_inventory(host), **_state(host)))
+def _plan(host: Host) -> BackupPlan:
+    return plan_backups(host.name, storages_of(host), host.values, _observed(host))
 
 
 @PHASE.decision
 def secret(host: Host) -> bool:
     """Whether the results have new tokens or keys."""
-    return not host.run.check_mode and bool(_plan(host)["new"] or _plan(host)["save"])
+    return not host.run.check_mode and bool(_plan(host).new or _plan(host).unsaved)
 
 
 @PHASE.step(reads=True)
 def inventory(host: Host) -> Work:
-    return map(Problem, backup_plan(host=host.name, **_inventory(host))["findings"])
+    return map(Problem, plan_backups(host.name, storages_of(host), host.values, Observed()).findings)
 
 
 @PHASE.step("pbs_info", reads=True)
@@ -86,12 +81,12 @@ def servers(host: Host) -> Work:
 
 @PHASE.step("storage_pbs_info", reads=True)
 def logins(host: Host) -> Work:
-    yield Call({"config": _plan(host)["asked"]})
+    yield Call({"config": _plan(host).logins})
 
 
 @PHASE.step(once=True)
 def check(host: Host) -> Work:
-    yield from map(Problem, _plan(host)["findings"])
+    yield from map(Problem, _plan(host).findings)
     if host.run.planning:
         wanted = {one["storage"] for one in _storages(host)}
         inactive = [one["storage"] for one in host.node.get("storage", ()) if one["error"] and one["storage"] in wanted]
@@ -100,26 +95,24 @@ def check(host: Host) -> Work:
 
 @PHASE.step("resources", once=True, delegates=True, after=["backup.check"])
 def accounts(host: Host) -> Work:
-    return (Call({"config": config}, on=name) for name, config in _plan(host)["servers"].items())
+    return (Call({"config": config}, on=name) for name, config in _plan(host).accounts.items())
 
 
 @PHASE.step("storage", once=True, after=["backup.check", "backup.accounts"])
 def storages(host: Host) -> Work:
-    if _names(host) and not _plan(host)["findings"]:
+    if _names(host) and not _plan(host).findings:
         made = [] if host.run.planning else host.result("__pve_backup_accounts").get("results", [])
-        yield Call({"config": backup_definitions(**_inventory(host), **_state(host), accounts=made)})
+        yield Call({"config": storage_definitions(storages_of(host), _observed(host), new_secrets(made))})
 
 
 @PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)
 def cluster_keys(host: Host) -> Work:
-    return (
-        Call({"src": f"/etc/pve/priv/storage/{one['storage']}.enc"}, item=one["storage"]) for one in _plan(host)["save"]
-    )
+    return (Call({"src": f"/etc/pve/priv/storage/{one.name}.enc"}, item=one.name) for one in _plan(host).unsaved)
 
 
 @PHASE.step("ansible.builtin.file", part_of="backup.key_files", checkable=False)
 def key_directories(host: Host) -> Work:
-    paths = {os.path.dirname(one["path"]) for one in _plan(host)["save"]}
+    paths = {os.path.dirname(one.key_file) for one in _plan(host).unsaved}
     return (
         Call({"path": path, "state": "directory", "mode": "0700"}, ())
         for path in sorted(paths)
@@ -130,10 +123,10 @@ def key_directories(host: Host) -> Work:
 @PHASE.step("ansible.builtin.copy", once=True, leaf=True, checkable=False)
 def key_files(host: Host) -> Work:
     keys = {one["item"]: one.get("content") for one in host.result("__pve_backup_keys").get("results", ())}
-    for one in _plan(host)["save"]:
-        change = Change("save", f"the encryption key of {one['storage']} on the controller as {one['path']}")
-        content = "" if host.run.check_mode else base64.b64decode(keys[one["storage"]]).decode()
-        yield Call({"content": content, "dest": one["path"], "mode": "0600", "force": False}, [change])
+    for one in _plan(host).unsaved:
+        change = Change("save", f"the encryption key of {one.name} on the controller as {one.key_file}")
+        content = "" if host.run.check_mode else base64.b64decode(keys[one.name]).decode()
+        yield Call({"content": content, "dest": one.key_file, "mode": "0600", "force": False}, [change])
 
 
 def _testable(host: Host) -> dict[str, list[Storage]]:
@@ -141,7 +134,7 @@ def _testable(host: Host) -> dict[str, list[Storage]]:
     found: dict[str, list[Storage]] = {}
     play = [name for name in host.run.play if name in host.run.nodes] or [host.name]
     names = {name: host.run.host(name).values["pve_host_name"] for name in play}
-    for one in read(**inventory_of(host)):
+    for one in storages_of(host):
         allowed = one.item.get("nodes") or names.values()
         node = next((name for name, own in names.items() if own in allowed), None)
         if node and one.takes_backups:
@@ -170,7 +163,7 @@ def tests(host: Host) -> Work:
 def cleanup(host: Host) -> Work:
     tested = {name for one in host.answer("backup.tests").get("results", ()) for name in one.get("tested", ())}
     places: dict[str, list[Data]] = {}
-    for one in (one for one in read(**inventory_of(host)) if one.name in tested):
+    for one in (one for one in storages_of(host) if one.name in tested):
         places.setdefault(one.server.name, []).append({"store": one.get("datastore"), "ns": one.get("namespace")})
     return (Call({"namespaces": found}, on=name) for name, found in places.items())
 
@@ -178,14 +171,14 @@ def cleanup(host: Host) -> Work:
 def places(host: Host) -> dict[str, list[Storage]]:
     """The storages that take backups, by their server."""
     found: dict[str, list[Storage]] = {}
-    for one in (one for one in read(**inventory_of(host)) if one.takes_backups and one.server.known):
+    for one in (one for one in storages_of(host) if one.takes_backups and one.server.known):
         found.setdefault(one.server.name, []).append(one)
     return found
 
 
 def unproven(host: Host, nodes: Data, *, skipped: bool) -> list[str]:
     """For the verification. C(nodes): answers of node_info by host. C(skipped): this run leaves the storages out."""
-    own = {one.name for one in read(**inventory_of(host)) if one.takes_backups and not skipped}
+    own = {one.name for one in storages_of(host) if one.takes_backups and not skipped}
     states: dict[str, list[tuple[str, Data]]] = {}
     for name, node in nodes.items():
         for one in (one for one in node.get("storage", ()) if one["enabled"] and "tested" in one):

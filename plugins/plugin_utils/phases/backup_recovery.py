@@ -17,7 +17,6 @@ from ...module_utils.resources.pbs.common import SAFE
 from ...module_utils.resources.pbs.contents import joined
 from ..backups import sync_copies
 from ..backups.file_backups import Account
-from ..backups.plan import read as read_storages
 from ..backups.storages import Storage
 from . import backup, backup_server
 from .context import Data, Host, cached
@@ -154,7 +153,7 @@ def _source(host: Host, copy: sync_copies.Copy, keeper: Host, seen: Data) -> Dat
 def _storages(host: Host) -> list[Storage]:
     """Those of the cluster on the recovered datastores."""
     stores = {one.store for one in _copies(host)}
-    found = [one for name in host.run.nodes[:1] for one in read_storages(**backup.inventory_of(host.run.host(name)))]
+    found = [one for name in host.run.nodes[:1] for one in backup.storages_of(host.run.host(name))]
     return [one for one in found if one.server.name == _lost(host).name and one.get("datastore") in stores]
 
 

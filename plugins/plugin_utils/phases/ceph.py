@@ -11,6 +11,7 @@ from typing import Any
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.findings import Finding
 from ..ceph import checks as ceph_checks
+from ..ceph.layout import KINDS
 from . import ceph_cluster, hooks
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import SEEN, Data, Host
@@ -32,12 +33,12 @@ def wanted(host: Host) -> bool:
 
 @PHASE.decision
 def first(host: Host) -> str:
-    return str(plan(host)["first"])
+    return str(plan(host).first)
 
 
 @PHASE.decision
 def new_monitors(host: Host) -> list[str]:
-    return list(plan(host)["mons"])
+    return list(plan(host).create.mons)
 
 
 @PHASE.decision
@@ -68,9 +69,8 @@ def check(host: Host) -> Work:
         for name, node in nodes(host).items():
             if node and name in host.run.play and not node["proxmox"]["installed"]:
                 yield Problem(Finding("", "Proxmox VE is not installed", "Run the playbook site.yml", name))
-    yield from map(Problem, plan(host)["findings"])
-    off = tuple(f"{name}: " for name in host.run.postponed)
-    yield from (Note(text) for text in plan(host)["notes"] if not text.startswith(off))
+    yield from map(Problem, plan(host).findings)
+    yield from (Note(one) for one in plan(host).notes if one.host not in host.run.postponed)
 
 
 @PHASE.step("apt_repositories", leaf=True)
@@ -85,7 +85,7 @@ def install(host: Host) -> Work:
     due = not all(map(node["packages"].get, PACKAGES)) or node["unfinished"]["ceph"] or node["dpkg_unfinished"]
     changes = [Change("install", "Ceph")] if due else []
     changes += [Change("stop", "until upgrade.yml has run")] if node.get("ceph_key_rejected") else []
-    if changes or moved or plan(host)["new"]:
+    if changes or moved or plan(host).new:
         options = {"recommends": False, "reload": ["pvedaemon", "pveproxy"], "record": "ceph", "ceph": True}
         yield Call(
             {"name": list(PACKAGES) if due else [], "update": moved, "background": host.run.background, **options},
@@ -95,12 +95,13 @@ def install(host: Host) -> Work:
 
 @PHASE.step("ceph_init", once=True, delegates=True, anywhere=True)
 def init(host: Host) -> Work:
-    networks = {name: plan(host)[name] for name in ("network", "cluster_network") if plan(host)[name]}
+    chosen = plan(host).networks
+    networks = {name: cidr for name, cidr in (("network", chosen.public), ("cluster_network", chosen.cluster)) if cidr}
     return administered(host, networks | host.values.pick(size="pve_ceph_size", min_size="pve_ceph_min_size"))
 
 
 def _create(host: Host, kind: str) -> Work:
-    if host.name in plan(host)[kind]:
+    if host.name in plan(host).create.of(kind):
         yield Call({"timeout": host.values["pve_ceph_timeout"]}, [Change("create", _TITLES[kind])])
 
 
@@ -134,13 +135,14 @@ def osds(host: Host) -> Work:
         )
         # a dead disk must not hold up the later phases
         options |= {"start_failed": False} if host.run.planning or host.run.variables.get("__pve_site") else {}
-        yield Call(options, comparison={"new": plan(host)["new"]})
+        yield Call(options, comparison={"new": plan(host).new})
 
 
 @PHASE.step("ceph_osd")
 def osd_removal(host: Host) -> Work:
     """After the new OSDs, which take over the data."""
-    if config := plan(host)["osds_remove"].get(host.name):
+    if devices := plan(host).remove_osds.get(host.name):
+        config = [{"device": device} for device in devices]
         limits = host.values.pick(timeout="pve_ceph_osds_timeout", drain_timeout="pve_ceph_drain_timeout")
         yield Call({"config": config, "state": "absent", "cleanup": True, **limits})
 
@@ -180,7 +182,7 @@ def data_removal(host: Host) -> Work:
 
 
 def _remove(host: Host, kind: str) -> Work:
-    if host.name in plan(host)["remove"][kind]:
+    if host.name in plan(host).remove.of(kind):
         yield Call(
             {"state": "absent", "timeout": host.values["pve_ceph_timeout"]},
             [Change("remove", _TITLES[kind], (DESTROYS,))],
@@ -189,12 +191,12 @@ def _remove(host: Host, kind: str) -> Work:
 
 @END.decision
 def removes(host: Host) -> bool:
-    return any(plan(host)["remove"].values())
+    return any(plan(host).remove.of(kind) for kind in KINDS)
 
 
 @END.decision
 def old_monitors(host: Host) -> list[str]:
-    return list(plan(host)["remove"]["mons"])
+    return list(plan(host).remove.mons)
 
 
 @END.step("ceph_mds")
@@ -224,7 +226,7 @@ def _needs_health(result: Data) -> bool:
 
 def _changed(host: Host) -> list[str]:
     """The keys of C(ceph_checks.BEARING) for what this run has changed."""
-    found = [kind for kind in _TITLES if plan(host)[kind] or plan(host)["remove"][kind]]
+    found = [kind for kind in _TITLES if plan(host).create.of(kind) or plan(host).remove.of(kind)]
     results = {"osds": ("__pve_ceph_osds", "__pve_ceph_osds_removed"), "data": ("__pve_ceph_data",)}
     hosts = [host.run.host(name) for name in host.run.play]
     for kind, names in results.items():
@@ -241,7 +243,7 @@ def health(host: Host) -> Work:
         accept = [*options["accept"], *ceph_checks.own(before, flags, host.node.get("maintenance", ()))]
         names = [] if host.run.postponed else ceph_checks.reported(before, accept)
         yield from [Note(f"Ceph reports {', '.join(names)}")] if names else []
-    elif not plan(host)["silent"]:
+    elif not plan(host).silent:
         declared = ["OSDMAP_FLAGS"] if any(flags.values()) else []
         accept = [*options["accept"], *declared, *ceph_checks.unrelated(before, _changed(host))]
         yield Call({**options, "accept": list(dict.fromkeys(accept))}, ())

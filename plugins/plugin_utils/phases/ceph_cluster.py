@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..ceph.plan import ceph_plan
+from ..ceph.layout import KINDS, Daemons, Layout, Networks, Source
+from ..ceph.members import Members
+from ..ceph.plan import CephPlan, plan_ceph
 from ..ceph.release import Choice, choose
 from . import debian
 from .context import SEEN, Data, Host, cached
@@ -16,7 +18,6 @@ from .model import Call, Work
 
 # What `pveceph install` installs (PVE/CLI/pveceph.pm)
 PACKAGES = ("ceph", "ceph-common", "ceph-fuse", "ceph-mds", "ceph-volume", "gdisk", "nvme-cli")
-_KINDS = ("mons", "mgrs", "mds", "rgw")
 
 
 def satellites(host: Host) -> list[str]:
@@ -40,23 +41,26 @@ def nodes(host: Host) -> dict[str, Any]:
     return {one.name: one.node for one in members} | {one.name: one.node for one in outside if one.node}
 
 
-@cached
-def plan(host: Host) -> Data:
-    values, run, known = host.values, host.run, nodes(host)
-    present = [run.host(name) for name in run.play if name in known]
-    names = ("network", "cluster_network", "release", "repository", *_KINDS)
-    found = ceph_plan(
-        known,
-        {name: node.get("ceph", {}) for name, node in known.items()},
+def _layout(host: Host) -> Layout:
+    values, known = host.values, nodes(host)
+    present = [host.run.host(name) for name in host.run.play if name in known]
+    return Layout(
+        daemons=Daemons(**values.pick(**{kind: f"pve_ceph_{kind}" for kind in KINDS})),
+        networks=Networks.choose(
+            values.get("pve_ceph_network"), values.get("pve_ceph_cluster_network"), values.get("pve_networks", {})
+        ),
+        source=Source(values.get("pve_ceph_release"), values.get("pve_ceph_repository"), _deciding_url(host, known)),
+        leaving=Daemons(**{kind: values[f"pve_ceph_{kind}_remove"] for kind in KINDS}),
         osds={one.name: one.values["pve_ceph_osds"] for one in present},
-        osds_remove={one.name: one.values["pve_ceph_osds_remove"] for one in present},
-        remove={kind: values[f"pve_ceph_{kind}_remove"] for kind in _KINDS},
-        hosts=[*run.play, *satellites(host)],
-        early=run.check_mode,
-        url=_deciding_url(host, known),
-        **values.pick(networks="pve_networks", **{name: f"pve_ceph_{name}" for name in names}),
+        leaving_osds={one.name: one.values["pve_ceph_osds_remove"] for one in present},
     )
-    return dict(found)
+
+
+@cached
+def plan(host: Host) -> CephPlan:
+    known = nodes(host)
+    members = Members(known, {name: node.get("ceph", {}) for name, node in known.items()})
+    return plan_ceph(members, _layout(host), [*host.run.play, *satellites(host)], early=host.run.check_mode)
 
 
 def release(host: Host, *, ahead: bool = False) -> Choice:
@@ -100,5 +104,5 @@ def described(host: Host) -> bool:
 
 def administered(host: Host, arguments: Data) -> Work:
     """A call for the whole cluster."""
-    if first := plan(host)["first"]:
+    if first := plan(host).first:
         yield Call(arguments, on=first)

@@ -16,7 +16,7 @@ _STATE = "__pve_ceph_gateway"
 
 
 def _outside(host: Host) -> list[str]:
-    return [name for name in plan(host)["rgw"] if name in satellites(host)]
+    return [name for name in plan(host).gateways if name in satellites(host)]
 
 
 @PHASE.decision
@@ -28,7 +28,7 @@ def wanted(host: Host) -> bool:
 def key(host: Host) -> Work:
     """It can only read and write the pools of object gateways."""
     rights = ["mon", "allow rw", "mgr", "allow rw", "osd", "allow rwx tag rgw *=*"]
-    for name, daemon in plan(host)["rgw"].items():
+    for name, daemon in plan(host).gateways.items():
         yield Call({"argv": ["ceph", "auth", "get-or-create-key", f"client.rgw.{daemon}", *rights]}, (), item=name)
 
 
@@ -40,7 +40,7 @@ def repository(host: Host) -> Work:
 
 @PHASE.step("ansible.builtin.command", reads=True)
 def monitors(host: Host) -> Work:
-    if not (host.run.variables.get("ansible_check_mode") and plan(host)["new"]):
+    if not (host.run.variables.get("ansible_check_mode") and plan(host).new):
         yield from (Call({"argv": ["ceph-conf", "--lookup", "mon_host"]}, item=name) for name in _outside(host))
 
 
@@ -57,7 +57,7 @@ def gateway(host: Host) -> Work:
     for option, step in () if host.run.planning else (("ceph_key", "gateways.key"), ("monitors", "gateways.monitors")):
         options |= {option: text} if (text := host.answer(step).get("stdout")) else {}
     yield from (Unknown(f"the object gateway on {name}") for name in satellites(host))
-    for number, (name, daemon) in enumerate(plan(host)["rgw"].items()):
+    for number, (name, daemon) in enumerate(plan(host).gateways.items()):
         yield Call(
             {"name": daemon, **options}, on=name, returns={"gateway": name, "owners": _owners(host) if number else []}
         )
@@ -81,10 +81,10 @@ def buckets(host: Host) -> Work:
 
 @PHASE.step("ceph_rgw", once=True, delegates=True, after=["gateways.gateway"])
 def removal(host: Host) -> Work:
-    return (Call({"state": "absent"}, on=name) for name in plan(host)["remove"]["rgw"])
+    return (Call({"state": "absent"}, on=name) for name in plan(host).remove.rgw)
 
 
 @PHASE.step("ansible.builtin.command", part_of="gateways.removal", checkable=False)
 def key_removal(host: Host) -> Work:
-    for name in plan(host)["remove"]["rgw"]:
+    for name in plan(host).remove.rgw:
         yield Call({"argv": ["ceph", "auth", "rm", f"client.rgw.{nodes(host)[name]['hostname']}"]}, ())

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..certificates.acme import acme_options
+from ..certificates import acme
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -28,7 +28,7 @@ def node_options(host: Host) -> Data:
     values = host.values
     if "pve_certificate_domains" not in values:
         return {}
-    return dict(acme_options(values["pve_certificate_domains"], values["pve_certificate_account"]))
+    return acme.node_options(values["pve_certificate_domains"], values["pve_certificate_account"])
 
 
 @PHASE.step("resources", once=True, leaf=True)

@@ -9,9 +9,9 @@ from __future__ import annotations
 from typing import Any
 
 from ...module_utils.core.effects import Change
-from ..cluster.plan import cluster_plan
+from ..cluster.plan import ClusterPlan, plan_cluster
 from . import gate
-from .context import READ, Data, Host, cached
+from .context import READ, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 
 PHASE = Phase("cluster")
@@ -20,11 +20,11 @@ _REASON = "change of the corosync links"
 
 
 @cached
-def _plan(host: Host) -> Data:
+def _plan(host: Host) -> ClusterPlan:
     """Empty without a cluster."""
     run = host.run
     if "pve_cluster_name" not in host.values:
-        return {"members": [], "joiners": [], "seed": None, "findings": []}
+        return ClusterPlan()
     peers = [run.host(name) for name in host.values["pve_cluster_members"]]
     # only a host itself sees the variables of the play and of the role
     wanted = {
@@ -32,22 +32,22 @@ def _plan(host: Host) -> Data:
         for one in peers
         if one.name in run.play
     }
-    return dict(cluster_plan({one.name: one.node for one in peers}, host.values["pve_cluster_name"], run.play, wanted))
+    return plan_cluster({one.name: one.node for one in peers}, host.values["pve_cluster_name"], run.play, wanted)
 
 
 def _options(host: Host) -> dict[str, Any]:
     names = ("name", "links", "votes", "nodeid", "timeout")
-    return {**host.values.pick(**{name: f"pve_cluster_{name}" for name in names}), "members": _plan(host)["names"]}
+    return {**host.values.pick(**{name: f"pve_cluster_{name}" for name in names}), "members": _plan(host).names}
 
 
 @PHASE.decision
 def seed(host: Host) -> str:
-    return str(_plan(host)["seed"] or host.name)
+    return str(_plan(host).seed or host.name)
 
 
 @PHASE.decision
 def joiners(host: Host) -> list[str]:
-    return list(_plan(host)["joiners"])
+    return list(_plan(host).joiners)
 
 
 @PHASE.step("node_info", reads=True)
@@ -64,7 +64,7 @@ def others(host: Host) -> Work:
 
 @PHASE.step(once=True)
 def check(host: Host) -> Work:
-    yield from map(Problem, _plan(host)["findings"])
+    yield from map(Problem, _plan(host).findings)
     if "pve_cluster_name" in host.values:
         return
     if name := host.node["cluster"]["name"]:
@@ -87,14 +87,14 @@ def member(host: Host) -> Work:
     if "pve_cluster_name" in host.values and host.name not in joiners(host):
         if host.node["cluster"]["member"] and not host.node["cluster"]["writable"]:
             yield Unknown("quorum")
-        yield Call(_options(host) | ({"links": []} if host.name in _plan(host)["members"] else {}))
+        yield Call(_options(host) | ({"links": []} if host.name in _plan(host).members else {}))
 
 
 @PHASE.step("cluster_links", reads=True)
 def link_survey(host: Host) -> Work:
     """In check mode, on one member."""
-    if [host.name] == [name for name in _plan(host)["members"] if name in host.run.play][:1]:
-        yield Call({"nodes": _plan(host)["links"], "variable": "pve_cluster_links"})
+    if [host.name] == [name for name in _plan(host).members if name in host.run.play][:1]:
+        yield Call({"nodes": _plan(host).links, "variable": "pve_cluster_links"})
 
 
 @PHASE.step("cluster_gate", part_of="cluster.links", checkable=False)

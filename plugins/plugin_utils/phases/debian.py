@@ -12,7 +12,7 @@ from typing import Any
 
 from ...module_utils.core.effects import Change
 from ...module_utils.node import secure_boot
-from ..host.findings import host_findings
+from ..host.findings import Candidate, host_problems
 from .context import Data, Host
 from .model import Call, Problem, Work
 
@@ -69,18 +69,10 @@ class Product:
         official = "" if repository == "none" else official_url(repository, self.short)
         return str(self.value(host, "repository_url") or official)
 
-    def problems(self, host: Host, **more: Any) -> Work:
-        names = {name: self.value(host, name) for name in ("name", "address")}
-        found = host_findings(
-            dict(host.node),
-            host.name,
-            repository_url=self.url(host),
-            releases=list(RELEASES),
-            prefix=self.role,
-            **names,
-            **more,
-        )
-        return map(Problem, found)
+    def problems(self, host: Host, *, cluster_name: str, installed: bool) -> Work:
+        name, address = self.value(host, "name"), self.value(host, "address")
+        wanted = Candidate(host.name, self.role, name, address, cluster_name, self.url(host))
+        return map(Problem, host_problems(host.node, wanted, list(RELEASES), installed=installed))
 
     def naming(self, host: Host) -> Work:
         node, name, address = host.node, self.value(host, "name"), self.value(host, "address")

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from ...module_utils.node.file_backup_jobs import key_text
 from ..backups import file_backups
 from ..backups.file_backups import VARIABLE, Account, Job
-from ..backups.plan import read
+from ..backups.inventory import read_storages
 from ..backups.storages import Storage
 from . import debian, guest
 from .context import SEEN, Data, Host, cached
@@ -43,7 +43,9 @@ def jobs(host: Host) -> Work:
 def _storages(node: Host) -> dict[str, Storage]:
     config, run = node.values["pve_backup_storages"], node.run
     hostvars = {one["host"]: run.host(one["host"]).values for one in config if run.knows(one["host"])}
-    return {one.name: one for one in read(config, hostvars, node.values["pve_backup_user"], decrypt=run.decrypt)}
+    return {
+        one.name: one for one in read_storages(config, hostvars, node.values["pve_backup_user"], decrypt=run.decrypt)
+    }
 
 
 def _of_guests(node: Host) -> Iterator[tuple[str, Job, Account | None]]:

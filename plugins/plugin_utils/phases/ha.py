@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..cluster.fencing import ha_fencing
+from ..cluster.fencing import watchdog_finding
 from . import guest
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
@@ -43,14 +43,15 @@ def read(host: Host) -> Work:
 
 @FENCING.step(leaf=True)
 def check(host: Host) -> Work:
-    if wanted(host):
-        found = ha_fencing({host.name: host.node["watchdogs"]}, {host.name: _watchdog(host) or "softdog"})
-        # Proxmox VE loads the watchdog, and may not be installed yet
-        early = not host.node["proxmox"]["installed"] if host.run.planning else host.run.check_mode
-        if host.values["pve_ha_watchdog_check"] and not early:
-            yield from map(Problem, found["findings"])
-        if _watchdog(host):
-            yield from map(Note, found["notes"])
+    if not wanted(host):
+        return
+    found = watchdog_finding(host.name, host.node["watchdogs"], _watchdog(host) or "softdog")
+    # Proxmox VE loads the watchdog, and may not be installed yet
+    early = not host.node["proxmox"]["installed"] if host.run.planning else host.run.check_mode
+    if host.values["pve_ha_watchdog_check"] and not early and found and not found.warning:
+        yield Problem(found)
+    if _watchdog(host) and found and found.warning:
+        yield Note(found)
 
 
 @PHASE.step("resources", once=True, leaf=True, after=guest.CHANGED)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ...module_utils.core.effects import Change
 from ...module_utils.disks import file_systems
 from ...module_utils.node.settings import required_packages
-from ..host.upgrade import host_upgrade_due
+from ..host.upgrade import upgrade_due
 from . import debian, ha
 from .context import Data, Host
 from .debian import PVE
@@ -115,7 +115,8 @@ def read(host: Host) -> Work:
 
 @PHASE.step()
 def check(host: Host) -> Work:
-    return PVE.problems(host, cluster_name=host.values["pve_host_cluster_name"])
+    installed = host.node["proxmox"]["installed"]
+    return PVE.problems(host, cluster_name=host.values["pve_host_cluster_name"], installed=installed)
 
 
 @PHASE.step("node_settings")
@@ -227,5 +228,6 @@ def unattended_upgrades(host: Host) -> Work:
 @PHASE.step("node_upgrade", checkable=False)
 def upgrade(host: Host) -> Work:
     """In check mode, the repositories are not configured yet."""
-    if host_upgrade_due(host.node, host.values["pve_ceph_mons"], len(host.values["pve_ceph_external"])):
+    own, external = host.values["pve_ceph_mons"], host.values["pve_ceph_external"]
+    if upgrade_due(host.node, own_ceph=bool(own), external_ceph=bool(external)):
         yield Call({}, [Change("upgrade", "all packages")])

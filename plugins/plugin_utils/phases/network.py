@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
+
 from ...module_utils.core.effects import Change
 from ..host.findings import foreign_member
-from ..network.pings import network_pings
+from ..network.pings import Peer, required_pings
 from . import gate
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
@@ -60,23 +62,25 @@ def in_turn(host: Host) -> bool:
     return _due(host) and _member(host)
 
 
+def _peer(host: Host) -> Peer:
+    mtus = host.result(_SURVEY).get("mtus", {})
+    return Peer(host.values["pve_network_interfaces"], host.node["addresses"], mtus, _member(host))
+
+
 @PHASE.decision
 def pings(host: Host) -> list[Data]:
     """The addresses that must respond afterwards."""
     if host.run.check_mode:
         return []
-    peers, values = [host.run.host(name) for name in host.run.play], host.values
-    found = network_pings(
-        {one.name: one.values["pve_network_interfaces"] for one in peers},
+    values = host.values
+    found = required_pings(
         host.name,
-        {one.name: one.node["addresses"] for one in peers},
-        values.get("pve_networks"),
+        {name: _peer(host.run.host(name)) for name in host.run.play},
+        values.get("pve_networks", {}),
         one_by_one=_member(host),
         gateways=values["pve_network_confirm_gateways"],
-        mtus={one.name: one.result(_SURVEY).get("mtus", {}) for one in peers},
-        members=[one.name for one in peers if _member(one)],
     )
-    return [*found, *values["pve_network_confirm_pings"]]
+    return [*map(asdict, found), *values["pve_network_confirm_pings"]]
 
 
 @PHASE.step("node_network", reads=True)
@@ -95,9 +99,7 @@ def read(host: Host) -> Work:
 @PHASE.step(reads=True)
 def check(host: Host) -> Work:
     """The phase host refuses a member of another cluster, too, but the network would be changed by then."""
-    if _any_differs(host) and (
-        finding := foreign_member(dict(host.node), host.values.get("pve_host_cluster_name", ""))
-    ):
+    if _any_differs(host) and (finding := foreign_member(host.node, host.values.get("pve_host_cluster_name", ""))):
         yield Problem(f"{host.name}: {finding}")
 
 

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.node.interfaces import stack
-from ..preflight.probes import preflight_targets
+from ..preflight.probes import Member, probes_from
 from ..validation.raw import plain
 from .context import SEEN, Host
 from .model import Call, Phase, Work
@@ -31,9 +31,8 @@ def probe(host: Host) -> Work:
     if "facts" not in host.result(_FACTS):
         return
     networks, members = values.get("pve_networks", {}), _members(host)
-    wanted = preflight_targets(
-        host.run.variables["hostvars"], host=host.name, members=members, facts=_FACTS, networks=networks
-    )
+    hostvars = host.run.variables["hostvars"]
+    wanted = probes_from(host.name, {name: Member.read(name, hostvars[name], _FACTS) for name in members}, networks)
     # passed along with the probe, because other hosts cannot see the variables of the play
     declared = {
         **values.pick(name="pve_host_name", ceph_osds="pve_ceph_osds"),
@@ -47,7 +46,8 @@ def probe(host: Host) -> Work:
         "disks": {name: values[name] for name in ("pve_storage_local", "pbs_server_disks")},
         "ceph_allow_wipe": values.get("ceph_allow_wipe", False),
     }
-    yield Call({**{name: plain(wanted[name]) for name in ("targets", "names", "addresses")}, "declared": declared})
+    probes = {"targets": wanted.targets, "names": wanted.names, "addresses": wanted.addresses}
+    yield Call({**plain(probes), "declared": declared})
 
 
 @PHASE.step("node_info", reads=True)

@@ -10,7 +10,6 @@ from collections.abc import Iterator
 
 from ...module_utils.resources.backups.guards import Predecessor
 from ...module_utils.resources.cluster import KINDS
-from ..backups.plan import read
 from ..backups.storages import Storage
 from ..backups.survivors import Survivors
 from ..guests.listed import Listed, listed
@@ -35,7 +34,7 @@ def unconnected(host: Host) -> list[Storage]:
     defined = {one["storage"] for name in host.run.play for one in host.run.host(name).node.get("storage", ())}
     if all(one["storage"] in defined for one in host.values["pve_backup_storages"]):
         return []
-    return [one for one in read(**backup.inventory_of(host)) if one.name not in defined]
+    return [one for one in backup.storages_of(host) if one.name not in defined]
 
 
 def ask(host: Host) -> Work:

@@ -12,13 +12,14 @@ from pathlib import Path
 from typing import Any
 
 from ..ceph import checks as ceph_checks
-from ..ceph.findings import ceph_findings
-from ..report import ages
+from ..ceph.findings import ceph_problems
+from ..ceph.layout import Daemons
+from ..ceph.status import first_answer
+from ..report import ages, checks
 from ..report.change_summary import plan_summary
-from ..report.document import report
-from ..verify.findings import verify_findings
-from ..verify.site_checks import verify_checks
-from ..verify.summary import verify_summary
+from ..report.document import Readings, report_text
+from ..verify.findings import cluster_problems
+from ..verify.summary import summary_lines
 from . import backup, guest_system
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Problem, Work
@@ -76,9 +77,9 @@ def _source(host: Host) -> Host:
     return host.run.host((_answering(host) or list(_nodes(host)))[0])
 
 
-def _details(host: Host) -> tuple[dict[str, Any], dict[str, Any]]:
+def _readings(host: Host) -> Readings:
     facts = {one.name: one.result("__pve_verify_host").get("facts", {}) for one in _members(host)}
-    return facts, dict(_source(host).result("__pve_verify_used"))
+    return Readings(_nodes(host), facts, _source(host).result("__pve_verify_used"))
 
 
 @PHASE.decision
@@ -104,7 +105,7 @@ def _in_maintenance(host: Host) -> list[str]:
 
 
 def _own_flags(host: Host) -> list[str]:
-    ceph: Data = next((one for one in _cephs(host).values() if one and one["answers"]), {})
+    ceph = first_answer(_cephs(host).values()) or {}
     return ceph_checks.own(ceph, host.values.get("pve_ceph_flags", {}), _in_maintenance(host))
 
 
@@ -113,18 +114,17 @@ def _health(host: Host) -> list[str]:
     values, nodes, early = host.values, _nodes(host), host.run.check_mode
     guests = [] if early or _skips(host, "ha") else values["pve_verify_ha_guests"]
     results = {one.name: _answer(one) for one in _members(host)}
-    found = list(verify_findings(nodes, values["pve_verify_cluster_name"], guests, results))
+    found = cluster_problems(nodes, values["pve_verify_cluster_name"], guests, results)
     if _cephs(host) and not early:
         mons = values["pve_verify_ceph_mons"]
-        found += ceph_findings(
+        mgrs = values["pve_ceph_mgrs"] if "pve_ceph_mgrs" in host.run.variables else mons
+        found += ceph_problems(
             _cephs(host),
             names={name: node.get("hostname", "") for name, node in nodes.items()},
-            mons=mons,
-            mgrs=values["pve_ceph_mgrs"] if "pve_ceph_mgrs" in host.run.variables else mons,
+            wanted=Daemons(mons, mgrs, **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw")),
             accept=[*values.get("pve_ceph_health_accept", ()), *_own_flags(host)],
-            **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw"),
         )
-    return found
+    return [str(one) for one in found]
 
 
 def _findings(host: Host) -> list[str]:
@@ -132,10 +132,10 @@ def _findings(host: Host) -> list[str]:
     if not host.run.check_mode:
         found += backup.unproven(host, _nodes(host), skipped=_skips(host, "backup"))
     if own_checks(host):
-        facts, usage_ = _details(host)
-        found += ages.findings(usage_, time.time(), **_ages(host))
-        found += _of_servers(host, {one["storage"] for one in usage_.get("future_backups", ())})
-        found += verify_checks(_nodes(host), facts, usage_, host.values["pve_verify_checks"])
+        readings = _readings(host)
+        found += ages.findings(readings.usage, time.time(), **_ages(host))
+        found += _of_servers(host, {one["storage"] for one in readings.usage.get("future_backups", ())})
+        found += map(str, checks.findings(host.values["pve_verify_checks"], readings.data()))
     return found
 
 
@@ -189,8 +189,8 @@ def verdict(host: Host) -> Work:
     if early:
         summary = ["Check mode: some hosts are not part of the cluster yet, so there is nothing to verify."]
     else:
-        summary = [] if findings else verify_summary(_nodes(host), ceph=_cephs(host))
-        summary += ages.left_out(_details(host)[1].get("guests", ()))
+        summary = [] if findings else summary_lines(_nodes(host), _cephs(host))
+        summary += ages.left_out(_readings(host).usage.get("guests", ()))
         summary += [f"{name} is in maintenance." for name in _in_maintenance(host)]
         # the run does not get to its end if all of these guests fail
         summary += findings if findings and host.run.variables.get("__pve_site") and guest_system.vmids(host) else []
@@ -213,12 +213,5 @@ def files(host: Host) -> Work:
     # Ansible would take the directory of the playbook
     for path in (Path(name).expanduser().resolve() for name in host.values["pve_report_files"]):
         previous = path.read_text(errors="replace") if path.is_file() else ""
-        text = report(
-            _nodes(host),
-            *_details(host),
-            format=path.suffix[1:],
-            findings=_findings(host),
-            changes=changes,
-            previous=previous,
-        )
+        text = report_text(_readings(host), path.suffix[1:], _findings(host), changes, previous)
         yield Call({"content": text, "dest": str(path), "mode": "0644"})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Show planned changes on one page. The filter plan_page documents the arguments."""
+"""Show planned changes on one page."""
 
 from __future__ import annotations
 

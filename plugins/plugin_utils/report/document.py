@@ -2,26 +2,35 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write a report about a cluster. The filter report documents the arguments."""
+"""Write a report about a cluster."""
 
 from __future__ import annotations
 
 import time
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
 
-from . import changes as _changes
 from . import model, page
+from .changes import since
 
 
-def report(
-    nodes: dict,
-    facts: dict,
-    usage: dict,
-    format: str = "html",
-    findings: list[str] | None = None,
-    changes: list[str] | None = None,
-    previous: str = "",
-) -> str:
-    data = model.build(nodes, facts, usage, findings or [], changes or [], time.time())
+@dataclass(frozen=True)
+class Readings:
+    """C(nodes), from node_info, and C(facts), about the hardware, are by host. C(usage) is the result of usage_info."""
+
+    nodes: Mapping[str, Any]
+    facts: Mapping[str, Any]
+    usage: Mapping[str, Any]
+
+    def data(self, findings: Sequence[str] = (), changes: Sequence[str] = ()) -> dict[str, Any]:
+        """Return the JSON format of a report, as of now."""
+        return model.build(self.nodes, self.facts, self.usage, findings, changes, time.time())
+
+
+def report_text(readings: Readings, format: str, findings: Sequence[str], changes: Sequence[str], previous: str) -> str:
+    """C(previous): the text of an earlier report to compare with, or empty."""
+    data = readings.data(findings, changes)
     before = page.parse(previous)
-    data["since"] = {"time": before["time"], "lines": _changes.since(before, data)} if before else None
+    data["since"] = {"time": before["time"], "lines": since(before, data)} if before else None
     return page.render(data, format)

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ...module_utils.core.findings import Finding
+from ..ceph.status import first_answer, good_osds, unmuted_checks
 from ..preflight.machine import label
 from .ages import failed_drills, left_out
 
@@ -45,7 +46,7 @@ def build(
     """C(nodes), C(facts): results of node_info and node_facts by inventory name, empty for a host that did not answer."""
     answered = [node for node in nodes.values() if node]
     cluster = next((node["cluster"] for node in answered if node["cluster"]["member"]), None)
-    ceph = next((node["ceph"] for node in answered if node["ceph"]["answers"]), None)
+    ceph = first_answer(node["ceph"] for node in answered)
     rows = {row["node"]: row for row in usage["nodes"]}
     report = {
         "time": int(now),
@@ -69,9 +70,9 @@ def _cluster(cluster: Mapping[str, Any]) -> dict[str, Any]:
 def _ceph(ceph: Mapping[str, Any]) -> dict[str, Any]:
     return {
         "status": ceph["health"]["status"],
-        "checks": [check["summary"] for check in ceph["health"]["checks"] if not check["muted"]],
+        "checks": [check["summary"] for check in unmuted_checks(ceph)],
         "osds": len(ceph["osds"]),
-        "osds_good": sum(osd["up"] and osd["in"] for osd in ceph["osds"]),
+        "osds_good": good_osds(ceph),
         "pools": [{key: pool[key] for key in ("name", "size", "min_size")} for pool in ceph["pools"]],
     }
 

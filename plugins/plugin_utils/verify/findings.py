@@ -2,12 +2,18 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check the health of a running cluster. The filter verify_findings documents the arguments."""
+"""Check the health of a running cluster."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+from typing import Any
+
 from ...module_utils.core.findings import Finding
 from ...module_utils.node import shutdown_record
+
+# The result of node_info, empty if the host did not answer
+Node = Mapping[str, Any]
 
 # can be disabled if HA or the firewall is not used; all other services have to run on every node
 OPTIONAL = {"pve-firewall", "pve-ha-crm", "pve-ha-lrm"}
@@ -16,7 +22,7 @@ THIN_POOL_FULL = 90
 UNITS = {"lrm": "pve-ha-lrm", "master": "pve-ha-crm"}
 
 
-def _cluster(cluster: dict, cluster_name: str, names: dict[str, str]) -> list[str]:
+def _cluster(cluster: Mapping[str, Any], cluster_name: str, names: dict[str, str]) -> list[str]:
     if not cluster["member"] or cluster["name"] != cluster_name:
         other = f", but in '{cluster['name']}'" if cluster["name"] else ""
         return [f"not in the cluster '{cluster_name}'{other}"]
@@ -45,7 +51,7 @@ def _cluster(cluster: dict, cluster_name: str, names: dict[str, str]) -> list[st
     return problems + _qdevice(cluster)
 
 
-def _qdevice(cluster: dict) -> list[str]:
+def _qdevice(cluster: Mapping[str, Any]) -> list[str]:
     """States from corosync-quorumtool(8): NR not registered; A or NA alive; V or NV casting its vote."""
     qdevice = cluster["qdevice"]
     if not qdevice:
@@ -60,7 +66,7 @@ def _qdevice(cluster: dict) -> list[str]:
     return []
 
 
-def _node(node: dict) -> list[str]:
+def _node(node: Node) -> list[str]:
     problems = [
         f"service {service} is not running ({state})"
         for service, state in node["services"].items()
@@ -97,7 +103,7 @@ def _node(node: dict) -> list[str]:
     return problems
 
 
-def _disks(node: dict) -> list[str]:
+def _disks(node: Node) -> list[str]:
     problems = [f"SMART predicts the failure of {disk}. Replace the disk" for disk in node["failing_disks"]]
     for pool in node["thin_pools"]:
         for kind, hint in (
@@ -112,7 +118,7 @@ def _disks(node: dict) -> list[str]:
     return problems
 
 
-def _pool(pool: dict) -> list[str]:
+def _pool(pool: Mapping[str, Any]) -> list[str]:
     """States from zpoolconcepts(7). A disk that is being replaced is not listed."""
     problems = []
     for disk in pool["disks"]:
@@ -132,10 +138,10 @@ def _pool(pool: dict) -> list[str]:
     return problems
 
 
-def _ha(nodes: dict, wanted: list[str]) -> list[Finding]:
+def _ha(nodes: Mapping[str, Node], wanted: Sequence[str]) -> list[Finding]:
     """HA belongs to the cluster, so the first node with an API is enough. States from PVE/HA/Manager.pm."""
     host, node = next(((host, node) for host, node in nodes.items() if node and node["api"]["answers"]), (None, None))
-    if node is None:
+    if host is None or node is None:
         return []
     states = {guest["sid"]: guest for guest in node["ha"]}
     problems = [f"{sid} is not an HA resource" for sid in wanted if sid not in states]
@@ -153,7 +159,7 @@ def _ha(nodes: dict, wanted: list[str]) -> list[Finding]:
     return [Finding("", problem, host=host) for problem in problems] + _ha_managers(node, disabled)
 
 
-def _ha_managers(node: dict, disabled: set[str]) -> list[Finding]:
+def _ha_managers(node: Node, disabled: set[str]) -> list[Finding]:
     """States from PVE/API2/HA/Status.pm.
 
     It also lists removed nodes, and those with a disabled LRM. Offline nodes have their own finding.
@@ -178,7 +184,7 @@ def _ha_managers(node: dict, disabled: set[str]) -> list[Finding]:
     ]
 
 
-def _unread(result: dict) -> str:
+def _unread(result: Mapping[str, Any]) -> str:
     if timeout := result.get("timedout"):
         return (
             f"no answer within {timeout['period']} s. The SSH login or a file system hangs. If it is /etc/pve, restart"
@@ -189,14 +195,15 @@ def _unread(result: dict) -> str:
     return "unreachable over SSH"
 
 
-def verify_findings(
-    nodes: dict, cluster_name: str, ha_guests: list[str] | None = None, results: dict | None = None
-) -> list[str]:
+def cluster_problems(
+    nodes: Mapping[str, Node], cluster_name: str, ha_guests: Sequence[str], results: Mapping[str, Any]
+) -> list[Finding]:
+    """C(results): those of the task that has read the nodes, by host. They tell why a host did not answer."""
     findings = []
     names = {host: node["hostname"] for host, node in nodes.items() if node}
     for host, node in nodes.items():
         if not node:
-            problems = [_unread((results or {}).get(host) or {})]
+            problems = [_unread(results.get(host) or {})]
         elif not node["proxmox"]["installed"]:
             problems = ["Proxmox VE is not installed"]
         else:
@@ -204,11 +211,11 @@ def verify_findings(
         findings += [Finding("", problem, host=host) for problem in problems]
     if any(node and node.get("shutdown") for node in nodes.values()):
         findings.insert(0, Finding("", shutdown_record.OPEN, shutdown_record.REMEDY))
-    findings += _ha(nodes, ha_guests or [])
+    findings += _ha(nodes, ha_guests)
     releases = {
         host: node["proxmox"]["release"] for host, node in nodes.items() if node and node["proxmox"]["installed"]
     }
     if len({(release or "").split(".")[0] for release in releases.values()}) > 1:
         found = ", ".join(f"{host} {release}" for host, release in releases.items())
         findings.append(Finding("", f"the nodes have different major releases of Proxmox VE: {found}"))
-    return [str(finding) for finding in findings]
+    return findings

@@ -2,12 +2,21 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Summarize the state of a cluster. The filter verify_summary documents the arguments."""
+"""Summarize the state of a cluster."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
 
-def _links(node: dict) -> list[str]:
+from ..ceph.status import Ceph, first_answer
+from ..ceph.summary import ceph_summary
+
+# The result of node_info, empty if the host did not answer
+Node = Mapping[str, Any]
+
+
+def _links(node: Node) -> list[str]:
     lines = []
     for link in node["cluster"]["links"]:
         connected = sum(1 for peer in link["peers"] if peer["connected"])
@@ -17,32 +26,7 @@ def _links(node: dict) -> list[str]:
     return lines
 
 
-def _standbys(count: int) -> str:
-    return "1 standby" if count == 1 else f"{count} standbys"
-
-
-def _ceph(ceph: dict) -> list[str]:
-    checks = [check["check"] for check in ceph["health"]["checks"] if not check["muted"]]
-    quorum = sum(1 for mon in ceph["mons"] if mon["in_quorum"])
-    active = [mgr["name"] for mgr in ceph["mgrs"] if mgr["state"] == "active"]
-    good = sum(1 for osd in ceph["osds"] if osd["up"] and osd["in"])
-    lines = [
-        f"Ceph     {ceph['health']['status']}{' (' + ', '.join(checks) + ')' if checks else ''}",
-        f"Ceph     {quorum} of {len(ceph['mons'])} monitors in quorum, manager {', '.join(active) or 'NONE'} and"
-        f" {_standbys(len(ceph['mgrs']) - len(active))}",
-        f"Ceph     {good} of {len(ceph['osds'])} OSDs up and in",
-    ]
-    for pool in ceph["pools"]:
-        lines.append(f"Pool     {pool['name']}: {pool['type']}, {pool['size']}/{pool['min_size']}")
-    spare = sum(1 for mds in ceph["mds"] if mds["state"] == "up:standby")
-    for one in ceph["filesystems"]:
-        lines.append(f"CephFS   {one['name']}: active on {', '.join(one['active']) or 'NONE'}, {_standbys(spare)}")
-    if ceph["rgw"]:
-        lines.append(f"S3       object gateways on {', '.join(sorted(one['host'] for one in ceph['rgw']))}")
-    return lines
-
-
-def _storages(nodes: dict) -> list[str]:
+def _storages(nodes: Mapping[str, Node]) -> list[str]:
     """Each as the nodes see it that have it."""
     lines = []
     for storage in next(iter(nodes.values()))["storage"]:
@@ -55,7 +39,7 @@ def _storages(nodes: dict) -> list[str]:
     return lines
 
 
-def verify_summary(nodes: dict, ceph: dict | None = None) -> list[str]:
+def summary_lines(nodes: Mapping[str, Node], cephs: Mapping[str, Ceph]) -> list[str]:
     known = {host: node for host, node in nodes.items() if node and node["proxmox"]["installed"]}
     if not known:
         return ["No Proxmox VE node yet."]
@@ -77,8 +61,8 @@ def verify_summary(nodes: dict, ceph: dict | None = None) -> list[str]:
         lines.append(f"Memory   {node['hostname']}: {promised} of {total} GiB promised to guests")
     for node in known.values():
         lines += _links(node)
-    answer = next((one for one in (ceph or {}).values() if one and one["answers"]), None)
-    lines += _ceph(answer) if answer else []
+    answer = first_answer(cephs.values())
+    lines += ceph_summary(answer) if answer else []
     lines += _storages(known)
     lines += [
         f"ZFS      {pool['pool']} on {node['hostname']}: {pool['state']}, {pool['scan'] or 'never scrubbed'}"

@@ -9,13 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
 from ....module_utils.core.findings import Finding, did_you_mean, listed
 from ....module_utils.core.kinds import option_name
 from ....module_utils.disks.file_systems import MOUNTS
 from ...backups import storages as backups
-from ...backups.stagger import backup_stagger
+from ...backups.stagger import InvalidWindow, Window, spread
 from ...common.findings import Place
 from ...common.switches import read_switch
 from ..inventory import Host, Inventory
@@ -30,9 +28,9 @@ def stagger(host: Host) -> Iterator[Finding]:
     if not window or not jobs or {"pve_backup_window", JOBS} & host.broken:
         return
     try:
-        host.values[JOBS] = backup_stagger(jobs, **window)
-    except AnsibleFilterError as error:
-        yield host.place("pve_backup_window").finding(str(error).rstrip(".").removeprefix("backup_stagger: "))
+        host.values[JOBS] = spread(jobs, Window(**window))
+    except InvalidWindow as error:
+        yield host.place("pve_backup_window").finding(error.problem)
 
 
 def datastores(inventory: Inventory) -> Iterator[Finding]:

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 from ansible.errors import AnsibleFilterError
+from ansible_collections.baremetal.proxmox.plugins.filter.acme_options import acme_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import ACME_DOMAINS
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.certificates.acme import acme_options
 
 
 def test_domains_take_their_places_and_the_others_are_taken_away():

@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
+from ansible_collections.baremetal.proxmox.plugins.filter.backup_definitions import backup_definitions
+from ansible_collections.baremetal.proxmox.plugins.filter.backup_plan import backup_plan
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups import storages as backups
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.definitions import backup_definitions
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.plan import backup_plan
 
 STORAGE = {"storage": "pbs", "host": "pbs1", "datastore": "store1", "namespace": "site/rack"}
 KEY = {"kdf": None, "data": "canary-key", "fingerprint": "e5:99"}

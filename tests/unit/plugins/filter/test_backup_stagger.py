@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.stagger import backup_stagger
+from ansible_collections.baremetal.proxmox.plugins.filter.backup_stagger import backup_stagger
 
 
 def times(jobs: list[Any], **window: Any) -> list[str]:

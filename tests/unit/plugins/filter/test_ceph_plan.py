@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.plan import ceph_plan
+from ansible_collections.baremetal.proxmox.plugins.filter.ceph_plan import ceph_plan
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import member
 
 FSID = "11111111-2222-3333-4444-555555555555"

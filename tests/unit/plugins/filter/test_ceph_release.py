@@ -7,8 +7,8 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.filter.ceph_plan import ceph_plan
 from ansible_collections.baremetal.proxmox.plugins.filter.ceph_release import ceph_release
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.plan import ceph_plan
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.test_ceph_plan import NETWORK, ceph, none
 
 

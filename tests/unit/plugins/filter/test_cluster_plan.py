@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.plan import cluster_plan
+from ansible_collections.baremetal.proxmox.plugins.filter.cluster_plan import cluster_plan
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import installed, member
 
 HALF = {"cluster__unfinished": "join", "cluster__name": "prod"}

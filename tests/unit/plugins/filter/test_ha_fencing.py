@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.fencing import ha_fencing
+from ansible_collections.baremetal.proxmox.plugins.filter.ha_fencing import ha_fencing
 
 
 def test_fencing() -> None:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.findings import host_findings
+from ansible_collections.baremetal.proxmox.plugins.filter.host_findings import host_findings
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import installed, node
 
 URL = "http://download.proxmox.com/debian/pve"

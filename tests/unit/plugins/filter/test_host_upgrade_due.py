@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.host.upgrade import host_upgrade_due
+from ansible_collections.baremetal.proxmox.plugins.filter.host_upgrade_due import host_upgrade_due
 
 FRESH = {
     "proxmox": {"installed": True},

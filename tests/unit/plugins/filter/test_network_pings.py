@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.network.pings import network_pings
+from ansible_collections.baremetal.proxmox.plugins.filter.network_pings import network_pings
 
 
 def rack(mtu: int | None = None, **fields: Any) -> dict[str, list[dict[str, Any]]]:

@@ -14,8 +14,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.document import report
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.findings import verify_findings
+from ansible_collections.baremetal.proxmox.plugins.filter.report import report
+from ansible_collections.baremetal.proxmox.plugins.filter.verify_findings import verify_findings
 
 from ..plugin_utils.preflight.racks import facts
 from .cephs import healthy

@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.findings import verify_findings
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.summary import verify_summary
+from ansible_collections.baremetal.proxmox.plugins.filter.verify_findings import verify_findings
+from ansible_collections.baremetal.proxmox.plugins.filter.verify_summary import verify_summary
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter.nodes import BARE, installed, member, node
 
 

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.filter.report import report
+from ansible_collections.baremetal.proxmox.plugins.filter.verify_checks import verify_checks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report.document import report
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.verify.site_checks import verify_checks
 
 from ..plugin_utils.test_power_steps import Hostvars
 from .test_report import guest, rack

@@ -14,6 +14,7 @@ from types import SimpleNamespace
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.filter.backup_plan import backup_plan
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backup_proof
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import master_key
@@ -25,7 +26,6 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import storage_keys
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
 from ansible_collections.baremetal.proxmox.plugins.modules import pbs_test_cleanup, storage_pbs_test
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.plan import backup_plan
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module

@@ -10,6 +10,7 @@ import os
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.filter.ceph_findings import ceph_findings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import mgr_modules
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Maintenance, Record
@@ -17,7 +18,6 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mgr_module import CephMgrModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_mon import CephMon
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_health
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph.findings import ceph_findings
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.filter import cephs
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.world import World, quorum

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.baremetal.proxmox.plugins.filter.preflight_targets import preflight_targets
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.preflight import network
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.preflight.probes import preflight_targets
 
 from . import racks
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 import random
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.filter.network_pings import network_pings
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.interfaces import adoptable
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.checks import check_interfaces
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.network.pings import network_pings
 
 from .test_plan import NICS, plan
 
