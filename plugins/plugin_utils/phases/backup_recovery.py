@@ -15,10 +15,9 @@ from ...module_utils.recovery import sharing
 from ...module_utils.recovery.run import malformed
 from ...module_utils.resources.pbs.common import SAFE
 from ...module_utils.resources.pbs.contents import joined
-from ..decisions.backup_plan import read as read_storages
-from ..storage import sync_copies
-from ..storage.backups import Storage
-from ..storage.file_backups import Account
+from ..backups import sync_copies
+from ..backups.file_backups import Account
+from ..backups.storages import Storage
 from . import backup, backup_server
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
@@ -154,7 +153,7 @@ def _source(host: Host, copy: sync_copies.Copy, keeper: Host, seen: Data) -> Dat
 def _storages(host: Host) -> list[Storage]:
     """Those of the cluster on the recovered datastores."""
     stores = {one.store for one in _copies(host)}
-    found = [one for name in host.run.nodes[:1] for one in read_storages(**backup.inventory_of(host.run.host(name)))]
+    found = [one for name in host.run.nodes[:1] for one in backup.storages_of(host.run.host(name))]
     return [one for one in found if one.server.name == _lost(host).name and one.get("datastore") in stores]
 
 

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.report import report
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.verify_checks import verify_checks
+from ansible_collections.baremetal.proxmox.plugins.filter.report import report
+from ansible_collections.baremetal.proxmox.plugins.filter.verify_checks import verify_checks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 
