@@ -56,7 +56,10 @@ def with_modules(page: str, modules: Iterable[str]) -> str:
 
 
 def with_lists(page: str, path: str, playbooks: Iterable[Sequence[str]], filters: Iterable[Sequence[str]]) -> str:
-    tables = {"playbooks": _table(("Playbook", "Purpose"), playbooks), "filters": _table(("Filter", "Purpose"), filters)}
+    tables = {
+        "playbooks": _table(("Playbook", "Purpose"), playbooks),
+        "filters": _table(("Filter", "Purpose"), filters),
+    }
     return _filled(page, path, "playbooks", tables)
 
 

@@ -40,7 +40,33 @@ from .model import Phase
 from .order import ORDER
 
 _FILES = (
-    backup, backup_recovery, backup_server, ceph, ceph_gateways, ceph_upgrade, certificate, cluster, drill, file_backup, firewall, gather, guest, guest_system, ha, host, install, network, power, preflight, qdevice, reboot, resources, restore, storage, upgrade, verify,
+    backup,
+    backup_recovery,
+    backup_server,
+    ceph,
+    ceph_gateways,
+    ceph_upgrade,
+    certificate,
+    cluster,
+    drill,
+    file_backup,
+    firewall,
+    gather,
+    guest,
+    guest_system,
+    ha,
+    host,
+    install,
+    network,
+    power,
+    preflight,
+    qdevice,
+    reboot,
+    resources,
+    restore,
+    storage,
+    upgrade,
+    verify,
 )
 PHASES = [*(one for file in _FILES for one in vars(file).values() if isinstance(one, Phase)), *hooks.PHASES]
 _COMPARED = {name: step for phase in PHASES if phase.compared for name, step in phase.steps.items()}
