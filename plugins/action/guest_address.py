@@ -14,9 +14,11 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
 from ..module_utils.core.findings import Invalid
-from ..plugin_utils.guests.items import Site, absent, reserved, used
+from ..plugin_utils.guests.keys import absent
 from ..plugin_utils.guests.netbox import NetBox
 from ..plugin_utils.guests.reservations import Reservations
+from ..plugin_utils.guests.site import Site
+from ..plugin_utils.guests.wanted_addresses import reserved, used
 from ..plugin_utils.validation.raw import plain
 
 NETBOX = {

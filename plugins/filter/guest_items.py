@@ -95,9 +95,33 @@ _value:
   type: dict
 """
 
+from collections.abc import Mapping, Sequence
+from types import MappingProxyType
 from typing import Any
 
-from ..plugin_utils.decisions.guest_items import guest_items
+from ..plugin_utils.guests.site import Site
+from ..plugin_utils.guests.stages import Wanted, stages
+
+
+def guest_items(
+    guests: Sequence[Any],
+    networks: Mapping[str, Any] | None = None,
+    images: Sequence[Any] = (),
+    defaults: Mapping[str, Any] | None = None,
+    numbers: str = "given",
+    storages: Mapping[str, Sequence[str]] | None = None,
+    pairs: Sequence[Any] = (),
+    addresses: Mapping[str, str | None] | None = MappingProxyType({}),
+    state: str = "merged",
+    created: Sequence[int] | None = None,
+    ready: Sequence[int | str] | str = "all",
+    firewalls: Sequence[Mapping[str, Any]] = (),
+    file_backups: Sequence[Mapping[str, Any]] = (),
+) -> dict[str, Any]:
+    site = Site(networks or {}, images, defaults or {}, numbers, storages or {}, pairs, addresses)
+    wanted = Wanted(guests, site, state, firewalls, file_backups)
+    found = stages(wanted, created, None if ready == "all" else [int(vmid) for vmid in ready])
+    return {**found.first, "late": found.late, "hosts": found.hosts}
 
 
 class FilterModule:

@@ -15,7 +15,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.batch import checked, runners
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.items import Site, describe
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.described import describe
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.files import ambiguous
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
 from validate_in_process import judge

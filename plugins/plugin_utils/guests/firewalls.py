@@ -9,25 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ...module_utils.core.findings import Invalid, expected
 from ...module_utils.core.kinds import split_list
 from .systems import System
 
 MODULE = "guest_firewall"
 Item = dict[str, Any]
 ByModule = Mapping[str, Sequence[Item]]
-
-
-def of_entry(guest: Mapping[str, Any], defaults: Mapping[str, Any]) -> Item | None:
-    """The keys of the entry over those of the defaults. None if its firewall is not managed. Raises C(Invalid)."""
-    own = guest.get("firewall", defaults.get("firewall"))
-    if own is None:
-        return None
-    if not isinstance(own, Mapping):
-        raise expected("a dictionary such as {enable: true}", own).inside("firewall")
-    if "vmid" in own:
-        raise Invalid("not valid here, because the firewall belongs to this guest", path="firewall.vmid")
-    return {**(defaults.get("firewall") or {}), **own}
 
 
 def vmid_of(item: Mapping[str, Any]) -> str:
@@ -40,16 +27,20 @@ def removed(guests: Iterable[Mapping[str, Any]]) -> set[str]:
 
 def items(systems: Sequence[System], listed: Iterable[Mapping[str, Any]]) -> list[Item]:
     """The firewalls of entries, then the listed ones."""
-    paired = {vmid_of(one.item): one for one in systems if one.pairs}
-    own = [_completed({"vmid": one.item["vmid"], **one.firewall}, one) for one in systems if one.firewall is not None]
+    paired = {one.entry.key: one for one in systems if one.pairs}
+    own = [
+        _completed({"vmid": one.item["vmid"], **one.entry.firewall}, one)
+        for one in systems
+        if one.entry.firewall is not None
+    ]
     return own + [_completed(one, paired[vmid_of(one)]) if vmid_of(one) in paired else dict(one) for one in listed]
 
 
 def _completed(firewall: Mapping[str, Any], system: System) -> Item:
     """With the fixed and shared addresses of the guest, and those of the other guests of its pairs."""
-    own = [str(net.ip) for net in (system.net, system.net6) if net is not None]
+    own = [str(net.ip) for net in system.entry.connection.fixed]
     # Proxmox itself lets the fixed addresses of a container pass
-    needed = system.pairs or "rootfs" not in system.item
+    needed = system.pairs or system.entry.kind == "vm"
     derived = {
         "addresses": [*own, *(pair["address"] for pair in system.pairs)] if needed else [],
         "vrrp_peers": [one for pair in system.pairs for one in pair["guests"] if one not in own],

@@ -12,7 +12,7 @@ from typing import Any
 
 from ...module_utils.core.parsers import read_list
 from ...module_utils.resources.ha.placement import AVOIDING
-from .items import UNKNOWN
+from .vmids import UNKNOWN
 
 Item = Mapping[str, Any]
 _TYPES = {"container": ("lxc", "hostname"), "vm": ("qemu", "name")}

@@ -8,61 +8,67 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ...module_utils.core.findings import Finding, Invalid, expected, missing
 from ..common import ip
+from .entry import Entry
+
+if TYPE_CHECKING:
+    from netaddr import IPAddress, IPNetwork
 
 VARIABLE = "pve_guest_pairs"
 
 
 @dataclass
 class System:
-    """A guest. C(item): that of the module; C(net): its address with its network, if fixed; C(user): who has the SSH keys;
-    C(template): whether it becomes one after the installation of its packages; C(implied_timezone): whether nobody has
-    asked for the time zone."""
+    """A guest that is not absent, with what other variables add to its entry.
 
-    name: str
+    C(item): that of the module. C(pairs): its shared addresses. C(file_backups): the names of the jobs that run in it.
+    """
+
+    entry: Entry
     item: dict[str, Any]
-    net: Any
-    user: str | None
-    packages: list[str]
-    timezone: str | None
-    template: bool = False
-    implied_timezone: bool = False
     pairs: list[dict[str, Any]] = field(default_factory=list)
-    locale: str | None = None
-    net6: Any = None
-    firewall: dict[str, Any] | None = None
     file_backups: list[str] = field(default_factory=list)
 
-    def network(self, version: int) -> Any:
-        """Its fixed address of this IP version, with the network."""
-        return next((one for one in (self.net, self.net6) if one is not None and one.version == version), None)
+    @property
+    def managed(self) -> bool:
+        """Whether there is something to configure inside it."""
+        software = self.entry.software
+        return bool(software.packages or software.locale or self.pairs or self.file_backups)
 
     def host(self, created: Collection[int] | None) -> dict[str, Any]:
-        """Without a fixed address, its name has to resolve."""
-        values = {name: getattr(self, name) for name in ("name", "user", "packages", "timezone", "template", "pairs")}
-        if self.implied_timezone and created is not None and int(self.item["vmid"]) not in created:
-            values["timezone"] = None
-        values |= {"locale": self.locale} if self.locale else {}
-        values |= {"file_backups": self.file_backups} if self.file_backups else {}
-        net = self.net or self.net6
-        return {"vmid": int(self.item["vmid"]), "address": str(net.ip) if net else self.name, **values}
+        """Without a fixed address, its name has to resolve. C(created): the VMIDs of the new guests, None for all."""
+        entry, software, fixed = self.entry, self.entry.software, self.entry.connection.fixed
+        existing = created is not None and entry.vmid not in created
+        values = {
+            "vmid": entry.vmid,
+            "address": str(fixed[0].ip) if fixed else entry.name,
+            "name": entry.name,
+            "user": software.user,
+            "packages": list(software.packages),
+            "timezone": None if software.implied_timezone and existing else software.timezone,
+            "template": software.golden,
+            "pairs": self.pairs,
+        }
+        optional = {"locale": software.locale, "file_backups": self.file_backups}
+        return values | {name: value for name, value in optional.items() if value}
 
 
 def join(
-    pairs: Sequence[Mapping[str, Any]], systems: Sequence[System], addresses: Mapping[Any, str]
-) -> tuple[dict[str, Any], list[Finding]]:
+    pairs: Sequence[Mapping[str, Any]], systems: Sequence[System], addresses: Mapping[IPAddress | str, str]
+) -> tuple[dict[str, IPAddress], list[Finding]]:
     """The shared address of each pair, and what is wrong. C(addresses): those of guests, with their names."""
-    taken, routers = dict(addresses), {}
+    taken = dict(addresses)
+    routers: dict[tuple[IPNetwork, int], str] = {}
     result, findings = {}, []
     for pair in pairs:
         name = str(pair["name"])
         try:
             members = _members(pair, systems)
             address = _shared(pair, members)
-            router = (members[0].network(address.version).cidr, int(address) % 256)
+            router = (_network(members[0], address.version).cidr, int(address) % 256)
             if address in taken:
                 raise Invalid(f"{address} is also used by {taken[address]}", path="address")
             if router in routers:
@@ -83,26 +89,33 @@ def _members(pair: Mapping[str, Any], systems: Sequence[System]) -> list[System]
         raise Invalid("expected at least two guests", path="guests")
     members = []
     for name in names:
-        found = [one for one in systems if one.name == name]
+        found = [one for one in systems if one.entry.name == name]
         if not found:
-            raise Invalid(missing("guest", name, [one.name for one in systems]), "List it in pve_guests", "guests")
+            raise Invalid(
+                missing("guest", name, [one.entry.name for one in systems]), "List it in pve_guests", "guests"
+            )
         if len(found) > 1:
             raise Invalid(f"{len(found)} guests have the name {name}", path="guests")
         members += found
     return members
 
 
-def _shared(pair: Mapping[str, Any], members: Sequence[System]) -> Any:
+def _network(member: System, version: int) -> IPNetwork:
+    net = member.entry.connection.network(version)
+    if net is None:
+        raise Invalid(f"{member.entry.name} has no fixed IPv{version} address", path="guests")
+    return net
+
+
+def _shared(pair: Mapping[str, Any], members: Sequence[System]) -> IPAddress:
     """Its last octet is the VRRP router ID."""
     address = ip.address(pair["address"])
     if address is None:
         raise expected("an IP address without a prefix", pair["address"]).inside("address")
     for one in members:
-        net = one.network(address.version)
-        if net is None:
-            raise Invalid(f"{one.name} has no fixed IPv{address.version} address", path="guests")
+        net = _network(one, address.version)
         if address not in net:
-            raise Invalid(f"{address} is not in {net.cidr}, the network of {one.name}", path="address")
+            raise Invalid(f"{address} is not in {net.cidr}, the network of {one.entry.name}", path="address")
         if why := ip.reserved(address, net):
             raise Invalid(f"{address} is {why} of {net.cidr}", path="address")
     if int(address) % 256 == 0:
@@ -110,11 +123,11 @@ def _shared(pair: Mapping[str, Any], members: Sequence[System]) -> Any:
     return address
 
 
-def _share(name: str, address: Any, members: Sequence[System]) -> Iterator[Finding]:
-    shared = {"address": str(address), "guests": [str(one.network(address.version).ip) for one in members]}
+def _share(name: str, address: IPAddress, members: Sequence[System]) -> Iterator[Finding]:
+    shared = {"address": str(address), "guests": [str(_network(one, address.version).ip) for one in members]}
     for one in members:
         one.pairs.append(shared)
-        others = {int(other.item["vmid"]) for other in members if other is not one}
+        others = {other.entry.vmid for other in members if other is not one}
         one.item["apart_from"] = sorted(others.union(one.item.get("apart_from", ())))
     nodes = [one.item["node"] for one in members if one.item.get("node")]
     if len(set(nodes)) < len(nodes):

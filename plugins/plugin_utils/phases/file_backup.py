@@ -47,7 +47,7 @@ def _storages(node: Host) -> dict[str, Storage]:
 
 
 def _of_guests(node: Host) -> Iterator[tuple[str, Job, Account | None]]:
-    for system in guest.items(node)["hosts"] if _wanted(node) else ():
+    for system in guest.items(node).hosts if _wanted(node) else ():
         name = guest.host_name(system)
         for job in file_backups.of_guest(node.values[VARIABLE], system["name"]):
             needed = job.get("storage") and job.get("state") != "absent"

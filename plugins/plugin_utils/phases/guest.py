@@ -6,13 +6,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from typing import Any
+from collections.abc import Collection, Iterator, Sequence
 
 from ...module_utils.core.effects import DESTROYS, Change
-from ..decisions.guest_items import guest_items
 from ..guests.firewalls import MODULE as FIREWALL
 from ..guests.firewalls import removed, vmid_of
+from ..guests.site import Site
+from ..guests.stages import Stages, Wanted, stages
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -25,22 +25,33 @@ _RESERVED, _GATHERED = "__pve_guest_reserved", "__pve_guest_gathered"
 CHANGED = [f"resources.cluster {kind}" for kind in KINDS]
 
 
-def _items(host: Host, **more: Any) -> Data:
+def _wanted(host: Host) -> Wanted:
     values = host.values
-    made = host.result("__pve_guest_result") or host.result("pve_access_result")
-    names = {name: f"pve_guest_{name}" for name in ("images", "defaults", "storages", "pairs", "state", "firewalls")}
-    found = guest_items(
-        **values.pick(guests="pve_guests", networks="pve_networks", numbers="pve_guest_vmid", **names),
-        created=made.get("modules", {}).get("vm", {}).get("created", []),
+    site = Site(
+        networks=values.get("pve_networks") or {},
+        images=values.get("pve_guest_images", ()),
+        defaults=values.get("pve_guest_defaults") or {},
+        numbers=values.get("pve_guest_vmid", "given"),
+        storages=values.get("pve_guest_storages") or {},
+        pairs=values.get("pve_guest_pairs", ()),
         addresses=host.result(_RESERVED).get("addresses") if "pve_guest_netbox" in values else {},
-        file_backups=values["pve_backup_files"],
-        **more,
     )
-    return dict(found)
+    return Wanted(
+        guests=values["pve_guests"],
+        site=site,
+        state=values.get("pve_guest_state", "merged"),
+        firewalls=values.get("pve_guest_firewalls", ()),
+        file_backups=values["pve_backup_files"],
+    )
+
+
+def _items(host: Host, ready: Collection[int] | None = None) -> Stages:
+    made = host.result("__pve_guest_result") or host.result("pve_access_result")
+    return stages(_wanted(host), made.get("modules", {}).get("vm", {}).get("created", []), ready)
 
 
 @cached
-def items(host: Host) -> Data:
+def items(host: Host) -> Stages:
     return _items(host)
 
 
@@ -70,9 +81,9 @@ def modules(host: Host) -> Data:
     how |= _skipping(host)
     guests = {
         kind: {
-            "config": [*found[kind], *values[f"pve_guest_{kind}s"]],
+            "config": [*found.first[kind], *values[f"pve_guest_{kind}s"]],
             # the phase templates creates them
-            "keep": [str(one["vmid"]) for one in found["late"][kind]],
+            "keep": [str(one["vmid"]) for one in found.late[kind]],
             **how,
         }
         for kind in KINDS
@@ -82,7 +93,7 @@ def modules(host: Host) -> Data:
         "guest_image": {"config": values["pve_guest_images"]},
         "guest_snippet": {"config": values["pve_guest_snippets"]},
         **guests,
-        **_firewalls(host, found),
+        **_firewalls(host, found.first),
     }
 
 
@@ -144,13 +155,13 @@ def addresses(host: Host) -> Work:
 
 @TEMPLATES.step("resources", reads=True)
 def converted(host: Host) -> Work:
-    return _gather([{"vmid": str(one["vmid"])} for one in items(host)["hosts"] if one["template"]], **_offline(host))
+    return _gather([{"vmid": str(one["vmid"])} for one in items(host).hosts if one["template"]], **_offline(host))
 
 
 def _ready(host: Host) -> Iterator[int]:
     """A conversion cannot be undone, so it requires that this run has installed the packages."""
-    yield from (one["vmid"] for one in _gathered(host) if one.get("template"))
-    for one in items(host)["hosts"]:
+    yield from (int(one["vmid"]) for one in _gathered(host) if one.get("template"))
+    for one in items(host).hosts:
         result = host.run.host(host_name(one)).result("__guest_system")
         if "files" in result and not result.get("failed"):
             yield one["vmid"]
@@ -162,10 +173,10 @@ def host_name(system: Data) -> str:
 
 @TEMPLATES.step("resources", once=True, leaf=True, after=CHANGED)
 def finish(host: Host) -> Work:
-    late = items(host)["late"]
+    late = items(host).late
     # check mode installs nothing, and predicts a run that succeeds
     if any(late.values()) and not host.run.planning and (host.run.limited or not host.run.check_mode):
-        late = _items(host, ready=list(_ready(host)))["late"]
+        late = _items(host, ready=list(_ready(host))).late
     if any(late.values()):
         how = host.values.pick(protect_backups="pve_guest_protect_backups") | _skipping(host)
         yield Call({"config": {**{kind: {"config": late[kind], **how} for kind in KINDS}, **_firewalls(host, late)}})

@@ -22,7 +22,7 @@ def content(system: Data) -> dict[str, object]:
 
 
 def vmids(host: Host) -> list[int]:
-    return [one["vmid"] for one in guest.items(host)["hosts"]]
+    return [one["vmid"] for one in guest.items(host).hosts]
 
 
 def _outdated(host: Host) -> bool:
@@ -52,7 +52,7 @@ def answered(host: Host) -> Work:
 @DISCOVERY.decision
 def running(host: Host) -> list[Data]:
     """What add_host needs for each."""
-    systems = guest.items(host)["hosts"]
+    systems = guest.items(host).hosts
     if not systems:
         return []
     answers = [one.result(_FOUND) or one.result(SEEN) for one in map(host.run.host, host.run.play)]

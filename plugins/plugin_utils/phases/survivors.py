@@ -25,7 +25,7 @@ _FOUND = "__pve_survivors"
 def guests(host: Host) -> list[Listed]:
     """Those of the inventory."""
     found, values = guest.items(host), host.values
-    items = {kind: [*found[kind], *found["late"][kind], *values[f"pve_guest_{kind}s"]] for kind in guest.KINDS}
+    items = {kind: [*found.first[kind], *found.late[kind], *values[f"pve_guest_{kind}s"]] for kind in guest.KINDS}
     return list({one.vmid: one for one in listed(items)}.values())
 
 

@@ -20,7 +20,7 @@ from ...module_utils.core.findings import Invalid
 from ...module_utils.core.parsers import GIB, read_address, read_bytes, read_keys, read_mac, tidied
 from ...module_utils.network.interfaces.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
-from ..guests import items as guest_items
+from ..guests import keys as guest_keys
 from ..guests.listed import read_guests
 from .files import ambiguities
 from .raw import plain, survey
@@ -46,7 +46,7 @@ _FORMS: dict[str, Option] = {
     **{
         name: {"type": "list", "elements": "dict", "options": options}
         for name, options in (
-            ("pve_guests", guest_items.FORM),
+            ("pve_guests", guest_keys.FORM),
             ("pve_guest_pairs", {"address": _ADDRESS}),
             ("pve_cluster_links", {"address": _ADDRESS}),
             ("pve_ceph_osds", {"db_size": _GIB, "wal_size": _GIB}),
@@ -55,7 +55,7 @@ _FORMS: dict[str, Option] = {
     },
     **dict.fromkeys(("pve_host_address", "pbs_server_address", "pve_cluster_qdevice_address"), _ADDRESS),
     **dict.fromkeys(("pve_ceph_network", "pve_ceph_cluster_network", "pve_ceph_rgw_address"), _ADDRESS),
-    "pve_guest_defaults": {"options": guest_items.FORM},
+    "pve_guest_defaults": {"options": guest_keys.FORM},
     "pve_networks": {"each": {"options": {"cidr": _ADDRESS, "gateway": _ADDRESS, "vlan": _INT, "mtu": _INT}}},
     "pve_restore_guests": {"read": read_guests},
     "pve_install_mac": _MAC,

@@ -11,8 +11,9 @@ from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.resources.firewall.guest import GuestFirewall
+from ...guests.described import Described
 from ...guests.firewalls import vmid_of
-from ...guests.items import KINDS, VARIABLE, Described
+from ...guests.keys import KINDS, VARIABLE
 from ..inventory import Host, Inventory
 from ..resources import judge
 
@@ -22,7 +23,7 @@ USED = ("pve_guest_state", GuestFirewall.state_variable)
 
 
 def judged(inventory: Inventory, host: Host, described: Described) -> Iterator[Finding]:
-    own = {vmid_of(one.item): one.firewall for one in described.systems if one.firewall is not None}
+    own = {one.entry.key: one.entry.firewall for one in described.systems if one.entry.firewall is not None}
     short = replace(host, values={**host.values, LIST: [{"vmid": vmid, **one} for vmid, one in own.items()]})
     for finding in judge(inventory, short, GuestFirewall(), "merged") if own else ():
         vmid, _bracket, option = finding.path.partition("[")[2].partition("]")

@@ -16,7 +16,10 @@ from ....module_utils.resources.guests.common import ManagedGuest
 from ...common.findings import Place
 from ...common.ip import address as ip_address
 from ...common.ip import network
-from ...guests.items import DEFAULTS, EVERY, KINDS, VARIABLE, Described, Site, describe, ignored_defaults
+from ...guests.described import Described, describe
+from ...guests.keys import KINDS, VARIABLE, ignored_defaults
+from ...guests.presets import DEFAULTS
+from ...guests.site import EVERY, Site
 from ...guests.systems import VARIABLE as PAIRS
 from ..inventory import Host, Inventory
 from ..resources import judge, readable

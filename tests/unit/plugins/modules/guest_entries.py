@@ -4,8 +4,8 @@
 
 """Entries of pve_guests through the filter and the modules, on a node with guests that somebody else created."""
 
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.guest_items import guest_items
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.items import KINDS
+from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import KINDS
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 

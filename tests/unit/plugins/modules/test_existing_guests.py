@@ -6,8 +6,8 @@
 
 import pytest
 from ansible.errors import AnsibleFilterError
+from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import ISO, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import APP, ERP, IMAGE, WEB, Node
 

@@ -5,10 +5,10 @@
 """New guests get the built-in defaults, also if their creation is interrupted."""
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.approval import unapproved
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line

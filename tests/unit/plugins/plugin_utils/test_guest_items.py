@@ -10,8 +10,9 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.guest_items import guest_items
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.items import Site, describe
+from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.described import describe
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
 
 NETWORKS = {
     "ops": {"cidr": "192.168.30.0/24", "gateway": "192.168.30.1", "vlan": 30},

@@ -5,7 +5,7 @@
 """Templates and their clones wait for the packages."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.decisions.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 
 GUESTS = [
     {"name": "base", "kind": "vm", "vmid": 900, "template": True, "packages": ["vim"]},

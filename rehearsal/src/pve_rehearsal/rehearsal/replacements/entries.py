@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads the guests of an inventory, by the rules of plugins/plugin_utils/guests/items.py."""
+"""Reads the guests of an inventory, by the rules of plugins/plugin_utils/guests/entry.py."""
 
 from __future__ import annotations
 

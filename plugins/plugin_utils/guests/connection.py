@@ -1,0 +1,148 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The first network interface of an entry of C(pve_guests): its bridge, VLAN, addresses and gateways."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from ...module_utils.core.findings import Invalid, expected, missing
+from ..common import ip
+from . import dual_stack
+from .settings import Settings
+from .site import Site
+
+if TYPE_CHECKING:
+    from netaddr import IPNetwork
+
+# The address of a guest that gets the next free one of its network
+NETBOX = "netbox"
+
+
+@dataclass(frozen=True)
+class Connection:
+    """C(net), C(net6): the fixed addresses from C(address) and C(address6), with their networks.
+
+    C(pool): the network in which NetBox chooses the address. With it, C(net) is None until the address is reserved.
+    C(interface): the module options C(bridge) and C(tag). C(addressing): C(ip), C(gw), C(ip6) and C(gw6). In both, a missing
+    option is not managed, and None removes it.
+    """
+
+    net: IPNetwork | None
+    net6: IPNetwork | None
+    pool: IPNetwork | None
+    interface: Mapping[str, Any]
+    addressing: Mapping[str, str | None]
+
+    @property
+    def vlan(self) -> int | None:
+        return self.interface.get("tag")
+
+    @property
+    def fixed(self) -> list[IPNetwork]:
+        return [one for one in (self.net, self.net6) if one is not None]
+
+    def network(self, version: int) -> IPNetwork | None:
+        """The fixed address of this IP version, with its network."""
+        return next((one for one in self.fixed if one.version == version), None)
+
+
+def read_connection(settings: Settings, site: Site) -> Connection:
+    """Raises C(Invalid)."""
+    values, pool = settings.values, None
+    if values.get("address") == NETBOX:
+        pool = netbox_pool(values, site)
+        values = {**values, "address": _reservation(settings.name, site)}
+    home = _home(values, site)
+    text = _with_prefix(str(values.get("address") or ""), home)
+    net = _fixed(text)
+    interface = _interface(values, home)
+    first = _addressing(text, net, values, home)
+    second = _second_address(settings, site, first_is_ipv6="ip6" in first)
+    return Connection(net, ip.network(second.get("ip6")), pool, interface, first | second)
+
+
+def netbox_pool(values: Mapping[str, Any], site: Site) -> IPNetwork | None:
+    """The network in which NetBox chooses the address. Raises C(Invalid)."""
+    if home := _home(values, site):
+        return ip.network(home["cidr"])
+    raise Invalid("`netbox` requires a network", "Set network or vlan to one in pve_networks", "address")
+
+
+def _reservation(name: str, site: Site) -> str | None:
+    if site.addresses is None:
+        return None
+    if name not in site.addresses:
+        raise Invalid("`netbox` requires a connection to NetBox", "Set pve_guest_netbox", "address")
+    return site.addresses[name]
+
+
+def _home(values: Mapping[str, Any], site: Site) -> Mapping[str, Any]:
+    """The network in C(pve_networks) that a guest names, or that its address or VLAN belongs to."""
+    known = {str(name): one for name, one in site.networks.items() if isinstance(one, Mapping) and one.get("cidr")}
+    if named := str(values.get("network") or ""):
+        if named not in known:
+            raise Invalid(missing("network", named, known), "List it in pve_networks", "network")
+        return known[named]
+    address = ip.address(str(values.get("address") or "").partition("/")[0])
+    for one in known.values():
+        net = ip.network(one["cidr"])
+        if net is not None and address is not None and address in net:
+            return one
+    return next((one for one in known.values() if "vlan" in values and one.get("vlan") == values["vlan"]), {})
+
+
+def _with_prefix(text: str, home: Mapping[str, Any]) -> str:
+    if text in ("", "dhcp") or "/" in text or not home:
+        return text
+    return f"{text}/{str(home['cidr']).rpartition('/')[2]}"
+
+
+def _fixed(text: str) -> IPNetwork | None:
+    if text in ("", "dhcp"):
+        return None
+    net = ip.network(text)
+    if net is None:
+        raise expected("an address with its prefix, such as 192.0.2.10/24, or dhcp", text).inside("address")
+    if why := ip.reserved(net.ip, net):
+        raise Invalid(f"{net.ip} is {why} of {net.cidr}", path="address")
+    return net
+
+
+def _interface(values: Mapping[str, Any], home: Mapping[str, Any]) -> dict[str, Any]:
+    vlan = values.get("vlan", home.get("vlan"))
+    if vlan and not (str(vlan).isdecimal() and int(vlan) in range(1, 4095)):
+        raise expected("a number from 1 to 4094", vlan).inside("vlan")
+    interface = {"bridge": values["bridge"]}
+    if home or "vlan" in values:
+        interface["tag"] = int(vlan) if vlan else None
+    return interface
+
+
+def _addressing(
+    text: str, net: IPNetwork | None, values: Mapping[str, Any], home: Mapping[str, Any]
+) -> dict[str, str | None]:
+    if net is None:
+        return {"ip": text} if text else {}
+    option, via = ("ip6", "gw6") if net.version == 6 else ("ip", "gw")
+    # a network of its own has no gateway
+    of_network = home.get("gateway") if _within(net, home) else None
+    if gateway := values.get("gateway", of_network):
+        return {option: text, via: str(gateway)}
+    return {option: text, via: None} if "gateway" in values else {option: text}
+
+
+def _within(net: IPNetwork, home: Mapping[str, Any]) -> bool:
+    return net.ip in (ip.network(home.get("cidr")) or ())
+
+
+def _second_address(settings: Settings, site: Site, *, first_is_ipv6: bool) -> dict[str, str | None]:
+    if first_is_ipv6 and settings.written.get("address6"):
+        raise Invalid("address is an IPv6 address already", "Put the IPv4 address there", "address6")
+    if settings.written.get("gateway6") and not settings.values.get("address6"):
+        raise Invalid("only valid with address6", path="gateway6")
+    return {} if first_is_ipv6 else dual_stack.addressing(settings.values, site.networks)

@@ -1,0 +1,62 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the entries of C(pve_guests) refer to: networks, images, defaults, and the rules for VMIDs and storages."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from ...module_utils.core.findings import Invalid, missing
+from ...module_utils.core.kinds import LIST, TAGS
+from ...module_utils.resources.guests.images import content_type
+
+# The key in C(pve_guest_storages) for guests with any tag or none
+EVERY = "*"
+
+
+@dataclass(frozen=True)
+class Site:
+    """What guests refer to: C(pve_networks), C(pve_guest_images), C(pve_guest_defaults), C(pve_guest_vmid) and
+    C(pve_guest_storages). C(pairs), C(pve_guest_pairs), refer to guests.
+
+    C(addresses): those from NetBox by the name of the guest. None, like the address of a guest, if it is not known yet.
+    """
+
+    networks: Mapping[str, Any] = field(default_factory=dict)
+    images: Sequence[Mapping[str, Any]] = ()
+    defaults: Mapping[str, Any] = field(default_factory=dict)
+    numbers: str = "given"
+    storages: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    pairs: Sequence[Mapping[str, Any]] = ()
+    addresses: Mapping[str, str | None] | None = field(default_factory=dict)
+
+    def rules(self, tags: object) -> dict[str, Sequence[str]]:
+        """The storages that C(pve_guest_storages) allows a guest with these tags, by tag."""
+        known = {EVERY, *(TAGS.read(tags or []) or ())}
+        return {tag: LIST.read(allowed) or () for tag, allowed in self.storages.items() if tag in known}
+
+    def storage(self, tags: object) -> str | None:
+        """The first one that all rules allow."""
+        first, *others = [*self.rules(tags).values()] or [()]
+        return next((one for one in first if all(one in allowed for allowed in others)), None)
+
+    def image(self, name: str, content: str) -> str:
+        """The volume of the newest image whose name starts with the given one. Volumes and paths stay as they are."""
+        if ":" in name or name.startswith("/"):
+            return name
+        known = {str(one.get("name")): one for one in self.images if content_type(str(one.get("name"))) == content}
+        found = [one for one in known if one == name or re.match(rf"{re.escape(name)}[-_.]", one)]
+        if not found:
+            hint = "List it in pve_guest_images, or name a volume such as local:iso/debian.iso"
+            raise Invalid(missing(f"{content} image", name, known), hint)
+        newest = max(found, key=lambda one: [(0, int(part)) if part.isdigit() else (1, part) for part in _parts(one)])
+        return f"{known[newest]['storage']}:{content}/{newest}"
+
+
+def _parts(name: str) -> list[str]:
+    return re.findall(r"\d+|\D+", name)

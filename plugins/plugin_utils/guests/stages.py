@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The items of C(pve_guests) in the order of a run: before and after the installation inside the guests."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+from ansible.utils.display import Display
+
+from . import firewalls
+from .described import Described, describe
+from .items import Item
+from .site import Site
+from .systems import System
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """C(pve_guests) with what it refers to, C(pve_guest_state), C(pve_guest_firewalls) and C(pve_backup_files)."""
+
+    guests: Sequence[object]
+    site: Site
+    state: str
+    firewalls: Sequence[Mapping[str, Any]]
+    file_backups: Sequence[Mapping[str, Any]]
+
+
+@dataclass(frozen=True)
+class Stages:
+    """C(first): the items by module that wait for nothing. C(hosts): the guests for the role guest_system.
+
+    C(late): the items by module of templates with packages and of their clones.
+    """
+
+    first: Mapping[str, list[Item]]
+    hosts: list[Item]
+    late: Mapping[str, list[Item]]
+
+
+def stages(wanted: Wanted, created: Collection[int] | None, ready: Collection[int] | None = None) -> Stages:
+    """Raises C(AnsibleFilterError) with all errors in the entries.
+
+    C(created): the VMIDs of the new guests. C(ready): those of the templates that have their packages. None stands for all.
+    """
+    found = describe(wanted.guests, wanted.site)
+    if errors := [one for one in found.findings if not one.warning]:
+        raise AnsibleFilterError("; ".join(map(str, errors)))
+    if wanted.state == "deleted":
+        found.systems.clear()
+    for system in found.systems:
+        system.file_backups = _file_backups(system, wanted.file_backups)
+    templates = found.templates()
+    proven = templates.golden if ready is None else set(ready)
+    _warn_of_unfinished(found, templates.golden - proven)
+    first, late = templates.first(), templates.late(proven)
+    if wanted.state != "deleted":
+        firewalls.add(firewalls.items(found.systems, wanted.firewalls), found.items, first, late)
+    return Stages(first, found.hosts(created), late)
+
+
+def _file_backups(system: System, jobs: Sequence[Mapping[str, Any]]) -> list[str]:
+    if system.item.get("template"):
+        return []
+    return [job["name"] for job in jobs if system.entry.name in (job.get("guests") or ())]
+
+
+def _warn_of_unfinished(found: Described, templates: Collection[int]) -> None:
+    for vmid in sorted(templates):
+        Display().warning(
+            f"pve_guests[{found.names[str(vmid)]}]: not converted to a template or cloned, because this run has not installed"
+            " its packages. Run guest.yml again, without --limit."
+        )
