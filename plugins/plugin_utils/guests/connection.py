@@ -62,7 +62,7 @@ def read_connection(settings: Settings, site: Site) -> Connection:
     net = _fixed(text)
     interface = _interface(values, home)
     first = _addressing(text, net, values, home)
-    second = _second_address(settings, site, first_is_ipv6="ip6" in first)
+    second = dual_stack.addressing(settings, site, first_is_ipv6="ip6" in first)
     return Connection(net, ip.network(second.get("ip6")), pool, interface, first | second)
 
 
@@ -138,11 +138,3 @@ def _addressing(
 
 def _within(net: IPNetwork, home: Mapping[str, Any]) -> bool:
     return net.ip in (ip.network(home.get("cidr")) or ())
-
-
-def _second_address(settings: Settings, site: Site, *, first_is_ipv6: bool) -> dict[str, str | None]:
-    if first_is_ipv6 and settings.written.get("address6"):
-        raise Invalid("address is an IPv6 address already", "Put the IPv4 address there", "address6")
-    if settings.written.get("gateway6") and not settings.values.get("address6"):
-        raise Invalid("only valid with address6", path="gateway6")
-    return {} if first_is_ipv6 else dual_stack.addressing(settings.values, site.networks)

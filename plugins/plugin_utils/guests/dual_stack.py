@@ -11,29 +11,55 @@ from typing import Any
 
 from ...module_utils.core.findings import Invalid, expected
 from ..common import ip
+from .settings import Settings
+from .site import Site
 
 
-def addressing(values: Mapping[str, Any], networks: Mapping[str, Any]) -> dict[str, str | None]:
+def addressing(settings: Settings, site: Site, *, first_is_ipv6: bool) -> dict[str, str | None]:
     """C(ip6) and C(gw6). Prefix and gateway default to those of the network that contains the address. Raises C(Invalid)."""
-    if "address6" not in values:
+    values = settings.values
+    _check_keys(settings, first_is_ipv6=first_is_ipv6)
+    if first_is_ipv6 or "address6" not in values:
         return {}
     text = str(values["address6"] or "").strip().lower()
     if text in ("", "auto", "dhcp"):
         return {"ip6": text or None}
-    address = ip.address(text.partition("/")[0])
-    known = (one for one in networks.values() if isinstance(one, Mapping) and address is not None)
-    home = next((one for one in known if address in (ip.network(one.get("cidr")) or ())), {})
+    home = _home(text, site)
     if home and "/" not in text:
         text += f"/{str(home['cidr']).rpartition('/')[2]}"
+    _check_address(text, values["address6"])
+    return {"ip6": text, **_gateway(values, home)}
+
+
+def _check_keys(settings: Settings, *, first_is_ipv6: bool) -> None:
+    if first_is_ipv6 and settings.written.get("address6"):
+        raise Invalid("address is an IPv6 address already", "Put the IPv4 address there", "address6")
+    if settings.written.get("gateway6") and not settings.values.get("address6"):
+        raise Invalid("only valid with address6", path="gateway6")
+
+
+def _home(text: str, site: Site) -> Mapping[str, Any]:
+    """The network in C(pve_networks) that contains the address."""
+    address = ip.address(text.partition("/")[0])
+    if address is None:
+        return {}
+    known = (one for one in site.networks.values() if isinstance(one, Mapping))
+    return next((one for one in known if address in (ip.network(one.get("cidr")) or ())), {})
+
+
+def _check_address(text: str, written: object) -> None:
     net = ip.network(text)
     if net is None or net.version != 6:
-        raise expected("an IPv6 address with its prefix, auto or dhcp", values["address6"]).inside("address6")
+        raise expected("an IPv6 address with its prefix, auto or dhcp", written).inside("address6")
     if why := ip.reserved(net.ip, net):
         raise Invalid(f"{net.ip} is {why} of {net.cidr}", path="address6")
+
+
+def _gateway(values: Mapping[str, Any], home: Mapping[str, Any]) -> dict[str, str | None]:
     gateway = values.get("gateway6", home.get("gateway"))
     if not gateway:
-        return {"ip6": text, **({"gw6": None} if "gateway6" in values else {})}
+        return {"gw6": None} if "gateway6" in values else {}
     via = ip.address(gateway)
     if via is None or via.version != 6:
         raise expected("an IPv6 address", gateway).inside("gateway6")
-    return {"ip6": text, "gw6": str(gateway)}
+    return {"gw6": str(gateway)}
