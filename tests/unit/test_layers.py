@@ -6,7 +6,7 @@ from pathlib import Path
 PLUGINS = Path(__file__).parents[2] / "plugins"
 # From the top. A package may import those after it. Above all are the plugins, which import no other plugins.
 CONTROLLER = (
-    "plan phases validation decisions gather verify report preflight install guests"
+    "plan phases validation gather verify report preflight install guests"
     " backups certificates ceph cluster network host disks common"
 )
 NODE = (
