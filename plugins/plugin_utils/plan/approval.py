@@ -47,7 +47,7 @@ def _outdated(host: Host, one: Line) -> bool:
     """The line for a new guest stands for all changes inside it, as long as the inventory says the same."""
     if (one["id"], one["action"]) != ("guest_system.system", SET_UP):
         return False
-    wanted = {guest.host_name(system): guest_system.content(system) for system in guest.items(host)["hosts"]}
+    wanted = {guest.host_name(system): guest_system.content(system) for system in guest.items(host).hosts}
     return bool(wanted.get(one["host"]) != one["new"])
 
 

@@ -255,7 +255,7 @@ def _of_host(host: Host, step: Step, kind: Kind) -> list[Line]:
 def _of_guests(first: Host, lines: list[Line]) -> Iterator[Line]:
     step = registry.STEPS["guest_system.system"]
     starting = {one["subject"] for one in lines if one["action"] in ("create", "recreate") or one["new"].get("running")}
-    for system in guest.items(first)["hosts"]:
+    for system in guest.items(first).hosts:
         name = guest.host_name(system)
         if starting & {f"{kind} {system['vmid']}" for kind in guest.KINDS}:
             yield line(step, name, Change(approval.SET_UP, "the system", new=guest_system.content(system)))
