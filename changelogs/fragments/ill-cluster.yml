@@ -10,3 +10,6 @@ minor_changes:
   - vm, container - The option ``offline`` skips the guests of a node that is offline, and ``missing`` those that do not exist.
   - resources - ``missing`` in ``ha`` skips guests that do not exist.
   - node_info - It returns the nodes in ``maintenance``.
+bugfixes:
+  - Modules for guests, gather.yml - In the first five minutes after a node had failed, they asked it for its guests, and failed after
+    a timeout.

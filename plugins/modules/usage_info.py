@@ -167,10 +167,14 @@ def usage(client: Client, journal: State | None = None, since: float | None = No
     journal = journal or State()
     copies = {vmid for vmid, one in journal.restores.items() if one.mark}
     rows = [row for row in client.get("/cluster/resources") if row.get("vmid") not in copies]
+    offline = {row["node"] for row in rows if row["type"] == "node" and row["status"] == "offline"}
+    # Proxmox keeps the last status of their storages and guests for five minutes.
+    rows = [
+        {**row, "status": "unknown"} if row.get("node") in offline and row["type"] != "node" else row for row in rows
+    ]
     of = {kind: [row for row in rows if row["type"] == kind] for kind in ("node", "storage")}
     guests = [row for row in rows if row["type"] in ("qemu", "lxc")]
     backups, future, problems = _backups(client, of["storage"], {int(row["vmid"]): row["type"] for row in guests})
-    offline = {row["node"] for row in of["node"] if row["status"] == "offline"}
     unscheduled = {int(row["vmid"]) for row in client.get("/cluster/backup-info/not-backed-up")}
     return {
         "nodes": sorted(map(_node, of["node"]), key=lambda one: one["node"]),

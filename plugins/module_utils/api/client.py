@@ -139,6 +139,10 @@ class Client:
             self._version = tuple(int(part) for part in re.findall(r"\d+", text)[:3])
         return self._version
 
+    def runs_on(self, node: str) -> bool:
+        """Whether that node is this machine. It needs no call, and so no privilege."""
+        return self._local and node == self.node
+
     @property
     def node(self) -> str:
         """Name of the node that answers."""

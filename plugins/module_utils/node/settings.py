@@ -26,7 +26,6 @@ from .machine import Machine, require_root, resolve
 if TYPE_CHECKING:
     from ..core.options import Options
 
-_Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 HOSTS = "/etc/hosts"
 CLOUD = "/etc/cloud/cloud.cfg.d"
 ZONES = "/usr/share/zoneinfo"
@@ -92,7 +91,7 @@ def _require_address(name: str, address: str) -> None:
         )
 
 
-def _ip(text: str) -> _Address | None:
+def _ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
     try:
         return ipaddress.ip_address(text)
     except ValueError:
@@ -115,7 +114,11 @@ def _without_former(machine: Machine, fqdn: str, address: str) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def _is_former(machine: Machine, other: _Address, own: _Address) -> bool:
+def _is_former(
+    machine: Machine,
+    other: ipaddress.IPv4Address | ipaddress.IPv6Address,
+    own: ipaddress.IPv4Address | ipaddress.IPv6Address,
+) -> bool:
     """A node without any IPv6 address may still get this one, and the resolver ranks it last until then (RFC 6724)."""
     if other == own or other.is_loopback:
         return False

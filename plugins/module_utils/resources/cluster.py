@@ -58,14 +58,22 @@ def guests(api: Any) -> Iterator[tuple[str, str]]:
         yield f"{KINDS[row['type']]} {row['vmid']}", f"/nodes/{row['node']}/{row['type']}/{row['vmid']}"
 
 
+def _config(api: Any, path: str) -> Mapping[str, Any] | None:
+    """None if its node does not answer."""
+    try:
+        return api.get(f"{path}/config")
+    except (ApiError, ConnectionLost):
+        return None
+
+
 def uses(api: Any, names: Collection[str], references: Mapping[str, References]) -> dict[str, list[str]]:
     """Who uses which of the C(names): C(VM 110 (scsi0)). C(references) by what stands before a name here."""
     found: dict[str, list[str]] = {}
-    for guest, path in guests(api):
-        try:
-            config = api.get(f"{path}/config")
-        except (ApiError, ConnectionLost):
-            # its node is offline
+    listed = list(guests(api))
+    away = tuple(f"/nodes/{row['node']}/" for row in api.get("/nodes") if row["status"] == "offline") if listed else ()
+    for guest, path in listed:
+        config = None if path.startswith(away) else _config(api, path)
+        if config is None:
             for name in names:
                 found.setdefault(name, []).append(f"{guest} (perhaps: its node does not answer)")
             continue

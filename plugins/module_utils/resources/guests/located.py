@@ -37,7 +37,10 @@ def drained(api: Any) -> dict[str, str]:
 
 
 def offline(api: Any, found: Sequence[Row]) -> list[Row]:
-    """Those that nobody can ask: calls to a node that is offline would only end after a long time."""
-    unknown = [row for row in found if row.get("status") == "unknown"]
-    nodes = {str(row["node"]) for row in api.get("/nodes") if row["status"] == "offline"} if unknown else set()
-    return [row for row in unknown if row["node"] in nodes]
+    """Those that nobody can ask: calls to a node that is offline would only end after a long time.
+
+    Their own status does not tell: pmxcfs keeps the last one for five minutes (status.c).
+    """
+    far = [row for row in found if not api.client.runs_on(row["node"])]
+    nodes = {str(row["node"]) for row in api.get("/nodes") if row["status"] == "offline"} if far else set()
+    return [row for row in far if row["node"] in nodes]

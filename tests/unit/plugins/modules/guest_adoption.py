@@ -32,6 +32,9 @@ class Adopted(StandIn):
     def get(self, path, **params):
         return self.send("GET", path, params, 1)
 
+    def runs_on(self, node):
+        return node == "pve1"
+
     def gather(self):
         """The entry for an inventory, and the notes."""
         resource, api = self.resource(), Api(self, on_ceph=True)

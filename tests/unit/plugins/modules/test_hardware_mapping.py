@@ -112,6 +112,7 @@ def test_overridden_removes_what_is_not_listed(monkeypatch: Any) -> None:
     calls = [
         *listing(gpu(ONE), STICK, MEDIA),
         ("GET", "/cluster/resources", {"type": "vm"}, guests),
+        ("GET", "/nodes", {}, [{"node": "pve1", "status": "online"}, {"node": "pve2", "status": "online"}]),
         ("GET", "/nodes/pve1/qemu/110/config", {}, {"hostpci0": "0000:01:00.0", "usb0": "spice"}),
     ]
     config = [{"id": "gpu", "type": "usb", "map": [{"node": "pve1", "id": "0529:0001"}]}]
@@ -127,6 +128,7 @@ def test_overridden_leaves_what_a_guest_uses(monkeypatch: Any) -> None:
     calls = [
         *listing(gpu(ONE), STICK, MEDIA),
         ("GET", "/cluster/resources", {"type": "vm"}, [{"vmid": 110, "type": "qemu", "node": "pve1"}]),
+        ("GET", "/nodes", {}, [{"node": "pve1", "status": "online"}, {"node": "pve2", "status": "online"}]),
         ("GET", "/nodes/pve1/qemu/110/config", {}, {"hostpci0": "mapping=gpu,pcie=1", "virtiofs0": "media,cache=auto"}),
     ]
     result = run(monkeypatch, calls, config=[], state="overridden", _ansible_check_mode=True)

@@ -7,6 +7,9 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.cluster import STORAGE, uses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     fixture_api,  # noqa: F401
@@ -25,6 +28,24 @@ def _guest_on_pve3(api):
 def test_the_default_changes_nothing(api):
     assert "130 is on the node pve3, which is offline" in api.module(VirtualMachine, config=CONFIG)["msg"]
     assert api.writes == []
+
+
+def test_a_node_that_has_just_failed_is_not_asked(api):
+    """For five minutes, Proxmox lists its guests with their last status."""
+    send, asked = api.send, []
+
+    def answer(method, path, params, timeout):
+        asked.append(path)
+        found = send(method, path, params, timeout)
+        if path == "/cluster/resources":
+            return [{**row, "status": "running"} if row.get("vmid") == 130 else row for row in found]
+        return found
+
+    api.send = answer
+    assert "130 is on the node pve3, which is offline" in api.module(VirtualMachine, config=CONFIG)["msg"]
+    assert [one["vmid"] for one in api.module(VirtualMachine, state="gathered")["gathered"]] == ["110", "111"]
+    assert "perhaps" in uses(Api(Client(api)), ["nas"], {"": STORAGE})["nas"][0]
+    assert [path for path in asked if path.startswith("/nodes/pve3/")] == []
 
 
 def test_the_other_guests_are_changed(api):

@@ -474,6 +474,7 @@ def test_overridden_leaves_what_guests_and_others_use(monkeypatch: Any) -> None:
             *NO_GUESTS[:3],
             [{"vmid": 110, "type": "qemu", "node": "pve1"}, {"vmid": 220, "type": "lxc", "node": "pve2"}],
         ),
+        ("GET", "/nodes", {}, [{"node": "pve1", "status": "online"}, {"node": "pve2", "status": "online"}]),
         ("GET", "/nodes/pve1/qemu/110/config", {}, {"ide2": "nas:iso/debian.iso,media=cdrom", "name": "smb:x"}),
         (
             "GET",
@@ -495,6 +496,7 @@ def test_overridden_leaves_what_a_used_storage_is_built_on(monkeypatch: Any) -> 
     calls = [
         listing(LOCAL, SAN, ON_SAN),
         (*NO_GUESTS[:3], [{"vmid": 110, "type": "qemu", "node": "pve1"}]),
+        ("GET", "/nodes", {}, [{"node": "pve1", "status": "online"}, {"node": "pve2", "status": "online"}]),
         ("GET", "/nodes/pve1/qemu/110/config", {}, {"scsi0": "vg:vm-110-disk-0,size=8G"}),
     ]
     result = run(monkeypatch, calls, config=[], state="overridden")

@@ -83,6 +83,14 @@ def test_a_storage_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None
     assert found["guests"][1]["backup"]["storage"] == "local"
 
 
+def test_a_node_that_has_just_failed_is_not_asked(monkeypatch: pytest.MonkeyPatch) -> None:
+    """For five minutes, Proxmox lists its storages and guests with their last status."""
+    last = {"storage": "available", "lxc": "running"}
+    rows = [{**row, "status": last[row["type"]]} if row.get("status") == "unknown" else row for row in RESOURCES]
+    found = run_module(monkeypatch, usage_info.run, {}, [("GET", "/cluster/resources", {}, rows), *CALLS[1:]])
+    assert (found["errors"], found["guests"][0]["status"]) == ([], "unknown")
+
+
 def test_without_proxmox(monkeypatch: pytest.MonkeyPatch) -> None:
     found = run_module(monkeypatch, usage_info.run, {}, installed=False)
     assert (found["failed"], found["guests"]) == (False, [])
