@@ -29,6 +29,8 @@ SET_UP = "set up"
 _RESUMING = ("finish", "complete", "arm")
 # The installation adds and disables it
 _ADDED_SOURCE = re.compile(r"/etc/apt/sources\.list\.d/(pve|pbs)-enterprise\.(list|sources)")
+# The test backup of a storage leaves nothing behind
+_PROVING = "backup.tests"
 _CREATING = ("create", "recreate", "join", "add")
 
 
@@ -85,7 +87,7 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
     def allowed(now: Line) -> bool:
         place = now["host"], now["step"]
         # these change nothing, and hide no change
-        if (now["kind"] == "unknown" and now["action"]) or now["action"] == pending.ACTION:
+        if (now["kind"] == "unknown" and (now["action"] or now["id"] == _PROVING)) or now["action"] == pending.ACTION:
             return True
         # the reason for the one reboot of a new node depends on where its installation was interrupted
         if now["action"] == "reboot" and place in founded and now["host"] in rebooting:

@@ -120,6 +120,13 @@ def test_approval_for_one_node_does_not_cover_another():
     assert approval.unapproved([approved, now], [approved]) == [now]
 
 
+def test_a_test_backup_needs_no_approval():
+    """Plans of earlier releases have no line for it."""
+    test = remark(STEPS["backup.tests"], "pve1", "whether a test backup to the storage pbs works", "unknown")
+    other = remark(STEPS["backup.storages"], "pve1", "connect the storage pbs", "unknown")
+    assert approval.unapproved([NEW, test, other], [NEW]) == [other]
+
+
 @pytest.mark.parametrize(("approved", "refused"), [([NEW], False), ([BOTH], True)])
 def test_unapproved_change_fails_the_comparison(approved, refused):
     variables = {"__pve_compared": {"planned": [], "declared": [NEW]}, "proxmox_plan": approved}
