@@ -23,6 +23,8 @@ class Api:
     def get(self, path: str, **_params: Any) -> Any:
         if path == "/cluster/resources":
             return [{"vmid": 110, "type": "qemu", "node": "pve3"}]
+        if path == "/nodes":
+            return [{"node": "pve3", "status": "online"}]
         if isinstance(self.config, Exception):
             raise self.config
         return self.config
