@@ -7,7 +7,7 @@
   gather_facts: false
   strategy: ansible.builtin.linear
   vars_files:
-    - awx/surveys.yml
+    - vars/awx_surveys.yml
   vars:
     awx_organization: Default
     awx_project: Proxmox

@@ -29,3 +29,18 @@
 - name: New secrets and fingerprint for file backups in guests
   ansible.builtin.import_playbook: guest_system.yml
   when: not ansible_check_mode
+
+# In site.yml, these come after the templates
+- name: Finish the systems of the guests
+  hosts: "{{ pve_hosts | default('pve') }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [guest]
+  tasks:
+    - name: Run the hooks after the phase
+      ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'after_guest_system.tasks') }}"
+      loop_control: {loop_var: __pve_hook}
+      when: not ansible_check_mode

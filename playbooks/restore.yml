@@ -23,7 +23,7 @@
       run_once: true
 
 - name: Hosts, cluster, Ceph and backup servers
-  ansible.builtin.import_playbook: restore/before_resources.yml
+  ansible.builtin.import_playbook: restore_phases/before_resources.yml
   # The phases do not validate again
   vars: &site {__pve_site: true}
   when: &builds >-
@@ -65,6 +65,6 @@
         rolespec_validate: false
 
 - name: Guests, access, replication, backup jobs and all later phases
-  ansible.builtin.import_playbook: restore/from_resources.yml
+  ansible.builtin.import_playbook: restore_phases/from_resources.yml
   vars: *site
   when: *builds

@@ -11,9 +11,9 @@
     README.md, roles/*/README.md                 the tables of modules, variables and steps
     docs/playbooks.md                            the tables of playbooks and filters
     plugins/plugin_utils/phases/order.py         the order of the steps, from playbooks/site.yml
-    playbooks/restore/*.yml                      its phases for restore.yml
+    playbooks/restore_phases/*.yml               its phases for restore.yml
     docs/plan.svg                                the picture of a plan
-    playbooks/awx/surveys.yml                    questions of job templates in AWX
+    playbooks/vars/awx_surveys.yml               questions of job templates in AWX
 
 With --check it only compares, and names the files that are out of date.
 """
@@ -469,7 +469,7 @@ def main() -> None:
     specs = argument_specs(resources)
     files |= specs
     files["docs/variables.md"] = variables(resources, specs)
-    files["playbooks/awx/surveys.yml"] = surveys()
+    files["playbooks/vars/awx_surveys.yml"] = surveys()
     files |= site_order.files()
     files |= readmes(files)
     files["docs/plan.svg"] = picture()

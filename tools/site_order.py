@@ -23,8 +23,8 @@ def files() -> dict[str, str]:
     middle = [one[IMPORT] for one in plays].index("resources.yml")
     return {
         "plugins/plugin_utils/phases/order.py": _order(dict.fromkeys(steps(SITE))),
-        "playbooks/restore/before_resources.yml": _imports(plays[:middle]),
-        "playbooks/restore/from_resources.yml": _imports(plays[middle:]),
+        "playbooks/restore_phases/before_resources.yml": _imports(plays[:middle]),
+        "playbooks/restore_phases/from_resources.yml": _imports(plays[middle:]),
     }
 
 

@@ -35,7 +35,7 @@ PLAYBOOK = """
 
 
 def test_surveys_do_not_override_the_inventory() -> None:
-    surveys = yaml.safe_load((ROOT / "playbooks/awx/surveys.yml").read_text())["awx_surveys"]
+    surveys = yaml.safe_load((ROOT / "playbooks/vars/awx_surveys.yml").read_text())["awx_surveys"]
     questions = [one for survey in surveys.values() for one in survey["spec"]]
     assert {(one["required"], "default" in one) for one in questions} == {(False, False)}
 

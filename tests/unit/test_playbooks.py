@@ -30,7 +30,7 @@ def imports(name: str) -> list[tuple[str, dict]]:
     for one in (one for one in plays if IMPORT in one):
         names = (
             [inner for inner, _variables in imports(one[IMPORT])]
-            if one[IMPORT].startswith("restore/")
+            if one[IMPORT].startswith("restore_phases/")
             else [one[IMPORT]]
         )
         found += [(Path(name).name, one.get("vars", {})) for name in names]
@@ -57,3 +57,8 @@ def test_extra_variables_for_one_host_need_a_limit(play: Play, tmp_path: Path, l
     given = '{"pve_network_interfaces": [{"name": "eno1", "addresses": ["192.0.2.11/24"]}]}'
     run = play(tmp_path / "hosts", *limit, "-e", given, playbook="network.yml")
     assert run.connected == bool(limit), run.output
+
+
+def test_no_directory_hides_a_playbook() -> None:
+    """Ansible resolves baremetal.proxmox.NAME to a directory of that name before it tries NAME.yml."""
+    assert [file.name for file in PLAYBOOKS.glob("*.yml") if file.with_suffix("").exists()] == []

@@ -47,9 +47,17 @@ def listed(host: Host, moment: str, names: Sequence[str]) -> list[Data]:
     return [one for one in host.values.get(hooks.VARIABLE, ()) if one.get(moment) in names]
 
 
+def _left_out(host: Host, place: Place) -> bool:
+    """By a restore of single guests. Only the nodes take part in the play that decides this."""
+    variables = host.run.variables
+    if place.hosts == "servers" and host.run.nodes:
+        variables = variables["hostvars"].raw_get(host.run.nodes[0])
+    return variables.get("__pve_builds") is False
+
+
 def _selected(host: Host, place: Place, moment: str) -> Sequence[str]:
     # Ansible evaluates a loop before the condition that leaves the play out of a restore
-    if host.run.variables.get("__pve_builds") is False:
+    if _left_out(host, place):
         return []
     if not place.names:
         return [place.play]

@@ -5,7 +5,6 @@
 """Keys of a storage on a backup server, and the test backup that proves them."""
 
 import base64
-import functools
 import json
 import os
 import time
@@ -23,9 +22,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import file_backup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Output
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import pbs_test_cleanup, storage_pbs_test
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import storage_keys
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.storage import Storage
-from ansible_collections.baremetal.proxmox.plugins.modules import pbs_test_cleanup, storage_pbs_test
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
@@ -57,7 +56,12 @@ def fixture_site(pair, monkeypatch):
     pair.grant()
     pair.secrets = pair.root / "etc/pve/priv/storage"
     pair.storage = lambda **more: pair.node.module(Storage, config=[{"storage": "pbs", **more}])
-    start = functools.partial(storage_pbs_test.run, machine=pair.machine)
+    monkeypatch.setattr(storage_pbs_test, "Machine", lambda: pair.machine)
+
+    def start(connect):
+        monkeypatch.setattr(storage_pbs_test, "Client", SimpleNamespace(local=lambda reads: connect(None)))
+        storage_pbs_test.StoragePbsTest().run()
+
     pair.test = lambda **more: pair.node.run(start, **{"storages": ["pbs"], **more})
     pair.groups = lambda: [
         one["backup-id"] for one in pair.pbs.call("GET", "/admin/datastore/store1/groups", ns="site")
@@ -163,12 +167,15 @@ def test_storage_is_tested_once_for_each_setup(site, monkeypatch):
     lay.snapshots(stores.lookup("store1"), "host", "baremetal-proxmox-test-mine", [1000], ns="site")
 
     def start(_connect):
-        pbs_test_cleanup.run(lambda _module: FakeClient(site.pbs, product=BACKUP_SERVER))
+        client = FakeClient(site.pbs, product=BACKUP_SERVER)
+        monkeypatch.setattr(pbs_test_cleanup, "Client", SimpleNamespace(backup_server=lambda _module: client))
+        pbs_test_cleanup.PbsTestCleanup().run()
 
     for check, removed, left in ((True, 2, 3), (False, 2, 1), (False, 0, 1)):
         arguments = {"namespaces": [{"store": "store1", "ns": "site"}], "_ansible_check_mode": check}
         result = run_module(monkeypatch, start, arguments, transport=site.pbs)
         assert (len(result["removed"]), len(site.groups())) == (removed, left)
+        assert result.get("done", []) == [f"remove test backup {name}" for name in result["removed"]]
     assert [one for one in (site.root / "srv/store1/.chunks").rglob("*") if one.is_file()] == []
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -81,6 +82,13 @@ def test_a_hook_of_the_resources_needs_its_phase(inventory, variables, count):
     assert len(tasks.decided(given, "after_resources.tasks")) == count
 
 
+def test_a_restore_of_single_guests_leaves_out_the_hooks_of_a_backup_server(inventory):
+    hook = {"after": "backup_server", "tasks": "hooks/one.yml"}
+    given = with_hooks(inventory, hook, pve_plan_approved="plan.json", inventory_hostname="pbs1")
+    given.variables["hostvars"]["pve1"] = {**given.variables["hostvars"]["pve1"], "__pve_builds": False}
+    assert tasks.decided(given, "after_backup_server.tasks") == []
+
+
 @pytest.mark.parametrize(
     ("file", "variables", "reason"),
     [
@@ -148,3 +156,15 @@ def test_a_hook_in_the_wrong_group_gets_a_warning(inventory):
     hosts["all"].setdefault("vars", {})["pve_task_hooks"] = [{"tasks": "hooks/one.yml", "after": "backup_server"}]
     (inventory / "hosts.yml").write_text(yaml.safe_dump(hosts))
     assert ["never runs" in one for one in judge(inventory / "hosts.yml").warnings] == [True]
+
+
+@pytest.mark.parametrize("playbook", ["backup_server_recovery.yml", "guest.yml", "restore.yml", "site.yml"])
+def test_a_playbook_with_hooks_before_a_phase_has_those_after_it(playbook):
+    def text_of(file):
+        inner = [one.get("ansible.builtin.import_playbook") for one in yaml.safe_load(file.read_text())]
+        return file.read_text() + "".join(text_of(file.parent / name) for name in inner if name)
+
+    text = text_of(ROOT / "playbooks" / playbook)
+    before, after = (set(re.findall(rf"'{moment}_(\w+)\.tasks'", text)) for moment in ("before", "after"))
+    assert "guest_system" in before
+    assert before == after
