@@ -153,8 +153,12 @@ def test_failures_lose_nothing(site):
 def test_ten_kills(site):
     """Of the controller, at a random time after the first entry in the journal. Four times also of module and task."""
     dice, node = random.Random(31), site.guests()[123]["node"]
-    # a replaced container has other names for its volumes than a restored one
-    before = re.sub(r"disk-\d", "disk", repr(site.everything()))
+
+    def comparable():
+        """A replaced container has other names for its volumes than a restored one, which is registered anew."""
+        return re.sub(r"(disk-|rtime=)\d+", r"\1", repr(site.everything()))
+
+    before = comparable()
     restore = ("restore.yml", json.dumps({"pve_restore_guests": [{"vmid": 123, "node": node}]}))
 
     def begun():
@@ -177,7 +181,7 @@ def test_ten_kills(site):
         if crash:
             site.run(node, ["python3", "-c", KILL_ON_NODE])
         site.converge("-e", variables, playbook=playbook)
-        assert re.sub(r"disk-\d", "disk", repr(site.everything())) == before, number
+        assert comparable() == before, number
         assert json.loads(site.run(node, ["cat", JOURNAL]))["restores"] == {}
     assert site.checksums() == site.sums
 
