@@ -104,7 +104,7 @@ class CephFs(CephResource):
         dump = api.command("fs dump") if filesystems else {"filesystems": []}
         default = self._default(dump)
         ranks = {one["mdsmap"]["fs_name"]: one["mdsmap"].get("max_mds", 1) for one in dump["filesystems"]}
-        storages = [one for one in api.get("/storage", type="cephfs") if not one.get("monhost")]
+        storages = [one for one in api.get("/storage") if one["type"] == "cephfs" and not one.get("monhost")]
         for one in filesystems:
             first, *more = one["data_pools"]
             found = [entry for entry in storages if entry.get("fs-name", default) == one["name"]]
@@ -215,8 +215,9 @@ class CephFs(CephResource):
         for pool in sorted(set(change.to_set.get("data_pools") or ()) - attached):
             api.tell("fs add_data_pool", fs_name=name, pool=pool)
         CephWait(api.ceph, ACTIVE_SECONDS).mds(name)
-        known = api.get("/storage", type="cephfs") if change.to_set.get("add_storage") else []
-        if change.to_set.get("add_storage") and not any(one["storage"] == name for one in known):
+        known = api.get("/storage") if change.to_set.get("add_storage") else []
+        present = any(one["storage"] == name and one["type"] == "cephfs" for one in known)
+        if change.to_set.get("add_storage") and not present:
             content = "backup,iso,vztmpl"
             api.post("/storage", storage=name, type="cephfs", content=content, **{"fs-name": name})
 

@@ -251,7 +251,7 @@ class CephPool(CephResource):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         pools = {pool["pool_name"]: pool for pool in api.command("osd dump")["pools"]}
         rules = {rule["rule_id"]: rule["rule_name"] for rule in api.command("osd crush rule dump")}
-        storages = [one for one in api.get("/storage", type="rbd") if not one.get("monhost")]
+        storages = [one for one in api.get("/storage") if one["type"] == "rbd" and not one.get("monhost")]
         for name, parts in self._parts(pools).items():
             yield self._row(api, name, [pools[one] for one in parts], rules, storages)
 
@@ -515,7 +515,7 @@ class CephPool(CephResource):
         """As $add_storage in Pool.pm."""
         name = change.key
         if not change.to_set.get("add_storages") or any(
-            one["storage"] == name for one in api.get("/storage", type="rbd")
+            one["storage"] == name and one["type"] == "rbd" for one in api.get("/storage")
         ):
             return
         coded = "erasure-coding" in change.to_set or (change.present and "erasure_coding" in change.present.values)

@@ -25,7 +25,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.ceph_table
 
 PATH = "/nodes/pve1/ceph/fs"
 POOLS = "/nodes/pve1/ceph/pool"
-NONE = ("GET", "/storage", {"type": "cephfs"}, [])
+NONE = ("GET", "/storage", {}, [])
 FS = {"name": "cephfs", "metadata_pool": "cephfs_metadata", "data_pools": ["cephfs_data"]}
 WIDE = {**FS, "data_pools": ["cephfs_data", "slow"]}
 STORAGE = {"storage": "cephfs", "type": "cephfs", "fs-name": "cephfs"}
@@ -33,7 +33,7 @@ OFF = {**STORAGE, "disable": 1}
 
 
 def storages(*rows: dict[str, Any]) -> Any:
-    return ("GET", "/storage", {"type": "cephfs"}, list(rows))
+    return ("GET", "/storage", {}, list(rows))
 
 
 def dump(*states: str, standbys: int = 1) -> dict[str, Any]:

@@ -46,12 +46,12 @@ DATA = pool("ec-data", type=3, size=3, crush_rule=1, erasure_code_profile="pve_e
 METADATA = pool("ec-metadata")
 FS = pool("cephfs_data", application_metadata={"cephfs": {"data": "cephfs"}})
 PROFILE = {"k": "2", "m": "1", "crush-failure-domain": "host", "crush-root": "default", "plugin": "jerasure"}
-STORAGES = ("GET", "/storage", {"type": "rbd"}, [])
+STORAGES = ("GET", "/storage", {}, [])
 EC_STORAGE = {"storage": "ec", "type": "rbd", "pool": "ec-metadata", "data-pool": "ec-data"}
 
 
 def storages(*rows: dict[str, Any]) -> Any:
-    return ("GET", "/storage", {"type": "rbd"}, list(rows))
+    return ("GET", "/storage", {}, list(rows))
 
 
 def world(calls: Any, *states: list[dict[str, Any]], **answers: Any) -> World:
@@ -319,6 +319,13 @@ def test_no_pool_is_removed_under_a_storage_of_another_name(monkeypatch: Any) ->
     calls = [storages({"storage": "slow", "type": "rbd", "pool": "vm"})]
     result = world(calls, [VM]).run(monkeypatch, config=[{"name": "vm"}], state="deleted", allow_remove=["vm"])
     assert "cannot be deleted: used by storage slow" in result["msg"]
+
+
+def test_a_zfs_pool_of_the_same_name_is_another_pool(monkeypatch: Any) -> None:
+    calls = [storages({"storage": "slow", "type": "zfspool", "pool": "vm"})]
+    options = {"config": [{"name": "vm"}], "state": "deleted", "allow_remove": ["vm"]}
+    result = world(calls, [VM]).run(monkeypatch, check=True, **options)
+    assert [(one["action"], one["item"]) for one in result["changes"]] == [("delete", "vm")]
 
 
 @pytest.mark.parametrize("reason", ["storage 'vm' is disabled", "storage 'vm' is not available on node 'pve1'"])

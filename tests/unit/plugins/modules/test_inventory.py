@@ -247,8 +247,8 @@ CEPH = {
 }
 CEPH_CALLS = [
     ("GET", "/version", {}, {"version": "9.2.1", "release": "9.2"}),
-    ("GET", "/storage", {"type": "rbd"}, [{"storage": "vm", "type": "rbd", "pool": "vm"}]),
-    ("GET", "/storage", {"type": "cephfs"}, []),
+    ("GET", "/storage", {}, [{"storage": "vm", "type": "rbd", "pool": "vm"}]),
+    ("GET", "/storage", {}, []),
     ("GET", "/cluster/ceph/flags", {}, [{"name": "noout", "value": 1}, {"name": "nodown", "value": 0}]),
 ]
 
