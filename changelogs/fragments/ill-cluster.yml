@@ -11,5 +11,6 @@ minor_changes:
   - resources - ``missing`` in ``ha`` skips guests that do not exist.
   - node_info - It returns the nodes in ``maintenance``.
 bugfixes:
+  - ceph_osd - try again if the monitors do not answer Proxmox before its task starts, as can happen right after a reboot.
   - Modules for guests, gather.yml - In the first five minutes after a node had failed, they asked it for its guests, and failed after
     a timeout.

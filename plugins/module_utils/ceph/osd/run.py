@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from ...api.client import Client
 from ...api.connection import Api
-from ...core.errors import InputError, ProxmoxError, TaskError
+from ...core.errors import ApiError, InputError, ProxmoxError, TaskError
 from ...core.wait import Deadline
 from ...lease.away import in_maintenance
 from ...lease.lock import held
@@ -150,8 +150,10 @@ class OsdRun:
             try:
                 applier.apply(left)
                 break
-            except TaskError as error:
-                if not _TRANSIENT.search(error.exitstatus) or attempt == _ATTEMPTS - 1:
+            except (ApiError, TaskError) as error:
+                # Proxmox asks the monitors before it starts a task, and again in the task
+                reason = error.exitstatus if isinstance(error, TaskError) else error.reason
+                if not _TRANSIENT.search(reason) or attempt == _ATTEMPTS - 1:
                     raise
             # As after an interrupted run: an OSD may have its number, a disk may be half written
             lock.settle(self.client, self.machine, Deadline(timeout))

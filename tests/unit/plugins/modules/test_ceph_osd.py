@@ -388,6 +388,19 @@ def test_a_run_whose_ansible_is_gone_ends_at_the_next_step(world: OsdWorld, monk
     assert world.writes == [f"{POST} dev={A}"]
 
 
+@pytest.mark.parametrize(
+    "reasons, posts, osds",
+    [(["got timeout"], 2, [0]), (["got timeout"] * 3, 3, []), (["device '/dev/sda' is already in use"], 1, [])],
+)
+def test_monitors_that_do_not_answer_before_the_task(world, reasons, posts, osds):
+    """createosd in PVE/API2/Ceph/OSD.pm asks them before it starts its worker."""
+    world.disk("sda")
+    world.refusals = list(reasons)
+    result = world.run({"device": A})
+    assert (world.writes, sorted(world.osds)) == ([f"{POST} dev={A}"] * posts, osds)
+    assert result["changed"] if osds else reasons[-1] in result["msg"]
+
+
 def test_monitors_that_do_not_answer_for_a_moment(world: OsdWorld) -> None:
     """What the failed task has left by half is cleared away, and it is made anew."""
     world.disk("sda")

@@ -18,7 +18,7 @@ from typing import Any
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.osd.run import OsdRun
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, CliError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.ceph_osd import CephOsd
 
@@ -146,6 +146,8 @@ class OsdWorld:
         self.steps = 0
         self.result = ""
         self.fail_once = ""
+        # the reasons with which the next writes end, before any task
+        self.refusals: list[str] = []
         self.failed = ""
 
     # -- setting up
@@ -271,6 +273,8 @@ class OsdWorld:
             failed, self.failed = self.failed, ""
             return {"status": "stopped", "exitstatus": self.result or failed or "OK"}
         self.write(" ".join([method, path, *(f"{name}={params[name]}" for name in sorted(params))]))
+        if self.refusals:
+            raise ApiError(500, method, path, self.refusals.pop(0))
         if self.result:
             return UPID.format("failed")
         self.step()
