@@ -28,8 +28,13 @@ MORE_OSDS = frozenset("345")
 
 @pytest.fixture(name="running", scope="module")
 def fixture_running():
-    with ceph("ceph-standin", os.environ.get("RACK_RELEASE", "trixie")) as made:
-        yield made
+    release = os.environ.get("RACK_RELEASE", "trixie")
+    with pytest.MonkeyPatch.context() as patch:
+        if release == "trixie":
+            # The release of the record
+            patch.setenv("RACK_PROXMOX", "9.2")
+        with ceph("ceph-standin", release) as made:
+            yield made
 
 
 @pytest.fixture(name="shared")
