@@ -59,6 +59,8 @@ def test_configuration_has_the_recorded_form(running: Ceph, shared: Path):
     recorded = (shared / "golden/etc-pve/ceph.conf").read_text()
     recorded = re.sub(r"\[mds.*?(?=\[mon\.)", "", recorded, flags=re.DOTALL)
     written = running.run("pve1", "cat /etc/pve/ceph.conf")
+    # The fixture creates these two monitors at the same time
+    written = written.replace("10.98.0.13 10.98.0.12", "10.98.0.12 10.98.0.13")
     assert re.sub(r"fsid = \S+", "fsid", written) == re.sub(r"fsid = \S+", "fsid", recorded)
     assert running.run("pve3", "readlink /etc/ceph/ceph.conf").strip() == "/etc/pve/ceph.conf"
     made = running.run("pve2", "cd /etc/pve; find ceph priv/ceph* -type f").split()
