@@ -222,7 +222,11 @@ PACKAGES = [
     Package("vncterm", "VNC Terminal"),
     Package("proxmox-widget-toolkit", "Core Widgets and ExtJS Helper Classes for Proxmox Web UIs"),
     Package("proxmox-mini-journalreader", "Minimal systemd Journal Reader"),
-    Package("proxmox-mail-forward", "Proxmox mail forward helper"),
+    Package(
+        "proxmox-mail-forward",
+        "Proxmox mail forward helper",
+        units=("proxmox-mail-forward.path", "-proxmox-mail-forward.service"),
+    ),
     Package("proxmox-termproxy", "Wrapper proxy for executing programs in the system terminal"),
     Package("proxmox-backup-client", "Proxmox Backup Client tools", "python3"),
     Package("proxmox-enterprise-support-keyring", "Keyring of Proxmox's enterprise support", releases=("trixie",)),

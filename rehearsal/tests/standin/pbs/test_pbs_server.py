@@ -104,8 +104,8 @@ def test_the_certificate_is_signed_by_itself(api: Client) -> None:
     assert certificate.fingerprint().replace(":", "") == shown
     (info,) = api.pbs.call("GET", "/nodes/localhost/certificates/info")
     assert info["fingerprint"] == certificate.fingerprint()
-    assert "O=Proxmox Backup Server" in info["subject"]
-    assert info["san"][:1] == ["127.0.0.1"]
+    assert "O = Proxmox Backup Server" in info["subject"]
+    assert info["san"][:1] == ["localhost"]
     assert (api.pbs.etc / "proxy.key").stat().st_mode & 0o777 == 0o640
     assert (api.pbs.etc).stat().st_mode & 0o777 == 0o700
 

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import os
+import ssl
 import subprocess
 import tempfile
 import uuid
 from pathlib import Path
 from typing import Any
 
-from pvestandin import paths
+from pvestandin import paths, programs
 
 from . import files
 from .errors import refused
@@ -36,6 +37,23 @@ def create(*, force: bool = False) -> None:
             raise refused(f"unable to create the certificate: {done.stderr.strip()}")
         files.write("proxy.key", key.read_text())
         files.write("proxy.pem", certificate.read_text())
+
+
+def replace(chain: str, key: str) -> None:
+    with tempfile.TemporaryDirectory() as scratch:
+        Path(scratch, "pair").write_text(f"{chain}\n{key}")
+        try:
+            ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(Path(scratch, "pair"))
+        except ssl.SSLError as error:
+            raise refused(f"failed to decode certificate chain: {error}") from error
+    files.write("proxy.key", key)
+    files.write("proxy.pem", chain)
+    reload()
+
+
+def reload() -> None:
+    """The daemon shows the new one to new connections."""
+    programs.run(["systemctl", "kill", "--signal=HUP", "--kill-whom=main", "proxmox-backup-proxy.service"], check=False)
 
 
 def _full_name() -> str:
@@ -65,15 +83,21 @@ def fingerprint() -> str:
     return _x509("-fingerprint", "-sha256").split("=", 1)[1].lower()
 
 
+def alternative_names() -> list[str]:
+    text = _x509("-ext", "subjectAltName").rpartition("\n")[2]
+    return [part.strip().replace("IP Address:", "IP:") for part in text.split(",") if part]
+
+
 def info() -> dict[str, Any]:
     """As GET /nodes/{node}/certificates/info has it."""
-    names = [part.strip() for part in _x509("-ext", "subjectAltName").splitlines()[-1].split(",")]
     return {
         "filename": "proxy.pem",
         "fingerprint": fingerprint(),
-        "issuer": _x509("-issuer", "-nameopt", "RFC2253").split("=", 1)[1],
-        "subject": _x509("-subject", "-nameopt", "RFC2253").split("=", 1)[1],
-        "san": [name.removeprefix("DNS:").removeprefix("IP Address:") for name in names],
+        "issuer": _x509("-issuer", "-nameopt", "oneline").split("=", 1)[1],
+        "subject": _x509("-subject", "-nameopt", "oneline").split("=", 1)[1],
+        "san": [name.removeprefix("DNS:") for name in alternative_names() if name.startswith("DNS:")],
+        "notbefore": ssl.cert_time_to_seconds(_x509("-startdate").split("=", 1)[1]),
+        "notafter": ssl.cert_time_to_seconds(_x509("-enddate").split("=", 1)[1]),
         "public-key-type": "rsaEncryption",
         "public-key-bits": _BITS,
         "pem": files.read("proxy.pem"),

@@ -43,7 +43,7 @@ SINCE = {
 
 
 def has_path(path: str) -> bool:
-    return major() >= 4 or not path.startswith("/config/s3")
+    return major() >= 4 or not path.startswith(("/config/s3", "/config/encryption-keys"))
 
 
 def has_parameter(name: str) -> bool:

@@ -33,6 +33,10 @@ MODULES = (
     "tasks",
     "node",
     "disks",
+    "notifications",
+    "services",
+    "keys",
+    "acme",
 )
 
 _TABLE = Table(f"{__package__}.api", MODULES)

@@ -5,9 +5,10 @@ from __future__ import annotations
 import time
 from typing import Any
 
+from pvestandin.errors import ApiError
 from pvestandin.registry import Context
 
-from . import chunks, jobs, kinds, manifests, stores, tasks
+from . import chunks, jobs, kinds, manifests, notifications, stores, tasks
 from .errors import refused
 
 _DAY = 86400
@@ -77,6 +78,11 @@ def start_job(ctx: Context, name: str, *, scheduled: bool = False) -> str:
         worker.log(f"Starting datastore verify job '{name}'")
         if scheduled:
             worker.log(f"task triggered by schedule '{job['schedule']}'")
-        run(store, job, worker)
+        try:
+            run(store, job, worker)
+        except ApiError:
+            notifications.verified(store.name, name, failed=True)
+            raise
+        notifications.verified(store.name, name, failed=False)
 
     return jobs.run(ctx, jobs.VERIFY, name, f"{job['store']}:{name}", work)

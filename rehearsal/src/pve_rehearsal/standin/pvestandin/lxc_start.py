@@ -84,6 +84,8 @@ def main(vmid: str) -> None:
     if not (root / containers.HOST_KEY).exists():
         _make_unique(root, containers.home(vmid) / containers.KEYS)
     _name(root, config["hostname"])
+    # Proxmox always writes this file (PVE/LXC/Setup/Base.pm). A rack has no name server to put in it.
+    (root / "etc/resolv.conf").touch()
     (root / "etc/network/interfaces").write_text(plug(vmid, config))
     command = [
         *("systemd-nspawn", "--quiet", "--boot", "--settings=no", "--register=no", "--keep-unit"),

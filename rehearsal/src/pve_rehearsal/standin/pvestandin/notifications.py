@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from dataclasses import dataclass
 from typing import Any
 
-from . import pvefiles
+from . import datacenter, pvefiles, usercfg
 from .errors import ApiError
 from .section import OPTIONAL, REQUIRED, Section, SectionConfig, Sections
 
@@ -80,15 +82,30 @@ _PRIVATE_TABLE = _Config(
 )
 
 
+@dataclass(frozen=True)
+class Product:
+    """Where Proxmox VE or the backup server keeps the two files, and what else the library asks it."""
+
+    read: Callable[[], tuple[str, str]]
+    write: Callable[[str, str], None]
+    lock: Callable[[], Any]
+    built_in: dict[str, Section]
+    email_of: Callable[[str], str | None]
+    proxy: Callable[[], str | None]
+    switch: Callable[[Any], Any] = lambda value: value
+    """How its answers have a boolean."""
+
+
 class Config:
     """Both files, with the built-in sections wherever the file does not change them."""
 
-    def __init__(self) -> None:
-        raw = pvefiles.read(FILE)
+    def __init__(self, product: Product) -> None:
+        self.product = product
+        raw, private = product.read()
         self.sections = TABLE.parse(raw, FILE)
-        self.secrets = _PRIVATE_TABLE.parse(pvefiles.read(PRIVATE), PRIVATE)
+        self.secrets = _PRIVATE_TABLE.parse(private, PRIVATE)
         stored = set(self.sections.ids)
-        missing = {name: dict(one) for name, one in BUILT_IN.items() if name not in stored}
+        missing = {name: dict(one) for name, one in product.built_in.items() if name not in stored}
         self.sections.ids = {**missing, **self.sections.ids}
 
     @property
@@ -96,9 +113,9 @@ class Config:
         return self.sections.digest
 
     def origin(self, name: str) -> str:
-        if name not in BUILT_IN:
+        if name not in self.product.built_in:
             return "user-created"
-        return "builtin" if self.sections.ids[name] == BUILT_IN[name] else "modified-builtin"
+        return "builtin" if self.sections.ids[name] == self.product.built_in[name] else "modified-builtin"
 
     def of(self, *kinds: str) -> dict[str, Section]:
         return {name: one for name, one in self.sections.ids.items() if one["type"] in kinds}
@@ -113,7 +130,8 @@ class Config:
 
     def row(self, name: str) -> dict[str, Any]:
         section = self.sections.ids[name]
-        return {key: value for key, value in section.items() if key != "type"} | {"name": name}
+        switches = {key: self.product.switch(section[key]) for key in ("disable", "invert-match") if key in section}
+        return {key: value for key, value in section.items() if key != "type"} | switches | {"name": name}
 
     def secret(self, name: str) -> Any:
         kind = self.sections.ids[name]["type"]
@@ -134,16 +152,19 @@ class Config:
         self.secrets.ids.pop(name, None)
 
     def write(self) -> None:
-        pvefiles.write(FILE, TABLE.write(self.sections))
-        pvefiles.write_private(PRIVATE, _PRIVATE_TABLE.write(self.secrets))
+        self.product.write(TABLE.write(self.sections), _PRIVATE_TABLE.write(self.secrets))
 
 
-def lock() -> Any:
-    return pvefiles.lock("domain-notifications")
+def _write(public: str, private: str) -> None:
+    pvefiles.write(FILE, public)
+    pvefiles.write_private(PRIVATE, private)
 
 
-def read() -> Config:
-    return Config()
-
-
-__all__ = ["ENDPOINTS", "Config", "Sections", "lock", "read"]
+VIRTUAL_ENVIRONMENT = Product(
+    read=lambda: (pvefiles.read(FILE), pvefiles.read(PRIVATE)),
+    write=_write,
+    lock=lambda: pvefiles.lock("domain-notifications"),
+    built_in=BUILT_IN,
+    email_of=lambda user: usercfg.read().users.get(user, {}).get("email"),
+    proxy=lambda: datacenter.read().get("http_proxy"),
+)

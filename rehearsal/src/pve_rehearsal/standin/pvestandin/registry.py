@@ -51,7 +51,6 @@ MODULES = (
     "replication",
     "metrics",
     "notifications",
-    "matchers",
     "node_config",
     "firewall",
     "sdn",

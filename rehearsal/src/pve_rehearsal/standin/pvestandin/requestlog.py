@@ -12,7 +12,7 @@ from . import paths
 
 _SECRET = re.compile(
     r"password|secret|^ticket$|^tfa$|tfa-challenge|otp|client-key|encryption-key|master-pubkey|keyring|"
-    r"^token$|vncticket|^keys?$|http_proxy|otel-headers|^data$|eab-hmac-key"
+    r"^token$|vncticket|^keys?$|http[_-]proxy|otel-headers|^data$|eab-hmac-key"
 )
 
 

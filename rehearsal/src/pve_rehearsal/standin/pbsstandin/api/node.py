@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import re
 import time
 from typing import Any
 
 from pvestandin import nodestat, paths
 
-from .. import certificate, files, kinds, release, stores
+from .. import certificate, files, kinds, node_config, release, stores
 from ..acl import Permissions
 from ..table import Context, endpoint
 
 _NODE = "/nodes/{node}"
-_CONFIG = "node.cfg"
 
 
 @endpoint("GET", "/nodes")
@@ -40,6 +38,39 @@ def certificates(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     return [certificate.info()]
 
 
+@endpoint("POST", f"{_NODE}/certificates/custom")
+def upload(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
+    certificate.replace(params["certificates"], params.get("key") or files.read("proxy.key"))
+    return [certificate.info()]
+
+
+@endpoint("DELETE", f"{_NODE}/certificates/custom")
+def generate(ctx: Context, params: dict[str, Any]) -> None:
+    certificate.create(force=True)
+    certificate.reload()
+
+
+def _resolvers() -> dict[str, str]:
+    lines = [line.split(None, 1) for line in paths.at("/etc/resolv.conf").read_text().splitlines()]
+    servers = [words[1].strip() for words in lines if words[1:] and words[0] == "nameserver"]
+    domains = [words[1].strip() for words in lines if words[1:] and words[0] in ("search", "domain")]
+    found = {"search": domains[-1]} if domains else {}
+    return found | {f"dns{number}": one for number, one in enumerate(servers[:3], 1)}
+
+
+@endpoint("GET", f"{_NODE}/dns")
+def read_dns(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
+    return {**_resolvers(), "digest": files.digest(paths.at("/etc/resolv.conf").read_text())}
+
+
+@endpoint("PUT", f"{_NODE}/dns")
+def write_dns(ctx: Context, params: dict[str, Any]) -> None:
+    config = {name: value for name, value in _resolvers().items() if name not in params.get("delete", [])} | params
+    lines = [f"search {config['search']}"] if "search" in config else []
+    lines += [f"nameserver {config[name]}" for name in ("dns1", "dns2", "dns3") if name in config]
+    paths.at("/etc/resolv.conf").write_text("".join(f"{line}\n" for line in lines))
+
+
 @endpoint("GET", f"{_NODE}/time")
 def current_time(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     now = int(time.time())
@@ -48,29 +79,19 @@ def current_time(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     return {"time": now, "localtime": now + time.localtime(now).tm_gmtoff, "timezone": zone}
 
 
-def _read_config() -> dict[str, Any]:
-    """node.cfg is a flat file of `key: value`."""
-    found: dict[str, Any] = {}
-    for line in files.read(_CONFIG).splitlines():
-        match = re.fullmatch(r"([^:#]+):\s*(.*)", line)
-        if match:
-            found[match[1]] = int(match[2]) if match[1] == "task-log-max-days" else match[2]
-    return found
-
-
 @endpoint("GET", f"{_NODE}/config")
 def read_config(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
-    ctx.attributes["digest"] = files.digest(files.read(_CONFIG))
-    return _read_config()
+    ctx.attributes["digest"] = files.digest(files.read(node_config.FILE))
+    return node_config.read()
 
 
 @endpoint("PUT", f"{_NODE}/config")
 def write_config(ctx: Context, params: dict[str, Any]) -> None:
     with files.lock("node"):
-        files.check_digest(params.get("digest"), files.digest(files.read(_CONFIG)))
-        config = {name: value for name, value in _read_config().items() if name not in params.get("delete", [])}
+        files.check_digest(params.get("digest"), files.digest(files.read(node_config.FILE)))
+        config = {name: value for name, value in node_config.read().items() if name not in params.get("delete", [])}
         config |= {name: value for name, value in params.items() if name not in ("node", "delete", "digest")}
-        files.write(_CONFIG, "".join(f"{name}: {value}\n" for name, value in sorted(config.items())))
+        node_config.write(config)
 
 
 @endpoint("GET", f"{_NODE}/subscription")

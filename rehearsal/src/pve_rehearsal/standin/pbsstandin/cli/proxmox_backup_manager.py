@@ -53,8 +53,8 @@ del COMMANDS["user show"]  # there is none
 def _certificate() -> int:
     info = certificate.info()
     print(f"Subject: {info['subject']}")
-    for name in info["san"]:
-        print(f"    {'IP' if ':' in name or name.replace('.', '').isdigit() else 'DNS'}:{name}")
+    for name in certificate.alternative_names():
+        print(f"    {name}")
     print(f"Issuer: {info['issuer']}")
     print(f"Fingerprint (sha256): {info['fingerprint']}")
     print(f"Public key type: {info['public-key-type']}")
