@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
@@ -29,21 +28,6 @@ BEARING = {
 
 def _checks(ceph: Ceph) -> list[Mapping[str, Any]]:
     return list((ceph.get("health") or {}).get("checks", ()))
-
-
-def own(ceph: Ceph, flags: Mapping[str, bool], maintenance: Collection[str]) -> list[str]:
-    """Return the checks that only report the flags of the inventory, or those of the nodes in maintenance."""
-    declared = {name for name, value in flags.items() if value}
-    declared |= {"pauserd", "pausewr"} if "pause" in declared else set()
-    buckets = {*maintenance, *(osd["bucket"] for osd in ceph.get("osds", ()) if osd["host"] in maintenance)}
-    found = []
-    for check in _checks(ceph):
-        if check["check"] == "OSDMAP_FLAGS" and set(check["summary"].split()[0].split(",")) <= declared:
-            found.append(check["check"])
-        elif check["check"] == "OSD_FLAGS" and check["detail"]:
-            hosts = (re.fullmatch(r"host (\S+) has flags noout", line) for line in check["detail"])
-            found += [check["check"]] if all(one and one[1] in buckets for one in hosts) else []
-    return found
 
 
 def reported(ceph: Ceph, accept: Collection[str]) -> list[str]:

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ...module_utils.ceph.health import counts, osd_problem
+from ...module_utils.ceph.health import counts
 from ...module_utils.core.findings import Finding
+from ...module_utils.health.ceph import faulty_osds
 from .layout import Daemons
 from .status import Ceph, active_managers, first_answer
 
@@ -41,9 +42,8 @@ def _satellites(ceph: Ceph, names: Mapping[str, str], wanted: Sequence[str]) -> 
 
 
 def _osds(ceph: Ceph) -> Iterator[Finding]:
-    for osd in ceph["osds"]:
-        if (problem := osd_problem(osd["id"], osd)) and not osd["destroyed"]:
-            yield Finding("", problem, host=osd["host"] or osd["bucket"] or "Ceph")
+    for osd, problem in faulty_osds(ceph):
+        yield Finding("", problem, host=osd["host"] or osd["bucket"] or "Ceph")
 
 
 def _cluster(ceph: Ceph, accept: Collection[str]) -> Iterator[Finding]:

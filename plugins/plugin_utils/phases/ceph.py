@@ -10,6 +10,7 @@ from typing import Any
 
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.findings import Finding
+from ...module_utils.health import ceph as ceph_health
 from ..ceph import checks as ceph_checks
 from ..ceph.layout import KINDS
 from . import ceph_cluster, hooks
@@ -240,7 +241,7 @@ def health(host: Host) -> Work:
     before: Data = next((node["ceph"] for node in nodes(host).values() if node and node["ceph"].get("health")), {})
     options, flags = _health(host), host.values.get("pve_ceph_flags", {})
     if host.run.planning:
-        accept = [*options["accept"], *ceph_checks.own(before, flags, host.node.get("maintenance", ()))]
+        accept = [*options["accept"], *ceph_health.own(before, flags, host.node.get("maintenance", ()))]
         names = [] if host.run.postponed else ceph_checks.reported(before, accept)
         yield from [Note(f"Ceph reports {', '.join(names)}")] if names else []
     elif not plan(host).silent:

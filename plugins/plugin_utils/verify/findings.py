@@ -10,6 +10,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
+from ...module_utils.health import cluster as cluster_health
+from ...module_utils.health import node as node_health
 from ...module_utils.node import shutdown_record
 
 # The result of node_info, empty if the host did not answer
@@ -26,44 +28,15 @@ def _cluster(cluster: Mapping[str, Any], cluster_name: str, names: dict[str, str
     if not cluster["member"] or cluster["name"] != cluster_name:
         other = f", but in '{cluster['name']}'" if cluster["name"] else ""
         return [f"not in the cluster '{cluster_name}'{other}"]
-    problems = []
-    if not cluster["quorate"]:
-        votes = cluster["votes"]
-        reason = (
-            "corosync is not running" if votes["total"] is None else f"{votes['total']} of {votes['expected']} votes"
-        )
-        problems.append(f"no quorum ({reason})")
+    problems = [one.text for one in cluster_health.quorum(cluster)]
     if not cluster["writable"]:
         problems.append("/etc/pve is read-only")
-    online = {node["name"]: node["online"] for node in cluster["nodes"]}
-    problems += [
-        f"{name} is {'offline' if name in online else 'not in the cluster'}"
-        for name in sorted({*names.values(), *online})
-        if not online.get(name)
-    ]
-    node_ids = {node["nodeid"]: node["name"] for node in cluster["nodes"]}
-    problems += [
-        f"corosync link {link['number']} ({link['address']}) to {node_ids.get(peer['nodeid'], peer['nodeid'])} is disconnected"
-        for link in cluster["links"]
-        for peer in link["peers"]
-        if not peer["connected"]
-    ]
-    return problems + _qdevice(cluster)
-
-
-def _qdevice(cluster: Mapping[str, Any]) -> list[str]:
-    """States from corosync-quorumtool(8): NR not registered; A or NA alive; V or NV casting its vote."""
-    qdevice = cluster["qdevice"]
-    if not qdevice:
-        return []
-    if qdevice["state"] == "NR":
-        return [
-            f"not registered with the QDevice, which has {qdevice['votes']} of {cluster['votes']['expected']} votes."
-            " Start corosync-qdevice on this node, or remove the QDevice and set it up again (pvecm qdevice)"
-        ]
-    if not qdevice["state"].startswith("A,V"):
-        return ["the QDevice does not vote. Check its QNetd host (corosync-qdevice-tool -s)"]
-    return []
+    others = (
+        *cluster_health.members(cluster, names.values()),
+        *cluster_health.links(cluster),
+        *cluster_health.qdevice(cluster),
+    )
+    return problems + [one.text for one in others]
 
 
 def _node(node: Node) -> list[str]:
@@ -91,11 +64,7 @@ def _node(node: Node) -> list[str]:
     problems += node.get("missing_nics", [])
     problems += _disks(node)
     api = node["api"]
-    problems += [
-        f"certificate {name} has expired. Renew it" + (" (pvecm updatecerts --force)" if name == "pve-ssl.pem" else "")
-        for name, days in api["certificates"].items()
-        if days < 0
-    ]
+    problems += [one.text for one in node_health.certificates(node["hostname"], api["certificates"])]
     if not api["answers"]:
         problems.append("the API does not answer on port 8006" + (f": {api['error']}" if api["error"] else ""))
     elif api["error"]:
@@ -181,6 +150,12 @@ def _ha_managers(node: Node, disabled: set[str]) -> list[Finding]:
             managed
             or (one["role"] == "lrm" and one["node"] not in disabled and not one["state"].startswith("unable to read"))
         )
+    ]
+
+
+def degraded_bonds(nodes: Mapping[str, Node]) -> list[str]:
+    return [
+        f"{host}: {one.text}" for host, node in nodes.items() for one in node_health.bonds(host, node.get("bonds", ()))
     ]
 
 

@@ -1,0 +1,33 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a check finds. verify.yml shows its text, and the watch follows it over time."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+
+@dataclass(frozen=True)
+class Trouble:
+    """C(key) stays the same for as long as it lasts, whichever node sees it. See C(key_of).
+
+    after     beginnings of the keys of troubles that explain this one
+    patience  seconds that it has to last, if not the usual time
+    tell      which of its messages are wanted
+    """
+
+    key: str
+    text: str
+    severe: bool = False
+    after: Sequence[str] = ()
+    patience: float | None = None
+    tell: Literal["both", "end", "none"] = "both"
+
+
+def key_of(*parts: object) -> str:
+    """With a slash at its end, so that the key of pve1 is no beginning of that of pve10."""
+    return "".join(f"{part}/" for part in parts)
