@@ -75,6 +75,11 @@ options:
           - Disable the matcher.
           - Proxmox defaults to V(false).
         type: bool
+  keep:
+    description: Matchers that V(overridden) does not remove.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""

@@ -134,6 +134,11 @@ options:
         type: str
         choices: [on_create, always]
         default: on_create
+  keep:
+    description: Targets that V(overridden) does not remove, each as V(TYPE:NAME).
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""

@@ -34,6 +34,11 @@ options:
     type: int
     default: 0
     version_added: 0.3.0
+  health:
+    description: Also return RV(health). That lists all backups, which takes a while on a large server.
+    type: bool
+    default: false
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""
@@ -67,6 +72,27 @@ tokens:
   returned: success
   type: dict
   sample: {'rack@pbs!pbs': Storage pbs of the cluster rack}
+health:
+  description: Jobs, space and damaged backups. Times are in seconds since 1970.
+  returned: with O(health), if the server is installed
+  type: dict
+  version_added: 0.3.0
+  contains:
+    datastores:
+      description:
+        - Each with C(name), C(used) and C(free) in bytes, the server's estimate C(full_at) or null, the C(damaged) backups,
+          and the C(error) if it cannot be read.
+      type: list
+      elements: dict
+    jobs:
+      description:
+        - Garbage collections and jobs, each with C(kind), C(id), C(store), whether it is C(scheduled), and of its last run the
+          C(result), the C(time) and whether it has C(failed).
+      type: list
+      elements: dict
+    certificate_expires:
+      description: When the certificate expires.
+      type: int
 """
 
 from collections.abc import Callable
@@ -79,6 +105,7 @@ from ..module_utils.api.client import BACKUP_CONNECTION_SPEC, Client
 from ..module_utils.core import errors
 from ..module_utils.core.masking import Module
 from ..module_utils.core.wait import Deadline
+from ..module_utils.health import backup_server
 from ..module_utils.node.machine import Machine
 
 
@@ -102,7 +129,12 @@ def read(client: Client) -> dict[str, Any]:
 
 def run(connect: Callable[[AnsibleModule], Client] = Client.backup_server) -> None:
     module = Module(
-        argument_spec={"wait": {"type": "int", "default": 0}, **BACKUP_CONNECTION_SPEC}, supports_check_mode=True
+        argument_spec={
+            "wait": {"type": "int", "default": 0},
+            "health": {"type": "bool", "default": False},
+            **BACKUP_CONNECTION_SPEC,
+        },
+        supports_check_mode=True,
     )
 
     def gather(module: AnsibleModule) -> dict[str, Any]:
@@ -112,7 +144,8 @@ def run(connect: Callable[[AnsibleModule], Client] = Client.backup_server) -> No
         try:
             if module.params["wait"] and client.installed:
                 backup_startup.wait(client, Machine(), Deadline(module.params["wait"]))
-            return {"changed": False, **read(client)}
+            health = {"health": backup_server.read(client)} if module.params["health"] and client.installed else {}
+            return {"changed": False, **read(client), **health}
         finally:
             client.close()
 

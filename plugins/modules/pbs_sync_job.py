@@ -130,6 +130,18 @@ options:
           - Number of groups to copy in parallel.
           - Proxmox defaults to V(1). Requires Proxmox Backup Server 4.1.8 or later.
         type: int
+      active_encryption_key:
+        description:
+          - Key with which a push job encrypts the backups that are not encrypted yet.
+          - Requires Proxmox Backup Server 4.1.9 or later.
+        type: str
+      associated_key:
+        description:
+          - Keys with which a pull job decrypts backups, and former keys of a push job, which the server adds by itself.
+            The listed keys are added to those that the job has. V(null) removes them all.
+          - Requires Proxmox Backup Server 4.1.9 or later.
+        type: list
+        elements: str
 """
 
 EXAMPLES = r"""

@@ -13,6 +13,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..core.errors import NotInstalled
+
 
 @dataclass(frozen=True)
 class Product:
@@ -45,6 +47,10 @@ class Product:
     running: Mapping[str, Any] = field(default_factory=dict)
     task_type: str = "type"
     on_debian: Mapping[str, tuple[int, ...]] = field(default_factory=dict)
+
+    def not_installed(self) -> NotInstalled:
+        hint = f"Install it first (role {self.role})."
+        return NotInstalled(f"{self.title} is not installed on this machine.", hint=hint)
 
 
 VIRTUAL_ENVIRONMENT = Product(

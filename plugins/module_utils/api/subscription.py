@@ -11,14 +11,19 @@ from contextlib import closing
 from typing import TYPE_CHECKING, Any
 
 from ..core import identifiers
-from ..core.errors import ApiError, ConnectionLost, InputError, NotInstalled
+from ..core.errors import ApiError, ConnectionLost, InputError
 from .client import Client
+from .product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
 
 if TYPE_CHECKING:
     from ..core.options import Options
 
 ARGUMENTS: dict[str, Any] = {"key": {"type": "str", "required": True, "no_log": True}}
 SHOWN = ("status", "message", "level", "nextduedate", "productname")
+_KEYS = {
+    VIRTUAL_ENVIRONMENT.title: (identifiers.SUBSCRIPTION, identifiers.SUBSCRIPTION_MEANING, "the datacenter options"),
+    BACKUP_SERVER.title: (identifiers.SERVER_SUBSCRIPTION, identifiers.SERVER_SUBSCRIPTION_MEANING, "its options"),
+}
 
 
 def converge(module: Options, connect: Callable[[Any], Client] = Client.from_module) -> dict[str, Any]:
@@ -28,11 +33,12 @@ def converge(module: Options, connect: Callable[[Any], Client] = Client.from_mod
 
 def _converge(module: Options, client: Client) -> dict[str, Any]:
     key = module.params["key"].strip()
-    if not identifiers.SUBSCRIPTION.fullmatch(key):
-        raise InputError(f"key: expected {identifiers.SUBSCRIPTION_MEANING}.")
+    form, meaning, proxy = _KEYS[client.product.title]
+    if not form.fullmatch(key):
+        raise InputError(f"key: expected {meaning}.")
     if not client.installed:
         if not module.check_mode:
-            raise NotInstalled("Proxmox VE is not installed on this machine.", hint="Install it first (role pve_host).")
+            raise client.product.not_installed()
         return _result({"status": "notfound"}, {"status": "new"}, True)
     path = f"/nodes/{client.node}/subscription"
     before = client.get(path)
@@ -43,9 +49,7 @@ def _converge(module: Options, client: Client) -> dict[str, Any]:
     try:
         client.put(path, key=key)
     except (ApiError, ConnectionLost) as error:
-        error.hint = (
-            "The node validates the key online. Check its internet access, or http_proxy in the datacenter options."
-        )
+        error.hint = f"The node validates the key online. Check its internet access, or http_proxy in {proxy}."
         if not isinstance(error, ConnectionLost) or client.get(path).get("key") != key:
             raise
     return _with_warning(module, _result(before, client.get(path), True))

@@ -13,9 +13,10 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..api.client import Client
+from ..api.product import Product
 from ..core import wording
 from ..core.effects import Declared
-from ..core.errors import NotInstalled, TaskError
+from ..core.errors import TaskError
 from ..node.pem import KeyPair, blocks, gaps, read_pair
 from .node_certificate import DAY, CertificateChange, Endpoint, NodeCertificate, predicted_fields
 
@@ -33,7 +34,12 @@ ARGUMENTS: dict[str, Any] = {
 }
 
 
-def converge(module: AnsibleModule, connect: Callable[[AnsibleModule], Client], endpoint: Endpoint) -> dict[str, Any]:
+def converge(
+    module: AnsibleModule,
+    connect: Callable[[AnsibleModule], Client],
+    endpoint: Endpoint,
+    kind: type[NodeCertificate] = NodeCertificate,
+) -> dict[str, Any]:
     params, now = module.params, time.time()
     pair = None
     if params["state"] == "own":
@@ -47,8 +53,8 @@ def converge(module: AnsibleModule, connect: Callable[[AnsibleModule], Client], 
     client = connect(module)
     try:
         if not client.installed:
-            return _before_installation(module, pair)
-        node = NodeCertificate(client, endpoint, timeout=float(params["timeout"]), warn=module.warn)
+            return _before_installation(module, pair, client.product)
+        node = kind(client, endpoint, timeout=float(params["timeout"]), warn=module.warn)
         before = node.current()
         plan = _plan(module, node, pair, before, now)
         if plan is None:
@@ -74,12 +80,12 @@ def _plan(
         return node.plan_upload(pair, before)
     if params["state"] == "acme":
         return node.plan_acme(params, before, now, module.check_mode)
-    return CertificateChange("revoke" if params["revoke"] else "remove", "state is absent", {}) if before else None
+    return CertificateChange("revoke" if params.get("revoke") else "remove", "state is absent", {}) if before else None
 
 
-def _before_installation(module: AnsibleModule, pair: KeyPair | None) -> dict[str, Any]:
+def _before_installation(module: AnsibleModule, pair: KeyPair | None, product: Product) -> dict[str, Any]:
     if not module.check_mode:
-        raise NotInstalled("Proxmox VE is not installed on this machine.", hint="Install it first (role pve_host).")
+        raise product.not_installed()
     if module.params["state"] == "absent":
         return _result(None, {}, {})
     after = predicted_fields(pair) if pair else {"san": sorted(module.params["domains"] or ())}

@@ -101,6 +101,10 @@ def predicted_fields(pair: KeyPair) -> dict[str, Any]:
 class NodeCertificate:
     """The certificate of a node, managed through its API."""
 
+    accounts = ACCOUNTS
+    # the types of the tasks that order and renew it
+    workers = ("acmenewcert", "acmerenew")
+
     def __init__(self, client: Client, endpoint: Endpoint, *, timeout: float, warn: Callable[[str], None]) -> None:
         self._client = client
         self._endpoint = endpoint
@@ -128,7 +132,9 @@ class NodeCertificate:
         if local and self._endpoint.stored(self._client.node) != wanted:
             return CertificateChange("upload", "the chain or the key differs", after)
         if local and self._endpoint.presented() not in (None, wanted[0]):
-            return CertificateChange("upload", "pveproxy still presents another certificate", after)
+            return CertificateChange(
+                "upload", f"{self._client.product.service} still presents another certificate", after
+            )
         return None
 
     def plan_acme(
@@ -160,7 +166,7 @@ class NodeCertificate:
     def _directory(self, account: str) -> str | None:
         """None for an API token, which may not read accounts, and for an account that check mode has not registered."""
         try:
-            return self._client.get(f"{ACCOUNTS}/{account}").get("directory")
+            return self._client.get(f"{self.accounts}/{account}").get("directory")
         except ApiError:
             return None
 
@@ -178,7 +184,7 @@ class NodeCertificate:
                 "domains: no ACME domains in the node's options. Nothing was changed.",
                 hint=SET_DOMAINS,
             )
-        known = sorted(str(row["name"]) for row in self._client.get(ACCOUNTS))
+        known = sorted(str(row["name"]) for row in self._client.get(self.accounts))
         if found.account not in known:
             problem = f"acme: no account '{found.account}' in the cluster. Accounts: {_listed(known)}."
             if not check:
@@ -201,22 +207,25 @@ class NodeCertificate:
         direct = self._endpoint.local or self._endpoint.presented() == self._effective(self.rows())
         try:
             if plan.action == "upload" and pair:
-                row = self._client.post(f"{self._path}/custom", **_upload(pair))
+                row = self._uploaded(self._client.post(f"{self._path}/custom", **_upload(pair)))
                 return self._after_restart(public_fields(row), public_fields(row).get("fingerprint"), direct)
             if plan.action == "remove":
                 self._client.delete(f"{self._path}/custom", restart=True)
             elif plan.action == "revoke":
                 self._task("acmerevoke", lambda: self._client.delete(f"{self._path}/acme/certificate"))
             elif plan.action == "renew":
-                self._task("acmerenew", lambda: self._client.put(f"{self._path}/acme/certificate", force=True))
+                self._task(self.workers[1], lambda: self._client.put(f"{self._path}/acme/certificate", force=True))
             else:
-                self._task("acmenewcert", lambda: self._client.post(f"{self._path}/acme/certificate", force=True))
+                self._task(self.workers[0], lambda: self._client.post(f"{self._path}/acme/certificate", force=True))
         except ConnectionLost as error:
             # pveproxy restarts while it is answering
             if not error.maybe_done or not self._reached(plan, self.current()):
                 raise
         rows = self.rows()
         return self._after_restart(public_fields(rows.get(CUSTOM)), self._effective(rows), direct)
+
+    def _uploaded(self, answer: Any) -> Any:
+        return answer
 
     @staticmethod
     def _effective(rows: Mapping[str, Mapping[str, Any]]) -> str | None:
@@ -246,7 +255,8 @@ class NodeCertificate:
         if direct:
             look = self._endpoint.presented
             Deadline(RESTART_SECONDS).until(
-                "pveproxy to present its new certificate", lambda: ((seen := look()) == expected, seen)
+                f"{self._client.product.service} to present its new certificate",
+                lambda: ((seen := look()) == expected, seen),
             )
         if not self._endpoint.local:
             try:

@@ -19,7 +19,7 @@ import base64
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, ClassVar
 
 from ..core.changes import read_present
 from ..core.errors import ApiError
@@ -60,11 +60,15 @@ def configured(options: Mapping[str, Any]) -> Configured:
     return Configured(str(acme.get("account", "default")), domains)
 
 
-def _in_use(api: Any) -> Iterable[tuple[str, Configured]]:
-    """What the nodes that answer have."""
-    for row in api.get("/nodes"):
-        if row.get("status") == "online":
-            yield row["node"], configured(api.get(f"/nodes/{row['node']}/config"))
+class _OfNodes(Resource):
+    # whether the options that name an item change in the same call of the module resources
+    replaced_at_once = False
+
+    def in_use(self, api: Any) -> Iterable[tuple[str, Configured]]:
+        """What the nodes that answer have."""
+        for row in api.get("/nodes"):
+            if row.get("status") == "online":
+                yield row["node"], configured(api.get(f"/nodes/{row['node']}/config"))
 
 
 def _read_data(value: Any) -> dict[str, str] | None:
@@ -87,14 +91,14 @@ def _write_data(value: Mapping[str, str]) -> str:
 _DATA = Kind("names and values", _read_data, _write_data, {"type": "dict"})
 
 
-class AcmeAccount(Resource):
+class AcmeAccount(_OfNodes):
     name = "ACME account"
     plural = "ACME accounts"
     module = "acme_account"
     variable = "pve_certificate_accounts"
     state_variable = "pve_certificate_state"
     description = ("Registers, changes and deactivates the ACME accounts with which nodes order their certificates.",)
-    notes = (
+    notes: ClassVar[Sequence[str]] = (
         "Proxmox only allows root@pam to manage accounts, not an API token. Without O(api_host), the module runs as root@pam.",
         "A deactivated account cannot be activated again, so O(allow_remove) has to list it. Its certificates stay valid.",
         "An account cannot be removed while a node uses it for its certificate.",
@@ -120,7 +124,7 @@ class AcmeAccount(Resource):
     path = ACCOUNTS
     reported = ("account", "location", "tos")
     key = Field("name", "Name of the account. Nodes use V(default) unless their options name another one.", **_ID)
-    fields = (
+    fields: ClassVar[Sequence[Field]] = (
         Field(
             "contact",
             "Mail addresses for messages from the CA.",
@@ -165,16 +169,22 @@ class AcmeAccount(Resource):
             if change.action == "create":
                 yield from self._unacceptable(api, change)
         gone = {change.key: change for change in changes if change.action == "delete"}
-        for node, found in _in_use(api) if gone else ():
+        for node, found in self.in_use(api) if gone else ():
             if found.domains and found.account in gone:
                 hint = "Set another account in its options first"
-                yield gone[found.account].finding("", f"node {node} uses it for its certificate", hint)
+                yield gone[found.account].finding(
+                    "", f"node {node} uses it for its certificate", hint, pending=self.replaced_at_once
+                )
+
+    def about(self, api: Any, directory: str) -> dict[str, Any]:
+        """What a CA says of itself."""
+        return api.get("/cluster/acme/meta", directory=directory) or {}
 
     def _unacceptable(self, api: Any, change: Any) -> Iterable[Finding]:
         values = change.goal.values
         directory = values.get("directory") or LETS_ENCRYPT
         try:
-            known = api.get("/cluster/acme/meta", directory=directory) or {}
+            known = self.about(api, directory)
         except ApiError as error:
             problem = f"{directory} does not answer this node: {error.reason}"
             yield change.finding("directory", problem, pending=True)
@@ -186,7 +196,7 @@ class AcmeAccount(Resource):
             yield change.finding("eab_kid", f"required by {directory}, with eab_hmac_key")
 
 
-class AcmePlugin(Resource):
+class AcmePlugin(_OfNodes):
     name = "ACME plugin"
     plural = "ACME plugins"
     module = "acme_plugin"
@@ -215,7 +225,7 @@ class AcmePlugin(Resource):
     reported = ("plugin",)
     key = Field("id", "ID of the plugin.", **_ID)
     discriminator = Field("type", "Challenge type.", choices=["dns", "standalone"])
-    fields = (
+    fields: ClassVar[Sequence[Field]] = (
         Field(
             "api",
             "DNS API, such as V(cf), V(ovh) or V(nsupdate).",
@@ -247,11 +257,13 @@ class AcmePlugin(Resource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
         gone = {change.key: change for change in changes if change.action == "delete"}
-        for node, found in _in_use(api) if gone else ():
+        for node, found in self.in_use(api) if gone else ():
             for domain, plugin in sorted(found.domains.items()):
                 if plugin in gone:
                     hint = "Set another plugin in its options first"
-                    yield gone[plugin].finding("", f"node {node} uses it for {domain}", hint)
+                    yield gone[plugin].finding(
+                        "", f"node {node} uses it for {domain}", hint, pending=self.replaced_at_once
+                    )
 
     def explain(self, item: Item, reason: str) -> str | None:
         if re.search(r"\bapi\b.*value '.*' does not have a value in the enumeration", reason):

@@ -42,8 +42,14 @@ from .notifications import NotificationMatcher, NotificationTarget
 from .pbs.access import Acl as PbsAcl
 from .pbs.access import Token as PbsToken
 from .pbs.access import User as PbsUser
+from .pbs.acme import ServerAccount, ServerPlugin
 from .pbs.datastores import Datastore, Namespace
 from .pbs.jobs import PruneJob, SyncJob, VerifyJob
+from .pbs.keys import EncryptionKey
+from .pbs.metrics import ServerMetrics
+from .pbs.node import ServerDns, ServerOptions
+from .pbs.notifications import ServerMatcher, ServerTarget
+from .pbs.realms import ServerRealm
 from .pbs.settings import Remote, S3Endpoint, TrafficControl
 from .sdn.fabrics import Fabric, FabricNode
 from .sdn.objects import Controller, Subnet, Vnet, Zone
@@ -98,14 +104,23 @@ RESOURCES: tuple[type[Resource], ...] = (
     NodeDns,
     NodeOptions,
     NotificationTarget,
+    ServerTarget,
     NotificationMatcher,
     PbsUser,
     PbsToken,
     PbsAcl,
+    ServerAccount,
+    ServerPlugin,
     S3Endpoint,
     Datastore,
+    ServerDns,
+    EncryptionKey,
+    ServerMetrics,
     Namespace,
+    ServerOptions,
+    ServerMatcher,
     PruneJob,
+    ServerRealm,
     Remote,
     SyncJob,
     TrafficControl,

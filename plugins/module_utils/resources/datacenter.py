@@ -92,6 +92,15 @@ def domain_findings(entry: Mapping[str, Any]) -> Iterable[Finding]:
             yield expected("a domain name such as pve1.example.org", name).finding.inside(key)
 
 
+def with_consent(row: dict[str, Any]) -> dict[str, Any]:
+    """With that text decoded."""
+    if text := row.get("consent-text"):
+        # written by other means than the web interface, which then shows nothing sensible either
+        with contextlib.suppress(binascii.Error, UnicodeDecodeError):
+            row["consent-text"] = base64.b64decode(text, validate=True).decode()
+    return row
+
+
 def _without_place(item: Item) -> Iterable[Finding]:
     if item.get("location") and not {"latitude", "longitude"} <= set(item["location"]):
         yield Finding("location", "latitude and longitude are required")
@@ -198,11 +207,7 @@ class DatacenterOptions(Settings):
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         row = dict(api.get(self.path))
-        if text := row.get("consent-text"):
-            # written by other means than the web interface, which then shows nothing sensible either
-            with contextlib.suppress(binascii.Error, UnicodeDecodeError):
-                row["consent-text"] = base64.b64decode(text, validate=True).decode()
-        return [row]
+        return [with_consent(row)]
 
     def check(self, item: Item) -> Iterable[Finding]:
         crs = item.get("crs") or {}

@@ -14,6 +14,7 @@ import ipaddress
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from typing import ClassVar
 
 from ..api.connection import Api
 from ..core.changes import Change, Wanted, refuse
@@ -74,7 +75,7 @@ class NodeDns(Settings):
         "Manages the search domains and DNS servers of the node that the module runs on (C(/etc/resolv.conf)).",
         "An option that is not set stays as it is, in every state. Other lines of the file, such as C(options), are kept.",
     )
-    notes = (
+    notes: ClassVar[Sequence[str]] = (
         "The module refuses to replace a link, such as that of systemd-resolved. A DHCP client may overwrite the file.",
         "The API shows only the first search domain. With O(api_host), only one can be set, and any change removes the others.",
         "Containers without their own settings get those of the node when they start.",
@@ -88,7 +89,7 @@ class NodeDns(Settings):
 """
 
     path = "/nodes/{node}/dns"
-    reported = ("ungathered", *SLOTS)
+    reported: ClassVar[Sequence[str]] = ("ungathered", *SLOTS)
     fields = (
         Field("search", "Search domains, in order.", LIST, pattern=_DOMAIN, meaning="a domain name", generated=True),
         Field(

@@ -14,7 +14,7 @@ import base64
 import binascii
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, ClassVar
 
 from ..core.findings import Finding, Invalid, expected, listed
 from ..core.kinds import BOOL, INT, TEXT, Kind, Repeated, parse_property_string, texts
@@ -71,6 +71,7 @@ def names_of(marker: Any) -> set[str]:
 BODY = Kind("text", TEXT.read, _encode, {"type": "jsonarg"})
 PAIRS = Kind("names and texts", _read_pairs, _write_pairs, {"type": "dict"})
 SEVERITIES = texts("severities", _read_severities)
+_KEEP = {"type": "list", "elements": "str", "default": []}
 
 
 class NotificationTarget(Resource):
@@ -113,8 +114,10 @@ class NotificationTarget(Resource):
           token: "{{ vault_chat_token }}"
   run_once: true
 """
+    options = {"keep": {"description": "Targets that V(overridden) does not remove, each as V(TYPE:NAME).", **_KEEP}}
 
     path = "/cluster/notifications/endpoints/{type}"
+    listing = "/cluster/notifications/targets"
     reported = ("origin",)
     key = Field("name", "Name of the target.", **_ID)
     discriminator = Field("type", "Type of the target.", choices=["gotify", "sendmail", "smtp", "webhook"])
@@ -127,7 +130,7 @@ class NotificationTarget(Resource):
         Field("author", "Sender name."),
         Field("server", "Address of the SMTP server, or URL of the Gotify server."),
         Field("port", "SMTP port. The default depends on O(config[].mode).", INT, limits=(1, 65535)),
-        Field("mode", "SMTP encryption.", default="tls", choices=["insecure", "starttls", "tls"]),
+        Field("mode", "SMTP encryption.", default="tls", choices=["insecure", "starttls", "tls"], resets=True),
         Field("username", "SMTP user name."),
         Field("password", "SMTP password.", secret=True),
         Field("token", "Gotify token.", secret=True),
@@ -159,10 +162,10 @@ class NotificationTarget(Resource):
     )
 
     def names(self, api: Any) -> set[str]:
-        return {str(row["name"]) for row in api.get("/cluster/notifications/targets")}
+        return {str(row["name"]) for row in api.get(self.listing)}
 
     def unreadable(self, api: Any) -> Iterable[str]:
-        for row in api.get("/cluster/notifications/targets"):
+        for row in api.get(self.listing):
             if row["type"] not in self.variants:
                 yield f"{self.name} '{row['name']}' has type {row['type']}, which this collection does not support"
 
@@ -228,11 +231,12 @@ class NotificationMatcher(Resource):
         target: [phone]
   run_once: true
 """
+    options = {"keep": {"description": "Matchers that V(overridden) does not remove.", **_KEEP}}
 
     path = "/cluster/notifications/matchers"
     reported = ("origin",)
     key = Field("name", "Name of the matcher.", **_ID)
-    fields = (
+    fields: ClassVar[Sequence[Field]] = (
         Field(
             "match-field",
             "Metadata fields to match, such as V(exact:type=vzdump) or V(regex:hostname=^pve).",

@@ -13,14 +13,17 @@ from ...module_utils.core.errors import InputError
 from ...module_utils.resources.datacenter import ACME_DOMAINS
 
 
-def node_options(domains: Sequence[Mapping[str, Any]], account: str) -> dict[str, Any]:
-    """Return the config of the module node_options. Without domains, the account is removed as well."""
-    if len(domains) > len(ACME_DOMAINS):
-        raise InputError(
-            f"pve_certificate_domains: expected at most {len(ACME_DOMAINS)} domains, found {len(domains)}."
-        )
+def node_options(
+    domains: Sequence[Mapping[str, Any]],
+    account: str,
+    slots: Sequence[str] = ACME_DOMAINS,
+    variable: str = "pve_certificate_domains",
+) -> dict[str, Any]:
+    """Return the config of the module node_options or pbs_node_options. Without domains, the account is removed as well."""
+    if len(domains) > len(slots):
+        raise InputError(f"{variable}: expected at most {len(slots)} domains, found {len(domains)}.")
     rows: list[dict[str, Any] | None] = [
         {name: one[name] for name in ("domain", "plugin", "alias") if one.get(name)} for one in domains
     ]
-    rows += [None] * (len(ACME_DOMAINS) - len(rows))
-    return {"acme": {"account": account} if domains else None, **dict(zip(ACME_DOMAINS, rows, strict=True))}
+    rows += [None] * (len(slots) - len(rows))
+    return {"acme": {"account": account} if domains else None, **dict(zip(slots, rows, strict=True))}

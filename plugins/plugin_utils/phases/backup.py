@@ -17,6 +17,7 @@ from ..backups.observed import Observed
 from ..backups.plan import BackupPlan, plan_backups
 from ..backups.stagger import Window, spread
 from ..backups.storages import Storage
+from . import inner_servers
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 
@@ -31,7 +32,10 @@ def modules(host: Host) -> Data:
 
 
 def _storages(host: Host) -> list[Data]:
-    return [one for one in host.values["pve_backup_storages"] if one["host"] not in host.run.postponed]
+    """Check mode creates no guest for a server."""
+    run, wanted = host.run, host.values["pve_backup_storages"]
+    missing = inner_servers.awaited(run) if wanted and run.check_mode and not run.planning else ()
+    return [one for one in wanted if one["host"] not in (*run.postponed, *missing)]
 
 
 def _names(host: Host) -> list[str]:
@@ -102,7 +106,10 @@ def accounts(host: Host) -> Work:
 def storages(host: Host) -> Work:
     if _names(host) and not _plan(host).findings:
         made = [] if host.run.planning else host.result("__pve_backup_accounts").get("results", [])
-        yield Call({"config": storage_definitions(storages_of(host), _observed(host), new_secrets(made))})
+        config = storage_definitions(storages_of(host), _observed(host), new_secrets(made))
+        # without a pin, none may be left: Proxmox VE would accept no other certificate
+        unpinned = {one.name for one in storages_of(host) if not one.pinned}
+        yield Call({"config": [one | {"fingerprint": None} if one["storage"] in unpinned else one for one in config]})
 
 
 @PHASE.step("ansible.builtin.slurp", reads=True, checkable=False)

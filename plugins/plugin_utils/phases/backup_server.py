@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from ...module_utils.core.effects import Change
 from ..backups import sync_copies
-from . import debian, hooks, resources
+from . import alerts, base, debian, hooks, inner_servers, resources, server_certificate, server_settings
 from .context import READ, SEEN, Data, Host
 from .debian import PBS
 from .model import Call, Phase, Problem, Unknown, Work
@@ -26,12 +26,18 @@ def _wanted(host: Host, default: Sequence[str] = ()) -> list[str]:
     values = host.values
     nfs = any((one.get("fstype") or "nfs") == "nfs" for one in values["pbs_server_mounts"])
     xfs = any(one.get("filesystem") == "xfs" for one in values["pbs_server_disks"])
-    tools = [*(["nfs-common"] if nfs else []), *(["xfsprogs"] if xfs else [])]
+    tools = [*(["nfs-common"] if nfs else []), *(["xfsprogs"] if xfs else []), *server_settings.tools(host)]
     return [_PACKAGE, *debian.PYTHON_PACKAGES, *tools, *values.get("pbs_server_packages", default)]
 
 
 def _questions(host: Host) -> Data:
-    return {"packages": _wanted(host), "services": list(_SERVICES)}
+    paths = [one["path"] for one in host.values["pbs_server_mounts"]]
+    asked = {"packages": _wanted(host), "services": list(_SERVICES)}
+    return asked | ({"mounts": paths} if paths else {})
+
+
+def _kernel(host: Host) -> list[str]:
+    return debian.pinned_kernel(host, host.values.get("pbs_server_kernel"))
 
 
 PHASE = Phase("backup_server", hosts="servers", asks=_questions)
@@ -62,8 +68,21 @@ def ahead(host: Host) -> bool:
 
 
 @PHASE.decision
+def due(host: Host) -> bool:
+    """Whether any step of the role may have work."""
+    return not host.run.settled("backup_server.site", "target_tests.server")
+
+
+@PHASE.decision
 def secret(host: Host) -> bool:
     return bool(resources.shows_secrets(host, "pbs_server_tokens"))
+
+
+@PHASE.step("node_base", part_of="server_guest.create")
+def site(host: Host) -> Work:
+    """Its guest did not exist in the phase base, and a recovery has no such phase."""
+    if (_recovering(host) or host.name in inner_servers.awaited(host.run)) and (given := base.options(host)):
+        yield Call(given)
 
 
 @PHASE.step("node_info", reads=True)
@@ -92,6 +111,31 @@ def name(host: Host) -> Work:
     return () if kept else PBS.naming(host)
 
 
+@PHASE.decision
+def key_first(host: Host) -> bool:
+    """The enterprise repository requires a subscription."""
+    enterprise = host.values["pbs_server_repository"] == "enterprise"
+    return enterprise and "pbs_server_subscription_key" in host.values and not _unfinished(host)
+
+
+@PHASE.step("packages")
+def libraries(host: Host) -> Work:
+    if key_first(host) and (names := debian.missing(host, debian.PYTHON_PACKAGES)):
+        yield Call({"name": names, "subscribed": False}, [Change("install", one) for one in names])
+
+
+@PHASE.step("pbs_node_options", leaf=True)
+def early_proxy(host: Host) -> Work:
+    if key_first(host) and (url := (host.values.get("pbs_server_options") or {}).get("http_proxy")):
+        yield Call({"config": {"http_proxy": url}})
+
+
+@PHASE.step("pbs_subscription", leaf=True)
+def early_subscription(host: Host) -> Work:
+    if key_first(host):
+        yield Call(host.values.pick(key="pbs_server_subscription_key"))
+
+
 @PHASE.step("packages")
 def interrupted(host: Host) -> Work:
     for call in debian.finishing(host, "backup_server"):
@@ -108,14 +152,16 @@ def repositories(host: Host) -> Work:
 @PHASE.step("packages")
 def packages(host: Host) -> Work:
     if not _unfinished(host):
-        yield from debian.installing(debian.missing(host, _wanted(host)), host.answer("backup_server.repositories"))
+        early = debian.PYTHON_PACKAGES if key_first(host) else ()
+        names = [one for one in debian.missing(host, _wanted(host)) if one not in early]
+        yield from debian.installing([*names, *_kernel(host)], host.answer("backup_server.repositories"))
 
 
 @PHASE.step("packages", founds=True)
 def install(host: Host) -> Work:
     if _unfinished(host):
         # for new servers only: existing ones may use another time service
-        names = _wanted(host, ["chrony"])
+        names = list(dict.fromkeys([*_wanted(host, ["chrony"]), *_kernel(host)]))
         # nodes have their own upgrade procedure
         upgrade = host.values["pbs_server_upgrade"] and not host.node["proxmox"]["installed"]
         # the upgrade may bring Proxmox's shim, which does not start Debian's kernel
@@ -153,10 +199,18 @@ def disks(host: Host) -> Work:
         yield Call({"config": config})
 
 
+def _entry(mount: Data) -> list[str]:
+    return [mount["src"], mount.get("fstype") or "nfs", mount.get("opts") or "defaults,_netdev"]
+
+
 @PHASE.step("ansible.builtin.lineinfile", part_of="backup_server.mounts")
 def fstab(host: Host) -> Work:
+    found = host.node.get("mounts", {})
     for one in host.values["pbs_server_mounts"]:
-        line = f"{one['src']} {one['path']} {one.get('fstype') or 'nfs'} {one.get('opts') or 'defaults,_netdev'} 0 0"
+        if found.get(one["path"], {}).get("entry") == _entry(one):
+            continue
+        source, kind, words = _entry(one)
+        line = f"{source} {one['path']} {kind} {words} 0 0"
         pattern = rf"^[^#\s]\S*\s+{re.escape(one['path'])}\s"
         options = {"path": "/etc/fstab", "regexp": pattern, "line": line, "create": True, "mode": "0644"}
         yield Call(options, [Change("change", "/etc/fstab")], item=one["path"])
@@ -180,7 +234,9 @@ def mounted(host: Host) -> Work:
 def mounts(host: Host) -> Work:
     """Without the mount, the datastore would fill the root file system."""
     if host.run.planning:
-        return (Unknown(f"mount {one['path']}") for one in host.values["pbs_server_mounts"])
+        found = host.node.get("mounts", {})
+        wanted = {one["path"]: {"entry": _entry(one), "mounted": True} for one in host.values["pbs_server_mounts"]}
+        return (Unknown(f"mount {path}") for path, state in wanted.items() if found.get(path) != state)
     paths = [one["item"] for one in host.answer("backup_server.mounted").get("results", ()) if one["rc"]]
     return (Call({"argv": ["mount", "--mkdir", path]}, [Change("mount", path)]) for path in paths)
 
@@ -236,5 +292,18 @@ def vanishing(host: Host) -> Work:
 def configuration(host: Host) -> Work:
     config = resources.lists(host, "pbs_server")
     config["pbs_datastore"]["allow_remove"] = host.values["pbs_server_datastores_remove"]
+    config["pbs_encryption_key"]["allow_remove"] = host.values["pbs_server_encryption_keys_remove"]
+    config["pbs_acme_account"]["allow_remove"] = host.values["pbs_server_acme_accounts_remove"]
+    server_certificate.add_domains(host, config["pbs_node_options"])
+    alerts.make_room(host, config, alerts.OF_SERVER)
+    if alerts.routes(host) and "config" in (stores := config["pbs_datastore"]):
+        # one that was created before release 4 mails to root by itself
+        stores["config"] = [{"notification_mode": "notification-system", **one} for one in stores["config"]]
     later = _AFTER_RECOVERY if _recovering(host) else ()
     yield Call({"config": {module: options for module, options in config.items() if module not in later}})
+
+
+@PHASE.step("pbs_subscription", leaf=True)
+def subscription(host: Host) -> Work:
+    if "pbs_server_subscription_key" in host.values and not key_first(host):
+        yield Call(host.values.pick(key="pbs_server_subscription_key"))

@@ -39,6 +39,110 @@ argument_specs:
         type: list
         elements: str
         description: Additional Debian packages to install. Defaults to C(chrony) on a new server, none on an existing one.
+      pbs_server_iso:
+        type: path
+        version_added: 0.3.0
+        description: >-
+          For C(playbooks/install.yml): ISO image of Proxmox Backup Server on the controller.
+      pbs_server_media:
+        type: str
+        version_added: 0.3.0
+        description: Its URL for the BMC, if that cannot fetch it from the controller. See C(pve_install_media).
+      pbs_server_subscription_key:
+        type: str
+        no_log: true
+        version_added: 0.3.0
+        description: Subscription key of the server.
+      pbs_server_interfaces:
+        type: list
+        elements: dict
+        default: []
+        version_added: 0.3.0
+        description: >-
+          Network interfaces, as C(pve_network_interfaces) of a node. A change that cuts the server off is rolled back.
+      pbs_server_network_state:
+        type: str
+        choices: [merged, overridden]
+        default: merged
+        version_added: 0.3.0
+        description: V(overridden) also removes the interfaces that are not listed.
+      pbs_server_timezone:
+        type: str
+        version_added: 0.3.0
+        description: Time zone, such as C(Europe/Vienna).
+      pbs_server_ntp_servers:
+        type: list
+        elements: str
+        version_added: 0.3.0
+        description: NTP servers for chrony, optionally followed by chrony options. They replace all others.
+      pbs_server_kernel:
+        type: str
+        version_added: 0.3.0
+        description: >-
+          The kernel to boot, such as V(6.17.13-2-pve), even after newer ones are installed. V(latest) removes the pin.
+      pbs_server_cmdline:
+        type: list
+        elements: str
+        version_added: 0.3.0
+        description: Kernel parameters to set. They replace parameters with the same key.
+      pbs_server_cmdline_absent:
+        type: list
+        elements: str
+        version_added: 0.3.0
+        description: Kernel parameters to remove, with or without their value.
+      pbs_server_sysctl:
+        type: dict
+        version_added: 0.3.0
+        description: Kernel settings by name.
+      pbs_server_zfs_arc_max:
+        type: str
+        version_added: 0.3.0
+        description: Maximum size of the ZFS ARC, in bytes or as C(8G).
+      pbs_server_reboot:
+        type: bool
+        default: false
+        version_added: 0.3.0
+        description: Reboot the server if a setting requires it, as soon as no backup or job runs.
+      pbs_server_certificate_pem:
+        type: str
+        version_added: 0.3.0
+        description: Certificate of the server in PEM format, followed by its chain.
+      pbs_server_certificate_key:
+        type: str
+        no_log: true
+        version_added: 0.3.0
+        description: Private key in PEM format, without a passphrase.
+      pbs_server_certificate_domains:
+        type: list
+        elements: dict
+        version_added: 0.3.0
+        description: Domains to order a certificate for, at most five. An empty list removes them from the options.
+        options:
+          domain:
+            type: str
+            required: true
+            description: Domain name.
+          plugin:
+            type: str
+            description: ACME plugin that handles the challenge. Defaults to C(standalone), which answers on port 80.
+          alias:
+            type: str
+            description: Alias domain for the DNS challenge.
+      pbs_server_certificate_account:
+        type: str
+        default: default
+        version_added: 0.3.0
+        description: ACME account of the server.
+      pbs_server_certificate_min_days:
+        type: int
+        default: 30
+        version_added: 0.3.0
+        description: Days before expiry at which an ACME certificate is renewed, and your own causes a warning.
+      pbs_server_certificate_absent:
+        type: bool
+        default: false
+        version_added: 0.3.0
+        description: Replace a custom certificate with a self-signed one.
       pbs_server_upgrade:
         type: bool
         default: true
@@ -150,6 +254,19 @@ argument_specs:
         elements: str
         default: []
         description: Datastores that V(overridden) may remove. Their backups stay on disk.
+      pbs_server_encryption_keys_remove:
+        type: list
+        elements: str
+        default: []
+        no_log: false
+        version_added: 0.3.0
+        description: Encryption keys that V(overridden) may remove. Their backups cannot be read without them.
+      pbs_server_acme_accounts_remove:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.3.0
+        description: ACME accounts that V(overridden) may deactivate. This cannot be undone.
       pbs_server_s3_endpoints:
         type: list
         elements: dict
@@ -195,3 +312,39 @@ argument_specs:
         type: list
         elements: dict
         description: ACL entries, in the format of C(config) of the module M(baremetal.proxmox.pbs_acl).
+      pbs_server_notification_targets:
+        type: list
+        elements: dict
+        description: Notification targets, in the format of C(config) of the module M(baremetal.proxmox.pbs_notification_target).
+      pbs_server_acme_accounts:
+        type: list
+        elements: dict
+        description: ACME accounts, in the format of C(config) of the module M(baremetal.proxmox.pbs_acme_account).
+      pbs_server_acme_plugins:
+        type: list
+        elements: dict
+        description: ACME plugins, in the format of C(config) of the module M(baremetal.proxmox.pbs_acme_plugin).
+      pbs_server_dns:
+        type: dict
+        description: DNS resolvers, in the format of C(config) of the module M(baremetal.proxmox.pbs_dns).
+      pbs_server_encryption_keys:
+        type: list
+        elements: dict
+        description: Encryption keys of sync jobs, in the format of C(config) of the module
+          M(baremetal.proxmox.pbs_encryption_key).
+      pbs_server_metric_servers:
+        type: list
+        elements: dict
+        description: Metric servers, in the format of C(config) of the module M(baremetal.proxmox.pbs_metric_server).
+      pbs_server_options:
+        type: dict
+        description: Node options, in the format of C(config) of the module M(baremetal.proxmox.pbs_node_options).
+      pbs_server_notification_matchers:
+        type: list
+        elements: dict
+        description: Notification matchers, in the format of C(config) of the module
+          M(baremetal.proxmox.pbs_notification_matcher).
+      pbs_server_realms:
+        type: list
+        elements: dict
+        description: Authentication realms, in the format of C(config) of the module M(baremetal.proxmox.pbs_realm).

@@ -6,6 +6,13 @@
     rolespec_validate: false
   when: lookup('baremetal.proxmox.due', 'backup_server.read')
 
+- name: Set the proxy and the CA certificates in a new guest, or for a recovery
+  baremetal.proxmox.step: {name: backup_server.site}
+
+- name: Configure the network
+  ansible.builtin.include_tasks: network.yml
+  when: lookup('baremetal.proxmox.due', 'server_network') and lookup('baremetal.proxmox.due', 'server_network.wanted')
+
 - name: Gather host information
   baremetal.proxmox.step: {name: backup_server.read}
   register: __pve_read
@@ -15,6 +22,10 @@
 
 - name: Set the host name and address
   baremetal.proxmox.step: {name: backup_server.name}
+
+- name: Set the subscription key before the enterprise repository
+  ansible.builtin.include_tasks: key.yml
+  when: lookup('baremetal.proxmox.due', 'backup_server.key_first')
 
 - name: Finish interrupted package installations
   baremetal.proxmox.step: {name: backup_server.interrupted}

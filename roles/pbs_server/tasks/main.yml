@@ -11,12 +11,16 @@
 - name: Wait for the API
   baremetal.proxmox.step: {name: backup_server.port}
 
+- name: Configure time and kernel
+  ansible.builtin.include_tasks: settings.yml
+  when: lookup('baremetal.proxmox.due', 'server_settings') and lookup('baremetal.proxmox.due', 'server_settings.wanted')
+
 - name: Format empty disks, and take over those with a datastore
   baremetal.proxmox.step: {name: backup_server.disks}
 
 - name: Mount remote file systems
   ansible.builtin.include_tasks: places.yml
-  when: lookup('baremetal.proxmox.due', 'backup_server.fstab')
+  when: lookup('baremetal.proxmox.due', 'backup_server.mounted')
 
 - name: Protect the copies on other backup servers
   # In check mode, a disk that would be taken over is not mounted
@@ -43,3 +47,19 @@
   ansible.builtin.set_fact:
     pbs_server_tokens_made: "{{ pbs_server_result.modules.pbs_token | default({'changed': false, 'changes': []}) }}"
   no_log: true
+
+- name: Set the subscription key
+  baremetal.proxmox.step: {name: backup_server.subscription}
+  no_log: true
+
+- name: Install or order the certificate
+  baremetal.proxmox.step: {name: server_certificate.certificate}
+  register: __pve_server_certificate_certificate
+
+- name: Give the clusters the new fingerprint
+  baremetal.proxmox.step: {name: server_certificate.clusters, item: "{{ item }}"}
+  loop: "{{ query('baremetal.proxmox.decided', 'server_certificate.clusters') }}"
+  delegate_to: "{{ item }}"
+
+- name: Test new and changed notification targets
+  baremetal.proxmox.step: {name: target_tests.server}

@@ -9,14 +9,7 @@
   block:
     # A reboot would cancel them
     - name: Wait for backups and other tasks to end
-      ansible.builtin.command:
-        argv: [proxmox-backup-manager, task, list, --output-format, json]
-      check_mode: false
-      changed_when: false
-      register: __pve_server_tasks
-      until: __pve_server_tasks.stdout | from_json | length == 0
-      retries: 360
-      delay: 10
+      ansible.builtin.import_tasks: idle.yml
 
     - name: Upgrade all packages
       baremetal.proxmox.step: {name: server_upgrade.install}

@@ -26,10 +26,12 @@ from .common import (
     OPTIONAL_SCHEDULE,
     RATES,
     SCHEDULE,
+    TEXTS,
     BackupServerResource,
 )
 from .contents import inside
 from .datastores import Datastore
+from .keys import EncryptionKey
 from .settings import Remote
 
 _KEY = Field("id", "Job ID.", **ID)
@@ -228,6 +230,21 @@ class SyncJob(BackupServerResource):
         Field(
             "worker-threads", "Number of groups to copy in parallel.", INT, default=1, limits=(1, 32), since=(4, 1, 8)
         ),
+        Field(
+            "active-encryption-key",
+            "Key with which a push job encrypts the backups that are not encrypted yet.",
+            refers=EncryptionKey,
+            since=EncryptionKey.since,
+        ),
+        Field(
+            "associated-key",
+            "Keys with which a pull job decrypts backups, and former keys of a push job, which the server adds by itself."
+            " The listed keys are added to those that the job has. V(null) removes them all.",
+            TEXTS,
+            EncryptionKey,
+            generated=True,
+            since=EncryptionKey.since,
+        ),
     )
 
     undeletable = {"resync-corrupt": "0"}
@@ -235,6 +252,11 @@ class SyncJob(BackupServerResource):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         """Push jobs are only listed on request. Before 3.3, there are none."""
         return api.get(self.path, **({"sync-direction": "all"} if api.client.version >= (3, 3) else {}))
+
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        if values.get("associated_key") and present:
+            values["associated_key"] = sorted({*values["associated_key"], *present.get("associated_key", ())})
+        return super().prepare(values, present)
 
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)
@@ -273,6 +295,8 @@ class SyncJob(BackupServerResource):
                 yield Finding("remote_store", "the same datastore as store", "Set remote, or use another datastore")
             if item.get("sync_direction") == "push":
                 yield Finding("remote", "required for sync_direction push")
+        if item.get("active_encryption_key") and item.get("sync_direction") != "push":
+            yield Finding("active_encryption_key", "only valid for sync_direction push")
         # namespace.rs, check_max_depth
         most = int(MAX_DEPTH.default)
         for option in ("ns", "remote_ns"):

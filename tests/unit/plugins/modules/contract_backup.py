@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import json
+
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract import Call, Case
 
 _STORE: Call = ("POST", "/config/datastore", {"name": "store1", "path": "/srv/store1"})
@@ -13,7 +15,124 @@ _USER: Call = ("POST", "/access/users", {"userid": "backup@pbs"})
 _BOTH = ("3.4", "4.1")
 _PIN = ":".join(["AB"] * 32)
 
+_KEYS = [
+    json.dumps({"kdf": None, "data": f"canary-{one}", "fingerprint": ":".join([one] * 32)}) for one in ("0a", "0b")
+]
+_MAIL: Call = ("POST", "/config/notifications/endpoints/sendmail", {"name": "ops", "mailto": "ops@example.org"})
+
 CASES = {
+    "pbs_notification_target": Case(
+        items=[
+            {
+                "name": "mail",
+                "type": "smtp",
+                "server": "smtp.example.org",
+                "from_address": "pbs@example.org",
+                "mailto": ["ops@example.org"],
+                "port": 2525,
+                "comment": "the relay",
+            },
+            {
+                "name": "chat",
+                "type": "webhook",
+                "url": "https://chat.example.org",
+                "method": "post",
+                "secret": {"a": "canary-hook"},
+            },
+        ],
+        changed={"name": "mail", "type": "smtp", "port": 587, "comment": None},
+        dropped=["port", "comment"],
+        given=["server", "from_address", "mailto"],
+        identity=["type", "name"],
+        stays=[["sendmail", "mail-to-root"]],
+        secrets=["canary-hook"],
+        releases=_BOTH,
+    ),
+    "pbs_notification_matcher": Case(
+        items=[
+            {"name": "trouble", "match_severity": ["error,warning"], "target": ["ops"], "invert_match": True},
+            {"name": "jobs", "match_field": ["exact:type=gc"], "target": ["ops"]},
+        ],
+        changed={"name": "trouble", "match_severity": ["error"], "comment": "only errors"},
+        dropped=["match_severity", "target", "invert_match"],
+        identity=["name"],
+        stays=[["default-matcher"]],
+        before=[_MAIL],
+        releases=_BOTH,
+    ),
+    "pbs_realm": Case(
+        items=[
+            {
+                "realm": "corp",
+                "type": "ldap",
+                "server1": "ldap.example.org",
+                "base_dn": "dc=example",
+                "user_attr": "uid",
+                "port": 1389,
+                "default": True,
+                "sync_attributes": {"email": "mail"},
+            },
+            {
+                "realm": "sso",
+                "type": "openid",
+                "issuer_url": "https://sso.example.org",
+                "client_id": "a",
+                "client_key": "canary-sso",
+            },
+        ],
+        changed={"realm": "corp", "type": "ldap", "port": 389, "comment": "the directory"},
+        dropped=["port", "default", "sync_attributes"],
+        given=["server1", "base_dn", "user_attr"],
+        identity=["type", "realm"],
+        secrets=["canary-sso"],
+        releases=_BOTH,
+    ),
+    "pbs_metric_server": Case(
+        items=[
+            {
+                "name": "influx",
+                "type": "influxdb-http",
+                "url": "https://influx.example.org",
+                "bucket": "a",
+                "enable": False,
+            },
+            {"name": "telegraf", "type": "influxdb-udp", "host": "10.0.0.9:8089"},
+        ],
+        changed={"name": "influx", "type": "influxdb-http", "bucket": "b", "verify_tls": False},
+        dropped=["bucket", "enable"],
+        given=["url"],
+        identity=["type", "name"],
+        releases=_BOTH,
+    ),
+    "pbs_acme_plugin": Case(
+        items=[
+            {
+                "id": "first",
+                "type": "dns",
+                "api": "cf",
+                "data": {"CF_Token": "canary-cf"},
+                "validation_delay": 60,
+                "disable": True,
+            },
+            {"id": "second", "type": "dns", "api": "ovh", "data": {"OVH_AK": "canary-ovh"}},
+        ],
+        changed={"id": "first", "data": {"CF_Token": "canary-other"}, "validation_delay": None, "disable": False},
+        dropped=["validation_delay", "disable"],
+        given=["type", "api", "data"],
+        identity=["id"],
+        stays=[["standalone"]],
+        secrets=["canary-cf", "canary-other"],
+        releases=_BOTH,
+    ),
+    "pbs_encryption_key": Case(
+        items=[{"id": "old", "key": _KEYS[0], "archived": True}, {"id": "new", "key": _KEYS[1]}],
+        changed={"id": "old", "archived": False},
+        dropped=["archived"],
+        identity=["id"],
+        secrets=["canary-0a", "canary-0b"],
+        arguments={"allow_remove": ["old", "new"]},
+        releases=("4.2",),
+    ),
     "pbs_prune_job": Case(
         items=[
             {

@@ -50,6 +50,8 @@ ELSEWHERE = {
     **dict.fromkeys(("datacenter_options", "node_options"), "there is only one of it: test_single.py"),
     **dict.fromkeys(("firewall_options", "firewall_node_options"), "there is only one of it: test_firewall_options.py"),
     **dict.fromkeys(("firewall_rule", "firewall_node_rule"), "rules have no names: test_firewall_rule.py"),
+    **dict.fromkeys(("pbs_dns", "pbs_node_options"), "there is only one of it: test_pbs_node.py"),
+    "pbs_acme_account": "has no settings that could be taken away: test_pbs_node.py",
     "node_dns": "there is only one of it: test_node_dns.py",
     "acme_account": "has no settings that could be taken away: test_acme.py",
     "guest_snippet": "its only setting is a secret: test_guest_files.py",

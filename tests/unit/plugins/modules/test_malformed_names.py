@@ -298,7 +298,7 @@ ABOVE = {"node_remove", "guest_migrate", "guest_rollback", "ceph_mon", "ceph_mgr
 ABOVE |= {"node_storage", "pbs_disk", "cluster_qdevice", "cluster", "node_settings", "packages", "apt_repositories"}
 ABOVE |= {"node_network", "install_answer", "file_backup", "guest_restore"}
 # They take no names, or only compare them with what exists
-WITHOUT_NAMES = {"node_maintenance", "ceph_mgr_module", "certificate", "guest_address"}
+WITHOUT_NAMES = {"node_maintenance", "ceph_mgr_module", "certificate", "pbs_certificate", "guest_address"}
 
 
 def test_every_module_that_can_remove_is_covered():

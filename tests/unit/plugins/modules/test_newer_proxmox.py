@@ -58,7 +58,12 @@ PLAIN = {
     ),
     "node_dns": ({"search": ["example.org"], "servers": ["192.0.2.53"]}, {"servers": ["192.0.2.54"]}),
     "pbs_namespace": ([{"store": "main", "ns": "first"}], [{"store": "main", "ns": "second"}]),
+    "pbs_node_options": (
+        {"email_from": "a@example.org", "acme": {"account": "first"}},
+        {"acme": {"account": "second"}},
+    ),
 }
+PLAIN |= {f"pbs_{name.removeprefix('node_')}": PLAIN[name] for name in ("acme_account", "node_dns")}
 # Their answers are listings of a storage, which describe files and have no settings
 FILES = {"guest_image": "template/iso/debian.iso", "guest_snippet": "snippets/user.yml"}
 
@@ -156,7 +161,7 @@ def test_settings_keep_what_is_unknown(name, state, tmp_path, monkeypatch):
 @pytest.mark.parametrize("name", PLAIN)
 def test_plain_item_keeps_an_unknown_key(name, tmp_path, monkeypatch):
     resource, (config, edit) = contract.table(name), PLAIN[name]
-    if name == "pbs_namespace":
+    if name.startswith("pbs_"):
         api = BackupStandIn(tmp_path, monkeypatch, test_contract.CASES["pbs_datastore"].releases[-1])
         assert_quiet(api.module(contract.table("pbs_datastore"), config=[{"name": "main", "path": "/srv/main"}]))
     else:

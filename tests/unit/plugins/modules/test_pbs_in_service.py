@@ -91,17 +91,16 @@ def test_gather_names_the_settings_that_it_leaves_out(server):
     found = gathered(server)
     assert found.notes == [
         "pbs_server_datastores: datastore 'two': gc-on-unmount: not supported by this collection",
-        "pbs_server_sync_jobs: sync job 'out' as a whole: active-encryption-key: not supported by this collection",
     ]
-    # a rebuilt job would push backups without encrypting them
-    assert "pbs_server_sync_jobs" not in found.variables
+    # without it, a rebuilt job would push backups without encrypting them
+    assert found.variables["pbs_server_sync_jobs"][0]["active_encryption_key"] == "canary"
     assert "two" in [one["name"] for one in found.variables["pbs_server_datastores"]]
 
 
 def test_gather_names_unmanaged_sections():
     answers = {
-        "/config/encryption-keys": [{"id": "offsite"}],
-        "/config/notifications/targets": [{"name": "mail-to-root", "origin": "builtin", "type": "sendmail"}],
+        "/config/changer": [{"name": "library"}],
+        "/nodes/{node}/certificates/info": [{"subject": "CN = pbs1", "issuer": "CN = site"}],
     }
 
     def get(path):
@@ -110,8 +109,9 @@ def test_gather_names_unmanaged_sections():
         return answers[path]
 
     assert list(backup_server.unmanaged(SimpleNamespace(get=get))) == [
-        "pbs_server: the server has encryption keys for sync jobs (1), which this collection does not manage",
+        "pbs_server: the server has tape changers (1), which this collection does not manage",
         "pbs_server: cannot read the tape drives, which this collection does not manage: no",
+        "pbs_server_certificate_pem: the server has a certificate that it has not generated; it stays as it is",
     ]
 
 
