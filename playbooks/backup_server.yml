@@ -10,7 +10,11 @@
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
-      when: not lookup('baremetal.proxmox.due', 'backup_server', 'before_backup_server', 'after_backup_server')
+      when: not lookup('baremetal.proxmox.due', 'backup_server.due', 'before_backup_server', 'after_backup_server')
+
+    - name: Leave out a server whose guest check mode has not created
+      ansible.builtin.meta: end_host
+      when: lookup('baremetal.proxmox.due', 'machines.left_out')
 
     - name: Validate the inventory
       ansible.builtin.include_role:

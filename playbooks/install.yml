@@ -1,10 +1,15 @@
 ---
-# Installs Proxmox VE on machines that have a BMC in the inventory and no operating system. Run site.yml afterwards.
+# Installs Proxmox VE or Proxmox Backup Server on machines that have a BMC in the inventory and no operating system.
+# Run site.yml afterwards.
 - name: Validate
   ansible.builtin.import_playbook: validate.yml
 
 - name: Install Proxmox VE
-  hosts: "{{ pve_hosts | default('pve') }}"
+  # Avoids a warning if the inventory has no backup server
+  hosts: >-
+    {{ (query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve' if 'pve' in groups else 'all:!all'))
+        + query('ansible.builtin.inventory_hostnames', pbs_hosts | default('pbs' if 'pbs' in groups else 'all:!all')))
+       | unique | join(',') or 'all:!all' }}
   become: false
   gather_facts: false
   strategy: ansible.builtin.linear

@@ -25,6 +25,7 @@ from ..module_utils.core.parsers import tidied
 from ..module_utils.node.files import write
 from ..plugin_utils.install import server as install_server
 from ..plugin_utils.install.answer import answer, problems
+from ..plugin_utils.install.images import PRODUCTS, Product
 from ..plugin_utils.validation.forms import converted
 from ..plugin_utils.validation.raw import plain
 from ..plugin_utils.validation.specs import meaning
@@ -35,6 +36,7 @@ SPEC = {
     "directory": {"type": "path", "required": True},
     "variables": {"type": "dict", "default": {}},
     "image": {"type": "path"},
+    "product": {"type": "str", "choices": list(PRODUCTS), "default": "pve"},
     "address": {"type": "str"},
     "port": {"type": "int", "default": 8443},
     "state": {"type": "str", "choices": ["present", "withdrawn", "absent"], "default": "present"},
@@ -78,7 +80,8 @@ def _state_directory(directory: str, host: str) -> Path:
 
 
 def _offer(directory: Path, given: Mapping[str, Any]) -> str:
-    variables = _checked(given["host"], given["variables"])
+    product = PRODUCTS[given["product"]]
+    variables = _checked(given["host"], given["variables"], product)
     machine = {
         # YAML reads some as numbers
         "serial": str(variables.get("pve_install_serial") or ""),
@@ -95,7 +98,7 @@ def _offer(directory: Path, given: Mapping[str, Any]) -> str:
     url = f"https://{address}:{given['port']}"
     _make_identity(directory)
     if given["image"]:
-        _prepare(Path(given["image"]), directory, url)
+        _prepare(Path(given["image"]), directory, url, product)
     for kind in ("asked", "report"):
         (directory / f"{given['host']}.{kind}").unlink(missing_ok=True)
     write(directory / f"{given['host']}.json", json.dumps(machine), 0o600)
@@ -103,7 +106,7 @@ def _offer(directory: Path, given: Mapping[str, Any]) -> str:
     return url
 
 
-def _checked(host: str, given: Mapping[str, Any]) -> dict[str, Any]:
+def _checked(host: str, given: Mapping[str, Any], product: Product) -> dict[str, Any]:
     """The role may run without the validation, and Ansible accepts text for its lists and dictionaries."""
     variables = dict(given)
     for name in ("pve_install_disks", "pve_install_ssh_keys", "pve_install_mac", "pve_install_answer", "pve_networks"):
@@ -114,7 +117,7 @@ def _checked(host: str, given: Mapping[str, Any]) -> dict[str, Any]:
                 variables[name] = check_type_dict(value) if option["type"] == "dict" else value
             except (TypeError, ValueError):
                 raise AnsibleActionFail(f"{host}: {name}: expected {meaning(option)}.") from None
-    if errors := [f"{host}: {one}" for one in problems(variables) if not one.warning]:
+    if errors := [f"{host}: {one}" for one in problems(variables, product) if not one.warning]:
         raise AnsibleActionFail("\n".join(errors))
     return variables
 
@@ -154,23 +157,23 @@ def _make_identity(directory: Path) -> None:
     write(directory / "server.pem", text.decode(), 0o600)
 
 
-def _prepare(image: Path, directory: Path, url: str) -> None:
+def _prepare(image: Path, directory: Path, url: str, product: Product) -> None:
     """Adds to the image where the installer gets its answer.
 
     C(proxmox-auto-install-assistant prepare-iso) does the same, but takes the secret as an argument, which other users can see.
     """
     secret = f"{url}/{(directory / 'secret').read_text()}"
-    write(directory / "url", f"{secret}/proxmox.iso", 0o600)
+    write(directory / product.url, f"{secret}/{product.image}", 0o600)
     settings = {"url": f"{secret}/answer", "cert_fingerprint": install_server.fingerprint(directory)}
     found = image.stat()
     source = json.dumps([settings, str(image), found.st_size, found.st_mtime_ns])
-    made, target = directory / "image", directory / "proxmox.iso"
+    made, target = directory / product.digest, directory / product.image
     digest = hashlib.sha256(source.encode()).hexdigest()
     if target.exists() and made.exists() and made.read_text() == digest:
         return
     made.unlink(missing_ok=True)
     if "auto-installer-capable" not in _xorriso("-indev", str(image), "-ls", "/"):
-        raise AnsibleActionFail(f"{image} is no Proxmox VE image, or too old for automated installations.")
+        raise AnsibleActionFail(f"{image} is no {product.title} image, or too old for automated installations.")
     # the boot loader finds the image by this date
     report = _xorriso("-indev", str(image), "-report_system_area", "cmd").splitlines()
     date = next(line.split()[-1].strip("'") for line in report if line.startswith("-volume_date uuid"))

@@ -32,8 +32,14 @@ options:
     type: dict
     default: {}
   image:
-    description: ISO image of Proxmox VE. Without it, the server only serves answers.
+    description: ISO image of the O(product). Without it, the server only serves answers.
     type: path
+  product:
+    description: V(pbs) for Proxmox Backup Server. Its name, address and interfaces are in O(variables) like those of a node.
+    type: str
+    choices: [pve, pbs]
+    default: pve
+    version_added: 0.3.0
   address:
     description: Address under which machines reach the controller. It is detected by default.
     type: str

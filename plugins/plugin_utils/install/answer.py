@@ -19,6 +19,7 @@ from typing import Any
 from ...module_utils.core.findings import Finding
 from ...module_utils.node.interfaces import terms
 from ..common.ip import address, network
+from .images import PVE, Product
 from .options import option_problems, section
 
 VARIABLES = (
@@ -173,8 +174,14 @@ class _Management:
         return {"ID_PATH": f"pci-{match['pci']}"} if match.get("pci") else {"INTERFACE": str(one["name"])}
 
 
-def problems(given: Mapping[str, Any]) -> Iterator[Finding]:
+def problems(given: Mapping[str, Any], product: Product = PVE) -> Iterator[Finding]:
     """What stands in the way of an answer file."""
+    if product is not PVE and given.get("pve_install_filesystem") == "btrfs":
+        yield Finding("pve_install_filesystem", f"the installer of {product.title} has no btrfs")
+    yield from map(product.worded, _problems(given))
+
+
+def _problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     if not given.get("pve_install_serial") and not given.get("pve_install_mac"):
         yield Finding("pve_install_serial", "required to recognize the machine", "Or set pve_install_mac")
     mac = given.get("pve_install_mac")

@@ -8,7 +8,7 @@ A program of its own, which needs only Python's standard library. Its directory 
 
     server.pem    certificate and key
     secret        first part of all paths; whoever does not know it gets 404
-    proxmox.iso   the installer, for BMCs
+    proxmox.iso   the installer, for BMCs. proxmox-backup.iso is that of a backup server.
     HOST.json     a machine to install: serial, mac, answer, and the secret for its report
     HOST.asked    the machine has its answer, and gets no other
     HOST.report   the SSH host key of the installed system
@@ -128,7 +128,7 @@ class Server(http.server.ThreadingHTTPServer):
 
     def __init__(self, directory: Path, port: int, url: str) -> None:
         self.machines = Machines(directory)
-        self.image = directory / "proxmox.iso"
+        self.images = {name: directory / name for name in ("proxmox.iso", "proxmox-backup.iso")}
         self.secret = (directory / "secret").read_text()
         self.url = f"{url}/{self.secret}"
         self.fingerprint = fingerprint(directory)
@@ -171,9 +171,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """The image, from where the BMC wants it."""
-        if self._path() != ["proxmox.iso"] or not self.server.image.exists():
+        image = self.server.images.get("/".join(self._path()))
+        if image is None or not image.exists():
             return self._send(404)
-        size = self.server.image.stat().st_size
+        size = image.stat().st_size
         part = _RANGE.fullmatch(self.headers.get("Range") or "")
         first, last = (int(part[1]), min(int(part[2] or size), size - 1)) if part else (0, size - 1)
         if first > last:
@@ -183,7 +184,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             206 if part else 200, "application/octet-stream", last - first + 1, {"Accept-Ranges": "bytes", **span}
         )
         if self.command == "GET":
-            with self.server.image.open("rb") as file:
+            with image.open("rb") as file:
                 file.seek(first)
                 for _start in range(first, last + 1, 1 << 20):
                     self.wfile.write(file.read(min(1 << 20, last + 1 - file.tell())))

@@ -11,18 +11,12 @@ from pathlib import Path
 
 from ...module_utils.core.effects import Change
 from ...module_utils.core.errors import InputError
+from ..install import answer, images
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("install")
 _FOUND = "__pve_install_found"
-_ANSWERS = (
-    *("pve_host_name", "pve_host_domain", "pve_host_address", "pve_networks", "pve_network_interfaces"),
-    *(
-        f"pve_install_{name}"
-        for name in ("serial", "mac", "disks", "filesystem", "dns", "root_password", "ssh_keys", "answer")
-    ),
-)
 
 
 def _path(host: Host, name: str) -> Path:
@@ -37,10 +31,14 @@ def _file(host: Host, kind: str) -> Path:
     return _path(host, "directory") / f"{host.name}.{kind}"
 
 
+def _product(host: Host) -> images.Product:
+    return images.PBS if host.name in host.run.servers and host.name not in host.run.nodes else images.PVE
+
+
 def _image(host: Host) -> str:
     """The URL for the BMCs. Empty until the image is prepared."""
-    file = _path(host, "directory") / "url"
-    return str(host.values.get("pve_install_media") or (file.read_text().strip() if file.exists() else ""))
+    file = _path(host, "directory") / _product(host).url
+    return str(host.values.get(_product(host).media) or (file.read_text().strip() if file.exists() else ""))
 
 
 def bmc_options(host: Host, **options: object) -> Data:
@@ -65,9 +63,15 @@ def _system(host: Host) -> str:
     return str(host.result(_FOUND).get("system") or ("its cluster knows it" if known else ""))
 
 
-@PHASE.decision
 def has_bmc(host: Host) -> bool:
     return "pve_install_bmc_address" in host.values
+
+
+@PHASE.decision
+def takes_part(host: Host) -> bool:
+    """A backup server may have a BMC only for shutdowns."""
+    server = _product(host) is images.PBS
+    return has_bmc(host) and (not server or images.PBS.iso in host.values or images.PBS.media in host.values)
 
 
 @PHASE.decision
@@ -107,14 +111,14 @@ def machine(host: Host) -> Work:
 @PHASE.step(reads=True)
 def check(host: Host) -> Work:
     """Only our own image proves an interrupted installation."""
-    found = host.answer("install.machine")
+    found, product = host.answer("install.machine"), _product(host)
     if not (_again(host) or found["machine"]["power"] == "off" or found["already_inserted"]):
         yield Problem(
             f"{host.name} is on, but does not answer on SSH, so it may have an operating system."
             " If it has none, turn it off and run the playbook again."
         )
-    elif not (host.values.get("pve_install_iso") or _image(host)):
-        yield Problem(f"{host.name}: pve_install_iso: required: the ISO image of Proxmox VE on the controller.")
+    elif not (host.values.get(product.iso) or _image(host)):
+        yield Problem(f"{host.name}: {product.iso}: required: the ISO image of {product.title} on the controller.")
     elif host.run.check_mode:
         disks = " and ".join(host.values.get("pve_install_disks", ())) or "selected disks"
         yield Note(f"Would install {host.name} on {disks}")
@@ -122,8 +126,10 @@ def check(host: Host) -> Work:
 
 @PHASE.step("install_answer")
 def offer(host: Host) -> Work:
-    server = host.values.pick(image="pve_install_iso", address="pve_install_address", port="pve_install_port")
-    yield _answer(host, variables={name: host.values.get(name, "") for name in _ANSWERS}, **server)
+    product = _product(host)
+    server = host.values.pick(image=product.iso, address="pve_install_address", port="pve_install_port")
+    variables = {name: host.values.get(product.own(name), "") for name in answer.VARIABLES}
+    yield _answer(host, variables=variables, product=product.name, **server)
 
 
 @PHASE.step("bmc")

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import asdict, dataclass
 
 from ...module_utils.core.effects import Change
 from ..host.findings import foreign_member
@@ -20,15 +20,26 @@ _SURVEY, _OVS = "__pve_network_plan", "openvswitch-switch"
 _REASON = "network change"
 
 
-def _due(host: Host) -> bool:
+@dataclass(frozen=True)
+class Variables:
+    """Those of a node or of a backup server."""
+
+    interfaces: str = "pve_network_interfaces"
+    state: str = "pve_network_state"
+
+
+OF_NODE = Variables()
+
+
+def due(host: Host) -> bool:
     return not host.run.check_mode and bool(host.result(_SURVEY).get("due"))
 
 
 def _any_due(host: Host) -> bool:
-    return any(_due(host.run.host(name)) for name in host.run.play)
+    return any(due(host.run.host(name)) for name in host.run.play)
 
 
-def _any_differs(host: Host) -> bool:
+def any_differs(host: Host) -> bool:
     """Also in check mode."""
     return any(host.run.host(name).result(_SURVEY).get("due") for name in host.run.play)
 
@@ -45,37 +56,38 @@ def _member(host: Host) -> bool:
     return bool(host.node["cluster"]["member"])
 
 
-def _options(host: Host) -> Work:
-    if host.values["pve_network_interfaces"]:
-        names = {"state": "pve_network_state", "confirm_timeout": "pve_network_confirm_timeout"}
-        given = host.values.pick(config="pve_network_interfaces", **names)
-        yield Call({**given, "variable": "pve_network_interfaces", "host": host.name})
+def options(host: Host, names: Variables = OF_NODE) -> Work:
+    if host.values[names.interfaces]:
+        given = host.values.pick(
+            config=names.interfaces, state=names.state, confirm_timeout="pve_network_confirm_timeout"
+        )
+        yield Call({**given, "variable": names.interfaces, "host": host.name})
 
 
 @PHASE.decision
 def alone(host: Host) -> bool:
-    return host.run.check_mode or (_due(host) and not _member(host))
+    return host.run.check_mode or (due(host) and not _member(host))
 
 
 @PHASE.decision
 def in_turn(host: Host) -> bool:
-    return _due(host) and _member(host)
+    return due(host) and _member(host)
 
 
-def _peer(host: Host) -> Peer:
+def _peer(host: Host, names: Variables) -> Peer:
     mtus = host.result(_SURVEY).get("mtus", {})
-    return Peer(host.values["pve_network_interfaces"], host.node["addresses"], mtus, _member(host))
+    return Peer(host.values[names.interfaces], host.node["addresses"], mtus, _member(host))
 
 
 @PHASE.decision
-def pings(host: Host) -> list[Data]:
+def pings(host: Host, names: Variables = OF_NODE) -> list[Data]:
     """The addresses that must respond afterwards."""
     if host.run.check_mode:
         return []
     values = host.values
     found = required_pings(
         host.name,
-        {name: _peer(host.run.host(name)) for name in host.run.play},
+        {name: _peer(host.run.host(name), names) for name in host.run.play if host.run.host(name).node},
         values.get("pve_networks", {}),
         one_by_one=_member(host),
         gateways=values["pve_network_confirm_gateways"],
@@ -86,20 +98,20 @@ def pings(host: Host) -> list[Data]:
 @PHASE.step("node_network", reads=True)
 def survey(host: Host) -> Work:
     """In check mode, so that the problems of all hosts are known before any of them is changed."""
-    return _options(host)
+    return options(host)
 
 
 @PHASE.step("node_info", reads=True)
 def read(host: Host) -> Work:
     """Of all hosts, because those that change check whether they can still reach the others."""
-    if _any_differs(host):
+    if any_differs(host):
         yield Call({"gather": ["host", "cluster"]})
 
 
 @PHASE.step(reads=True)
 def check(host: Host) -> Work:
     """The phase host refuses a member of another cluster, too, but the network would be changed by then."""
-    if _any_differs(host) and (finding := foreign_member(host.node, host.values.get("pve_host_cluster_name", ""))):
+    if any_differs(host) and (finding := foreign_member(host.node, host.values.get("pve_host_cluster_name", ""))):
         yield Problem(f"{host.name}: {finding}")
 
 
@@ -136,7 +148,7 @@ def enter(host: Host) -> Work:
 
 @PHASE.step("node_network")
 def change(host: Host) -> Work:
-    return _options(host)
+    return options(host)
 
 
 @PHASE.step("node_network_confirm", part_of="network.change")

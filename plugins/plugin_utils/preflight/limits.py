@@ -40,6 +40,7 @@ FINDINGS: Mapping[str, str] = {
     "disk_health": FAIL,
     "disk_wear": WARN,
     "disk_unique": FAIL,
+    "datastore_device_exists": FAIL,
     # Ceph
     "ceph_nodes": FAIL,
     "ceph_memory": FAIL,

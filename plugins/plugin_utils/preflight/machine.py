@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ...module_utils.ceph.osd.disk_safety import possible_leftovers
@@ -97,8 +97,10 @@ def filesystems(machine: Machine) -> Iterator[Finding]:
             yield machine.finding("disk_inodes", f"{expected}, found {one['free_inodes']}", "Delete unused small files")
 
 
-def disks(machine: Machine) -> Iterator[Finding]:
-    named = [disk for osd in machine.osds for key in OSD_DEVICES if (disk := find(machine, osd.get(key)))]
+def disks(machine: Machine, others: Sequence[str] = ()) -> Iterator[Finding]:
+    """C(others): the disks that count besides those of the system and of OSDs."""
+    names = [*(osd.get(key) for osd in machine.osds for key in OSD_DEVICES), *others]
+    named = [disk for name in names if (disk := find(machine, name))]
     limit = machine.limits["boot_disk_gib"]
     for disk in machine.facts["disks"]:
         if disk["boot"] and disk["size"] < limit * GIB:
@@ -126,7 +128,7 @@ def osds(machine: Machine) -> Iterator[Finding]:
                 continue
             disk = find(machine, name)
             if not disk:
-                yield machine.finding("osd_device_exists", f"no disk {name}", _choice(machine))
+                yield machine.finding("osd_device_exists", f"no disk {name}", choice(machine))
                 continue
             if key == "device" and data.setdefault(disk["device"], name) != name:
                 problem = f"{name} and {data[disk['device']]} are the same disk, {disk['device']}"
@@ -202,7 +204,7 @@ def label(disk: dict[str, Any]) -> str:
     return disk["stable_id"] or disk["device"]
 
 
-def _choice(machine: Machine) -> str:
+def choice(machine: Machine) -> str:
     free = [label(disk) for disk in machine.facts["disks"] if disk["empty"]]
     return f"Empty disks: {', '.join(free)}" if free else "This host has no empty disk"
 

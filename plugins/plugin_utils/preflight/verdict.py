@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
@@ -71,7 +71,7 @@ def machines(
                 probe.get("probe") or {},
                 probe.get("clock"),
                 dict(probe.get("declared") or parts.get("declared") or {}),
-                _problem(name, facts) or _problem(name, probe),
+                problem_of(name, facts) or problem_of(name, probe),
             )
         )
         found[-1].declared.setdefault("name", name.partition(".")[0])
@@ -82,7 +82,7 @@ def machines(
     return found
 
 
-def _problem(host: str, result: Mapping[str, Any]) -> Finding | None:
+def problem_of(host: str, result: Mapping[str, Any]) -> Finding | None:
     """Why a host could not be read."""
     parts = [str(result.get("msg") or "no result"), *str(result.get("module_stderr") or "").strip().splitlines()[-1:]]
     reason = " ".join(": ".join(parts).split())
@@ -99,11 +99,16 @@ def _problem(host: str, result: Mapping[str, Any]) -> Finding | None:
 def judge(found: Sequence[Machine], in_service: Collection[str] = ()) -> Verdict:
     """C(in_service): hosts whose size is only a warning, because this run asks no more of them."""
     sized = {one.name: machine_checks.sizing(one) for one in found if one.facts and one.name in in_service}
+    return sort(found, _all(found), sized)
+
+
+def sort(found: Sequence[Machine], findings: Iterable[Finding], mild: Mapping[str, Collection[str]]) -> Verdict:
+    """C(findings) are taken once the machines have their limits. C(mild): by host, the checks that only warn by default."""
     rules = {machine.name: _rules(machine) for machine in found}
     errors = list(dict.fromkeys(error for each in rules.values() for error in each.errors))
     verdict = Verdict(errors, [], [], [])
-    for finding in dict.fromkeys(_all(found)):
-        tolerated = finding.warning or finding.path in sized.get(finding.host, ())
+    for finding in dict.fromkeys(findings):
+        tolerated = finding.warning or finding.path in mild.get(finding.host, ())
         level = rules[finding.host].level(dataclasses.replace(finding, warning=tolerated))
         if level == OFF:
             continue

@@ -1,6 +1,6 @@
 ---
 - name: Install or leave alone
-  when: lookup('baremetal.proxmox.due', 'install.has_bmc')
+  when: lookup('baremetal.proxmox.due', 'install.takes_part')
   block:
     - name: Check whether the machine has an operating system
       baremetal.proxmox.step: {name: install.survey}

@@ -56,6 +56,7 @@ def offer(directory: Path, image: Path) -> Iterator[Offer]:
         given = {
             "host": host,
             "image": str(image),
+            "product": changed.pop("product", "pve"),
             "address": None,
             "port": port,
             "variables": {**VARIABLES, **changed},

@@ -36,6 +36,7 @@ class Machine:
         own |= {"inventory_hostname_short": "pve1"}
         own |= dict.fromkeys(("ansible_play_hosts", "ansible_play_hosts_all"), ("pve1", "pve2"))
         own |= {"pve_install_directory": str(self.directory), "pve_install_known_hosts": str(self.known_hosts)}
+        own["groups"] = {"pve": ["pve1", "pve2"]}
         return Run(own | variables, DataLoader())
 
     def is_installed(self, error, **variables):

@@ -12,14 +12,14 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks impor
 
 
 def run(**variables):
-    return Run({"inventory_hostname": "pve1", "ansible_play_hosts": ["pve1"], **variables}, DataLoader())
+    return Run({"inventory_hostname": "pve1", "ansible_play_hosts": ["pve1"], "groups": {}, **variables}, DataLoader())
 
 
 def test_the_login_of_the_bmc():
     given = run(pve_install_bmc_address="bmc1", pve_install_bmc_validate_certs="No ", pve_install_serial=1234)
     (call,) = task(given, "install.media").calls
     assert call.arguments == {"address": "bmc1", "validate_certs": False, "serial": "1234"}
-    assert not decided(run(pve_install_bmc_address=None), "install.has_bmc")
+    assert not decided(run(pve_install_bmc_address=None), "install.takes_part")
 
 
 @pytest.mark.parametrize(("port", "name"), [("22", "pve1"), ("2222", "[pve1]:2222")])

@@ -43,5 +43,12 @@ def test_hosts_are_not_read_without_a_change():
 
 
 def test_no_step_changes_a_host_before_the_check():
-    earlier = list(STEPS.values())[: POSITION["network.check"]]
-    assert [step.id for step in earlier if not step.reads] == ["before_network.tasks"]
+    """The phase base has the same check."""
+    steps = list(STEPS.values())
+    assert [step.id for step in steps[: POSITION["base.check"]] if not step.reads] == ["before_base.tasks"]
+    between = steps[POSITION["base.check"] : POSITION["network.check"]]
+    assert [step.id for step in between if not step.reads] == [
+        "base.machine",
+        "after_base.tasks",
+        "before_network.tasks",
+    ]
