@@ -12,10 +12,13 @@
     awx_organization: Default
     awx_project: Proxmox
     awx_drill_schedule: DTSTART:20260104T060000Z RRULE:FREQ=WEEKLY;INTERVAL=1;BYDAY=SU
+    awx_verify_schedule: DTSTART:20260104T070000Z RRULE:FREQ=DAILY;INTERVAL=1
+    awx_drift_schedule: DTSTART:20260104T073000Z RRULE:FREQ=DAILY;INTERVAL=1
     awx_templates:
       - {name: validate, playbook: validate}
       - {name: preflight, playbook: preflight}
       - {name: plan, playbook: plan}
+      - {name: look for drift, playbook: plan, survey: false, job: {extra_vars: {pve_plan_fail: true}}}
       - {name: deploy, playbook: site, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true, ask_tags_on_launch: true}}
       - {name: verify, playbook: verify}
       - {name: restore guests, playbook: restore, job: {ask_job_type_on_launch: true, extra_vars: {pve_restore_site: false}}}
@@ -69,13 +72,19 @@
           {{ {'survey_enabled': true, 'survey_spec': awx_surveys[item.playbook]}
              if item.survey | default(item.playbook in awx_surveys) else {} }}
 
-    - name: Schedule the drill
+    - name: Create the schedules
       awx.awx.schedule:
-        name: Drill
+        name: "{{ item.name }}"
         organization: "{{ awx_organization }}"
-        unified_job_template: "{{ awx_project }}: drill"
-        rrule: "{{ awx_drill_schedule }}"
-      when: awx_drill_schedule | length > 0 and awx_templates | selectattr('name', 'eq', 'drill') | list | length > 0
+        unified_job_template: "{{ awx_project }}: {{ item.template }}"
+        rrule: "{{ item.rrule }}"
+      loop:
+        - {name: Drill, template: drill, rrule: "{{ awx_drill_schedule }}"}
+        - {name: Verify, template: verify, rrule: "{{ awx_verify_schedule }}"}
+        - {name: Drift, template: look for drift, rrule: "{{ awx_drift_schedule }}"}
+      loop_control:
+        label: "{{ item.name }}"
+      when: item.rrule | length > 0 and item.template in awx_templates | map(attribute='name')
 
     - name: Create the workflow
       awx.awx.workflow_job_template:

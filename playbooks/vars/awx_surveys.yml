@@ -42,6 +42,19 @@ awx_surveys:
         choices:
           - 'true'
           - 'false'
+  verify:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_verify_notifications
+        question_description: Have each node and backup server send a test message to all targets in use, and fail if one
+          does not accept it. Not in site.yml. Without an answer, the inventory decides.
+        variable: pve_verify_notifications
+        required: false
+        type: multiplechoice
+        choices:
+          - 'true'
+          - 'false'
   restore:
     name: ''
     description: ''

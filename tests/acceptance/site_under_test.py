@@ -222,9 +222,11 @@ class Running:
 class Site:
     """A rack and its inventory."""
 
-    def __init__(self, rack: Rack, skip: str = "", callback: str = "default") -> None:
+    def __init__(
+        self, rack: Rack, skip: str = "", callback: str = "default", inventory: Path | str = "inventories/rack"
+    ) -> None:
         """`skip`: tags of phases that every run leaves out."""
-        self.rack, self.callback = rack, callback
+        self.rack, self.callback, self.inventory = rack, callback, inventory
         self.skip = ["--skip-tags", skip] if skip else []
         self.nodes = [node.name for node in rack.spec.nodes]
 
@@ -239,7 +241,7 @@ class Site:
             "PYTHONUNBUFFERED": "1",
         }
         return subprocess.Popen(
-            ["ansible-playbook", "-i", "inventories/rack", f"playbooks/{playbook}", *self.skip, *arguments],
+            ["ansible-playbook", "-i", str(self.inventory), f"playbooks/{playbook}", *self.skip, *arguments],
             cwd=ROOT,
             env=environment,
             # ssh would make the terminal's non-blocking under Ansible's feet

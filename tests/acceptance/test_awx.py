@@ -76,9 +76,15 @@ def test_templates_and_their_workflow(awx: Awx, collections: Path) -> None:
     plan = awx.related[templates["Proxmox: plan"]["related"]["survey_spec"]]
     assert [question["variable"] for question in plan["spec"]] == ["pve_plan_fail"]
     assert len(awx.related[templates["Proxmox: deploy"]["related"]["credentials"]]) == 2
-    (schedule,) = awx.items["schedules"].values()
-    assert schedule["unified_job_template"] == templates["Proxmox: drill"]["id"]
-    assert "FREQ=WEEKLY" in schedule["rrule"]
+    rules = {row["unified_job_template"]: row["rrule"] for row in awx.items["schedules"].values()}
+    scheduled = {
+        name: rules[row["id"]].split()[1].split(";")[0] for name, row in templates.items() if row["id"] in rules
+    }
+    assert scheduled == {
+        "Proxmox: drill": "RRULE:FREQ=WEEKLY",
+        **dict.fromkeys(("Proxmox: verify", "Proxmox: look for drift"), "RRULE:FREQ=DAILY"),
+    }
+    assert json.loads(templates["Proxmox: look for drift"]["extra_vars"]) == {"pve_plan_fail": True}
     # an unanswered survey must not restore everything
     assert json.loads(templates["Proxmox: restore guests"]["extra_vars"]) == {"pve_restore_site": False}
     assert not templates["Proxmox: restore the whole site"].get("survey_enabled")

@@ -1,0 +1,62 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(node_alerts)."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..cluster.membership import parse_json
+from ..core import wording
+from ..core.changes import refuse
+from ..core.effects import Change, Declared
+from ..core.errors import InputError
+from ..node import packages
+from ..node.configuration import Configuration, Setting
+from ..node.machine import Machine
+from . import mail, options, syslog, watch_setup
+
+
+def converge(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
+    refuse(list(options.check(given)))
+    relay = given["relay"] and mail.with_password(machine, given["relay"])
+    watch = given["watch"]
+    if watch and watch["enabled"] and not (machine.has_proxmox or check):
+        raise InputError("watch: only valid on a Proxmox VE node. Nothing was changed.")
+    names = [*mail.packages(machine, relay, root_mail=given["root_mail"]), *syslog.packages(given["syslog"] or ())]
+    installed = _install(machine, names, check=check)
+    settings: list[Setting] = []
+    settings += mail.relay_settings(machine, relay) if relay else ()
+    settings += mail.root_mail_settings(machine) if given["root_mail"] else ()
+    settings += syslog.settings(machine, given["syslog"]) if given["syslog"] is not None else ()
+    changes: list[Change] = []
+    if watch:
+        if not (watch["enabled"] or check) and watch_setup.is_installed(machine):
+            machine.cli.run(watch_setup.STOP)
+        changes = watch_setup.program(machine, wanted=watch["enabled"], check=check)
+        settings += watch_setup.settings(machine, _with_kept(machine, watch))
+    configured = Configuration(machine, settings).result(check=check)
+    result = {
+        "changed": bool(installed or changes or configured["changed"]),
+        "installed": installed,
+        "files": configured["files"],
+        "diff": configured["diff"],
+    }
+    return Declared(result, *wording.installed(installed), *changes, *wording.files(result))
+
+
+def _install(machine: Machine, names: list[str], *, check: bool) -> list[str]:
+    missing = [name for name, version in machine.packages(names).items() if version is None]
+    if missing and not check:
+        answers = ["postfix postfix/main_mailer_type select Local only"]
+        packages.ensure(machine, {"name": missing, "answers": answers, "subscribed": False}, check=False)
+    return missing
+
+
+def _with_kept(machine: Machine, watch: Mapping[str, Any]) -> Mapping[str, Any]:
+    """A gathered inventory knows neither the heartbeat, which is a secret, nor the servers of its storages."""
+    present = {"heartbeat": "", "reporting_storages": [], **parse_json(machine.read(options.WATCH_CONFIG))}
+    return {**watch, **{name: present[name] for name in ("heartbeat", "reporting_storages") if watch[name] is None}}

@@ -1,0 +1,63 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Messages of the watch, through Proxmox's notification system (PVE/Notify.pm), and its heartbeat."""
+
+from __future__ import annotations
+
+import json
+import re
+import urllib.request
+from collections.abc import Sequence
+
+from ..core.errors import ProxmoxError
+from ..health.trouble import Trouble
+from ..node.commands import Command
+from ..node.machine import Machine
+
+TEMPLATE = "rack-watch"
+_SCRIPT = f"""
+use JSON::PP; use PVE::Cluster; use PVE::Notify;
+my $data = decode_json(join('', <STDIN>));
+PVE::Cluster::cfs_update();
+PVE::Notify::notify($data->{{severity}}, '{TEMPLATE}', $data, $data->{{fields}});
+"""
+_NOTIFY = Command(("perl", "-e", _SCRIPT))
+_LONGEST_TITLE = 160
+
+
+def message(place: str, node: str, troubles: Sequence[Trouble], *, ended: bool) -> dict[str, object]:
+    """The end has the severity of the beginning, so that it reaches the same people."""
+    lines = [_plain(one.text) for one in sorted(troubles, key=lambda one: (not one.severe, one.key))]
+    more = f" (and {len(lines) - 1} more)" if lines[1:] else ""
+    heading = "These problems have ended" if ended else "New problems"
+    return {
+        "severity": "error" if any(one.severe for one in troubles) else "warning",
+        "title": f"{place}: {'Resolved: ' if ended else ''}{lines[0][:_LONGEST_TITLE]}{more}",
+        "text": "\n".join([f"{heading} on {place}, as {node} sees it:", "", *(f"- {line}" for line in lines)]),
+        "fields": {"type": TEMPLATE, "hostname": node, "state": "ended" if ended else "began"},
+    }
+
+
+def _plain(text: str) -> str:
+    return "".join(one if one.isprintable() else " " for one in text)
+
+
+def send(machine: Machine, data: dict[str, object]) -> None:
+    """Raises ProxmoxError if every target has failed. Proxmox only logs that (proxmox-notify, Bus::send)."""
+    output = machine.cli.run(_NOTIFY, secret=json.dumps(data), timeout=50)
+    log = output.stdout + output.stderr
+    failures = re.findall(r"could not notify via target.*", log)
+    if failures and "notified via target" not in log:
+        raise ProxmoxError("; ".join(failures))
+
+
+def heartbeat(machine: Machine, url: str) -> None:
+    """Through the proxy of the datacenter, like a webhook. An error does not show the URL, which is a secret."""
+    proxy = re.search(r"^http_proxy:\s*(\S+)", machine.read("/etc/pve/datacenter.cfg") or "", re.MULTILINE)
+    handler = urllib.request.ProxyHandler(dict.fromkeys(("http", "https"), proxy[1]) if proxy else {})
+    try:
+        urllib.request.build_opener(handler).open(url, timeout=10).close()
+    except OSError as error:
+        raise ProxmoxError(f"heartbeat: {error}") from None

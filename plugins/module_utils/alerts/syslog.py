@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""rsyslog forwards what the journal gives it (module omfwd). Each server has a queue that outlasts its absence."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ..node.base import BUNDLE
+from ..node.commands import Command
+from ..node.configuration import HEADER, Refresh, Setting
+from ..node.machine import Machine
+
+CONF = "/etc/rsyslog.d/60-baremetal-proxmox.conf"
+_CHECK = Refresh("rsyslog-check", Command(("rsyslogd", "-N1")))
+_RESTART = Refresh("rsyslog", Command(("systemctl", "restart", "rsyslog.service")))
+Server = Mapping[str, Any]
+
+
+def packages(servers: Sequence[Server]) -> list[str]:
+    secure = any(one["protocol"] == "tls" for one in servers)
+    return [*(["rsyslog"] if servers else []), *(["rsyslog-openssl", "ca-certificates"] if secure else [])]
+
+
+def _rule(number: int, server: Server) -> str:
+    secure = server["protocol"] == "tls"
+    options = {
+        "type": "omfwd",
+        "target": server["server"],
+        "port": server["port"] or (6514 if secure else 514),
+        "protocol": "tcp" if secure else server["protocol"],
+        "template": "RSYSLOG_SyslogProtocol23Format",
+        "action.resumeRetryCount": -1,
+        "queue.type": "LinkedList",
+        "queue.filename": f"baremetal-proxmox-{number}",
+        "queue.maxDiskSpace": "100m",
+        "queue.saveOnShutdown": "on",
+        # with a full queue, lines are dropped instead of holding up the programs that log
+        "queue.timeoutEnqueue": 0,
+    }
+    if secure:
+        options |= {
+            "StreamDriver": "ossl",
+            "StreamDriverMode": 1,
+            "StreamDriverAuthMode": "x509/name",
+            "StreamDriverPermittedPeers": server["server"],
+            "StreamDriver.CAFile": BUNDLE,
+        }
+    lines = "".join(f'  {name}="{value}"\n' for name, value in options.items())
+    return f"*.{server['severity']} action(\n{lines})\n"
+
+
+def settings(machine: Machine, servers: Sequence[Server]) -> Iterator[Setting]:
+    state = machine.services(["rsyslog"])["rsyslog"]
+    text = HEADER + "".join(_rule(number, one) for number, one in enumerate(servers))
+    yield Setting(
+        "syslog",
+        {CONF: text if servers else None},
+        refresh=[_CHECK, _RESTART] if servers or state == "active" else [],
+        stale=bool(servers) and state != "active",
+    )
+
+
+def in_force(machine: Machine) -> list[dict[str, Any]]:
+    found = []
+    for severity, body in re.findall(
+        r"^\*\.(\w+) action\(\n(.*?)^\)", machine.read(CONF) or "", re.MULTILINE | re.DOTALL
+    ):
+        options = dict(re.findall(r'(\S+)="(.*)"', body))
+        protocol = "tls" if "StreamDriver" in options else options["protocol"]
+        found.append(
+            {"server": options["target"], "port": int(options["port"]), "protocol": protocol, "severity": severity}
+        )
+    return found

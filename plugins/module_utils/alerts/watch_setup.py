@@ -1,0 +1,135 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Installs the watch on a node: its code, which is that of the modules, its settings, templates and timer."""
+
+from __future__ import annotations
+
+import ast
+import hashlib
+import importlib.util
+import json
+import shutil
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Any
+
+from ..core.effects import Change
+from ..node.commands import Command
+from ..node.configuration import HEADER, Refresh, Setting
+from ..node.files import write
+from ..node.kernel_settings import DAEMON_RELOAD
+from ..node.machine import Machine
+from .options import WATCH_CONFIG
+from .sending import TEMPLATE
+
+if TYPE_CHECKING:
+    # Ansible ships only files that an import statement names
+    from . import watch  # noqa: F401  # pylint: disable=unused-import
+
+HOME = "/usr/local/lib/baremetal-proxmox-watch"
+UNIT = "baremetal-proxmox-watch"
+_UNITS = "/etc/systemd/system"
+_TEMPLATES = "/usr/share/pve-manager/templates/default"
+_PACKAGE = __name__.rsplit(".", 2)[0]
+_MAIN = "import sys\n\nfrom collection.alerts.watch import main\n\nsys.exit(main())\n"
+_SERVICE = f"""
+[Unit]
+Description=Watch the health of the cluster
+After=pve-cluster.service
+
+[Service]
+Type=oneshot
+ExecStart=/usr/bin/python3 -I {HOME}
+TimeoutStartSec=10min
+SyslogIdentifier={UNIT}
+SyslogLevel=notice
+# Without two lines of systemd for each round
+LogLevelMax=notice
+"""
+_TIMER = """
+[Unit]
+Description=Watch the health of the cluster
+
+[Timer]
+OnActiveSec={seconds}
+OnUnitActiveSec={seconds}
+AccuracySec=1
+
+[Install]
+WantedBy=timers.target
+"""
+# pve-docs, notifications.adoc. Only HTML is escaped.
+_TEXTS = {"subject.txt": "{{title}}\n", "body.txt": "{{text}}\n", "body.html": "<pre>{{text}}</pre>\n"}
+_STATE = Command(("systemctl", "show", "--property=ActiveState,UnitFileState", f"{UNIT}.timer"))
+_ENABLE = Refresh("watch-enable", Command(("systemctl", "enable", f"{UNIT}.timer")))
+_RESTART = Refresh("watch-restart", Command(("systemctl", "restart", f"{UNIT}.timer")))
+STOP = Command(("systemctl", "disable", "--now", f"{UNIT}.timer"))
+
+
+def is_installed(machine: Machine) -> bool:
+    return machine.lstat(f"{_UNITS}/{UNIT}.timer") is not None
+
+
+def settings(machine: Machine, options: Mapping[str, Any]) -> Iterator[Setting]:
+    config = {name: value for name, value in options.items() if name != "enabled"}
+    files = {
+        WATCH_CONFIG: json.dumps(config, indent=2, sort_keys=True) + "\n",
+        **{f"{_TEMPLATES}/{TEMPLATE}-{part}.hbs": text for part, text in _TEXTS.items()},
+    }
+    units = {
+        f"{_UNITS}/{UNIT}.service": HEADER + _SERVICE,
+        f"{_UNITS}/{UNIT}.timer": HEADER + _TIMER.format(seconds=options["interval"]),
+    }
+    if not options["enabled"]:
+        yield Setting("watch", dict.fromkeys([*files, *units]), refresh=[DAEMON_RELOAD], private=[WATCH_CONFIG])
+        return
+    state = set(machine.cli.run(_STATE).stdout.split())
+    yield Setting("watch", files, private=[WATCH_CONFIG])
+    stale = not state >= {"ActiveState=active", "UnitFileState=enabled"}
+    yield Setting("watch", units, refresh=[DAEMON_RELOAD, _ENABLE, _RESTART], stale=stale)
+
+
+def sources() -> dict[str, str]:
+    """The files of the program by their path in it: the watch, and all that it imports."""
+    found: dict[str, str] = {}
+    left = ["alerts.watch"]
+    while left:
+        name = left.pop()
+        path = f"collection/{name.replace('.', '/')}.py"
+        if path not in found and (text := _source(name)) is not None:
+            found[path] = text
+            left += _imported(name, text)
+    return {"__main__.py": _MAIN, **dict(sorted(found.items()))}
+
+
+def _source(name: str) -> str | None:
+    """It may be in Ansible's archive of the module. None for a package."""
+    spec: Any = importlib.util.find_spec(f"{_PACKAGE}.{name}")
+    return None if spec.submodule_search_locations is not None else str(spec.loader.get_source(spec.name))
+
+
+def _imported(name: str, text: str) -> Iterator[str]:
+    for node in ast.parse(text).body:
+        if isinstance(node, ast.ImportFrom) and node.level:
+            place = ".".join(filter(None, [*name.split(".")[: -node.level], node.module]))
+            if place and _source(place) is not None:
+                yield place
+            else:
+                yield from (".".join(filter(None, [place, one.name])) for one in node.names)
+
+
+def program(machine: Machine, *, wanted: bool, check: bool) -> list[Change]:
+    """Replaces the code as a whole. The file with its checksum comes last, so that a killed run is repeated."""
+    home = machine.path(HOME)
+    files = sources() if wanted else {}
+    checksum = hashlib.sha256(json.dumps(files).encode()).hexdigest() if wanted else None
+    if machine.read(f"{HOME}/checksum") == checksum and home.exists() == wanted:
+        return []
+    change = Change("remove" if not wanted else "update" if home.exists() else "install", "the program of the watch")
+    if not check:
+        shutil.rmtree(home, ignore_errors=True)
+        for path, text in {**files, "checksum": checksum}.items() if checksum else ():
+            (home / path).parent.mkdir(parents=True, exist_ok=True)
+            write(home / path, str(text), 0o644)
+    return [change]

@@ -1,0 +1,109 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(node_alerts)."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..alerts.converge import converge
+from ..alerts.options import ARGUMENTS
+from ..core.operation import Operation, Result
+from ..node.machine import Machine, require_root
+
+
+class NodeAlerts(Operation):
+    module = "node_alerts"
+    arguments = ARGUMENTS
+    planned = True
+
+    def converge(self, module: AnsibleModule) -> Result:
+        require_root()
+        return converge(Machine(), module.params, check=module.check_mode)
+
+    documentation = """
+short_description: Set up mail, log forwarding and the watch on a machine
+description:
+  - Configures how a node or a backup server gets its messages out, and installs the packages for that.
+  - What an option that is not set stands for stays as it is. Notification targets and matchers have modules of their own.
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+options:
+  relay:
+    description: The server through which Postfix sends all mail. Postfix replaces any other mail server on the machine.
+    suboptions:
+      server:
+        description: Host name or address.
+      port:
+        description: Defaults to 587 for V(starttls), 465 for V(tls) and 25 for V(none).
+      security:
+        description: Encryption of the connection.
+      verify:
+        description: Verify the certificate of the server against the machine's authorities and O(relay.server).
+      username:
+        description: User name at the relay.
+      password:
+        description: Its password. If omitted, the present one is kept.
+      sender:
+        description: Address that replaces the sender of all mail.
+  root_mail:
+    description: Pass root's mail on to Proxmox's notifications, and install the command C(mail) that smartd and ZED use.
+  syslog:
+    description: Servers that rsyslog forwards the logs to. An empty list ends that.
+    suboptions:
+      server:
+        description: Host name or address. With V(tls), the name in its certificate.
+      port:
+        description: Defaults to 514, and to 6514 for V(tls).
+      protocol:
+        description: Transport.
+      severity:
+        description: The lowest severity to forward.
+  watch:
+    description: A timer on a node that reports problems of its cluster through Proxmox's notifications.
+    suboptions:
+      enabled:
+        description: V(false) removes the watch.
+      interval:
+        description: Seconds between two rounds. A problem is reported when it has lasted for two of them.
+      full_percent:
+        description: Usage from which a storage counts as full.
+      backup_max_age:
+        description: Age from which the latest backup of a guest in a backup job is too old.
+      heartbeat:
+        description: URL that one node requests in each round. An empty text removes it. If omitted, the present one is kept.
+      ceph_accept:
+        description: Health checks of Ceph to ignore.
+      ceph_flags:
+        description: Flags of Ceph that are set on purpose.
+      reporting_storages:
+        description:
+          - Storages whose backup server sends its own message when a verification job finds a damaged backup.
+          - If omitted, the present list is kept.
+"""
+    examples = """
+- name: Send mail through the relay, and watch the cluster
+  baremetal.proxmox.node_alerts:
+    relay:
+      server: smtp.example.org
+      username: rack
+      password: "{{ vault_smtp_password }}"
+      sender: rack@example.org
+    root_mail: true
+    syslog: [{server: logs.example.org}]
+    watch: {enabled: true}
+"""
+    returns = """
+installed:
+  description: The packages that were installed.
+  returned: success
+  type: list
+  elements: str
+files:
+  description: Changed and removed files, without the code of the watch.
+  returned: success
+  type: list
+  elements: str
+"""

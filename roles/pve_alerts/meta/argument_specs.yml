@@ -1,0 +1,124 @@
+---
+argument_specs:
+  main:
+    short_description: Make failures reach a person
+    version_added: 0.3.0
+    description:
+      - Routes the notifications of the cluster and the backup servers, sets up mail and log forwarding, and installs the watch.
+      - Without recipients, a relay, log servers or a heartbeat, the role does nothing.
+    options:
+      pve_alerts_mailto:
+        type: list
+        elements: str
+        default: []
+        description: Mail addresses that get the messages.
+      pve_alerts_relay:
+        type: dict
+        description: The server through which Postfix sends all mail of the machine.
+        options:
+          server:
+            type: str
+            required: true
+            description: Host name or address.
+          port:
+            type: int
+            description: Defaults to 587 for V(starttls), 465 for V(tls) and 25 for V(none).
+          security:
+            type: str
+            choices: [starttls, tls, none]
+            default: starttls
+            description: Encryption of the connection.
+          verify:
+            type: bool
+            default: true
+            description: Verify the certificate of the server.
+          username:
+            type: str
+            description: User name at the relay.
+          password:
+            type: str
+            no_log: true
+            description: Its password. If omitted, the present one is kept.
+          sender:
+            type: str
+            required: true
+            description: Address that replaces the sender of all mail.
+      pve_alerts_webhooks:
+        type: list
+        elements: dict
+        default: []
+        description: URLs to which the messages are posted.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the webhook. Its target is C(alerts-NAME).
+          url:
+            type: str
+            required: true
+            no_log: true
+            description: URL. Its path is stored as a secret.
+          header:
+            type: dict
+            no_log: true
+            description: HTTP headers. Their values are stored as secrets. C(Content-Type) defaults to C(application/json).
+          body:
+            type: str
+            description: A template of Proxmox. Defaults to JSON with C(title), C(text), C(severity) and C(fields).
+      pve_alerts_severities:
+        type: list
+        elements: str
+        choices: [info, notice, warning, error, unknown]
+        default: [warning, error, unknown]
+        description: The severities to send. Root's mail, smartd and ZED have V(unknown).
+      pve_alerts_mail_to_root:
+        type: bool
+        default: false
+        description: With recipients or webhooks, keep Proxmox's own target C(mail-to-root) enabled, which gets all messages.
+      pve_alerts_test:
+        type: bool
+        default: true
+        description: Send a test message to each notification target that is new or has changed.
+      pve_alerts_syslog:
+        type: list
+        elements: dict
+        description: Servers that rsyslog forwards the logs to. An empty list ends that.
+        options:
+          server:
+            type: str
+            required: true
+            description: Host name or address. With V(tls), the name in its certificate.
+          port:
+            type: int
+            description: Defaults to 514, and to 6514 for V(tls).
+          protocol:
+            type: str
+            choices: [tcp, udp, tls]
+            default: tcp
+            description: Transport.
+          severity:
+            type: str
+            choices: [debug, info, notice, warning, err]
+            default: info
+            description: The lowest severity to forward.
+      pve_alerts_watch:
+        type: bool
+        description: >-
+          Whether the nodes watch their cluster. By default, they do if there are recipients, webhooks or a heartbeat. V(false)
+          removes the watch.
+      pve_alerts_watch_interval:
+        type: int
+        default: 60
+        description: Seconds between two rounds of the watch. A problem is reported when it has lasted for two of them.
+      pve_alerts_full_percent:
+        type: int
+        default: 85
+        description: Usage from which a storage counts as full.
+      pve_alerts_backup_max_age:
+        type: str
+        default: 8d
+        description: Age from which the latest backup of a guest in a backup job is too old.
+      pve_alerts_heartbeat:
+        type: str
+        no_log: true
+        description: URL that one node requests in each round, as long as the cluster has quorum. An empty text removes it.

@@ -1,0 +1,15 @@
+---
+- name: Route the notifications of the cluster
+  baremetal.proxmox.step: {name: alerts.cluster}
+
+- name: Route the notifications of the backup server
+  baremetal.proxmox.step: {name: alerts.server}
+
+- name: Set up mail, log forwarding and the watch
+  baremetal.proxmox.step: {name: alerts.machine}
+
+- name: Test new and changed targets of the cluster
+  baremetal.proxmox.step: {name: alerts.cluster_test}
+
+- name: Test new and changed targets of the backup server
+  baremetal.proxmox.step: {name: alerts.server_test}
