@@ -123,3 +123,4 @@
 
 - name: Verify
   ansible.builtin.import_playbook: verify.yml
+  vars: {__pve_upgraded: true}

@@ -44,6 +44,20 @@ options:
         type: list
         elements: str
         required: true
+      check:
+        description: A guest only has the address while all of these succeed in it.
+        type: dict
+        version_added: 0.3.0
+        suboptions:
+          service:
+            description: A systemd unit that has to be active.
+            type: str
+          port:
+            description: A TCP port that has to accept connections.
+            type: int
+          command:
+            description: A shell command that has to succeed within five seconds. It runs as root.
+            type: str
   template:
     description: Prepare the guest for clones, which get a machine ID and SSH host keys of their own.
     type: bool

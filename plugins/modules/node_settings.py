@@ -12,8 +12,9 @@ module: node_settings
 version_added: 0.1.0
 short_description: Manage host settings outside the Proxmox VE API
 description:
-  - Configures the host name, time, kernel parameters and modules, sysctl, the ZFS cache, swap, the watchdog, unattended
-    upgrades, iSCSI and multipath, on machines with or without Proxmox VE. Options that are not set are not changed.
+  - Configures the host name, time, the kernel with its parameters and modules, sysctl, the ZFS cache, swap, the watchdog,
+    unattended upgrades, iSCSI and multipath, on machines with or without Proxmox VE.
+  - Options that are not set are not changed.
   - All settings are validated before the first change.
   - Settings take effect immediately if possible. RV(reboot_required) lists the others until the machine is rebooted.
   - If a command such as C(update-grub) fails, the previous files are restored.
@@ -49,6 +50,12 @@ options:
           - They replace the servers and pools in C(/etc/chrony/chrony.conf). An empty list changes nothing.
         type: list
         elements: str
+      kernel:
+        description:
+          - The kernel to boot, such as V(6.17.13-2-pve), even if there are newer ones. It has to be installed.
+          - V(latest) removes the pin.
+        type: str
+        version_added: 0.3.0
       cmdline:
         description:
           - Kernel parameters to set, such as V(intel_iommu=on). Other parameters are kept.

@@ -45,6 +45,12 @@ options:
     type: list
     elements: str
     default: []
+  kernel:
+    description:
+      - The kernel that has to be pinned, or V(latest) for none. Otherwise, the module fails before it changes anything.
+      - With a pin, whoever has set it, a newer kernel is installed, but is no reason for a reboot.
+    type: str
+    version_added: 0.3.0
   timeout:
     description: Seconds to wait for other installations.
     type: int

@@ -22,7 +22,7 @@ from ..core.errors import ProxmoxError
 from ..core.findings import listed
 from ..core.wait import Deadline
 from ..lease.lock import held
-from ..node import ceph_record, nic_pins, secure_boot
+from ..node import ceph_record, kernel_pin, nic_pins, secure_boot
 from ..node.commands import Command
 from ..node.machine import Machine, require_root
 from ..node.packages import RENAMES_NICS, UPDATE, UPGRADE, Apt, booted_unfinished
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 ARGUMENTS: dict[str, Any] = {
     "release": {"type": "str", "choices": list(RELEASES)},
     "accept": {"type": "list", "elements": "str", "default": []},
+    "kernel": {"type": "str"},
     "timeout": {"type": "int", "default": 1800},
 }
 
@@ -45,6 +46,7 @@ TRY_SIMULATE = Command((*SIMULATE.words, *TRY))
 _STEP = re.compile(r"^(Inst|Remv) (\S+)(?: \[([^\]]+)\])?(?: \((\S+))?", re.MULTILINE)
 # They are only loaded at boot
 _BOOTED = re.compile(r"((proxmox|pve)-kernel-\d.*|linux-image-\d.*|(intel|amd64)-microcode)(:\w+)?")
+_MICROCODE = re.compile(r"(intel|amd64)-microcode(:\w+)?")
 _INFO = "/var/lib/dpkg/info"
 _NEVER = {"proxmox-ve", "proxmox-backup-server"}
 
@@ -58,6 +60,7 @@ def converge(module: Options) -> dict[str, Any]:
 
 def _converge(module: Options, machine: Machine) -> dict[str, Any]:
     ceph_record.require_finished(machine)
+    _require_pin(machine, module.params["kernel"])
     unfinished = machine.dpkg_unfinished() or bool(begun(machine))
     apt = Apt(machine, Deadline(module.params["timeout"]))
     if not module.check_mode:
@@ -68,7 +71,7 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
         plan = _next_release(module, machine, apt) or plan
     reasons = list(reboot_reasons(machine))
     if module.check_mode:
-        reasons += [f"{one['name']} {one['to']}" for one in plan.packages if _BOOTED.fullmatch(one["name"])]
+        reasons += [f"{one['name']} {one['to']}" for one in plan.packages if _is_booted(machine, one["name"])]
     # a kernel that somebody else has installed is just as new
     pinned = nic_pins.pin(machine, check=module.check_mode) if reasons else []
     changed = bool(plan.packages or plan.removed or unfinished or pinned)
@@ -89,6 +92,22 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
         return Declared(result, Change("finish", "the interrupted upgrade"))
     count = f"{len(plan.packages)} package{'s' if len(plan.packages) != 1 else ''}"
     return Declared(result, Change("upgrade", f"{count}, which requires a reboot" if reasons else count))
+
+
+def _require_pin(machine: Machine, wanted: str | None) -> None:
+    found = kernel_pin.pinned(machine) or kernel_pin.LATEST
+    if wanted and wanted != found:
+        raise ProxmoxError(
+            f"kernel: expected {wanted}, but {machine.hostname} would boot {found}.", hint="Run site.yml first."
+        )
+
+
+def _is_booted(machine: Machine, package: str) -> bool:
+    """Whether the next boot loads it. With a pin, other kernels only lie in /boot."""
+    if not _BOOTED.fullmatch(package):
+        return False
+    pin = kernel_pin.pinned(machine)
+    return not pin or bool(_MICROCODE.fullmatch(package)) or kernel_pin.is_package_of(package, pin)
 
 
 @dataclass(frozen=True)
@@ -139,6 +158,8 @@ def _planned(apt: Apt, command: Command) -> PackageChanges:
     packages = [{"name": name, "from": old or None, "to": new} for verb, name, old, new in steps if verb == "Inst"]
     removed = [name for verb, name, _old, _new in steps if verb == "Remv"]
     needed = {secure_boot.PACKAGE} if secure_boot.enabled(apt.machine) else set()
+    if pin := kernel_pin.pinned(apt.machine):
+        needed |= {name for name in removed if kernel_pin.is_package_of(name, pin)}
     if own := (_NEVER | needed).intersection(removed):
         raise ProxmoxError(
             f"The upgrade would remove {listed(sorted(own))} and {len(removed) - len(own)} other packages.",
@@ -155,8 +176,10 @@ def reboot_reasons(machine: Machine) -> Iterator[str]:
         yield "it was booted with half-installed packages"
     for file in sorted(machine.path(_INFO).glob("*.list")):
         name = file.name.removesuffix(".list")
-        if _BOOTED.fullmatch(name) and file.stat().st_mtime > booted:
+        if _is_booted(machine, name) and file.stat().st_mtime > booted:
             yield f"{name} was installed after the last boot"
+    if (pin := kernel_pin.pinned(machine)) and pin != kernel_pin.running(machine) and not machine.container():
+        yield f"the pinned kernel {pin} is not running"
     if outdated := _outdated(machine):
         yield f"{', '.join(outdated)}: uses replaced libraries"
 

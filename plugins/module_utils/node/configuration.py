@@ -14,7 +14,7 @@ import contextlib
 import functools
 import os
 import stat
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -87,6 +87,7 @@ class Setting:
     pending      why a reboot is required in any case
     ineffective  what the running system lacks although it was booted with these files
     verify       raises ProxmoxError if C(refresh) had no effect
+    private      those of the files that only root may read, and that no diff shows
     """
 
     name: str
@@ -98,6 +99,7 @@ class Setting:
     pending: Sequence[str] = ()
     ineffective: Sequence[str] = ()
     verify: Callable[[], None] = lambda: None
+    private: Collection[str] = ()
 
 
 def read_content(machine: Machine, path: str) -> str | Symlink | None:
@@ -113,9 +115,11 @@ class Configuration:
     def __init__(self, machine: Machine, settings: Iterable[Setting]) -> None:
         self.machine = machine
         self.settings = list(settings)
+        self.private = {path for setting in self.settings for path in setting.private}
         self.before = {
             path: self._read(path, wanted) for setting in self.settings for path, wanted in setting.files.items()
         }
+        self.exposed = {path for path in self.private if (found := machine.lstat(path)) and found.st_mode & 0o077}
         self.changed_settings = [setting for setting in self.settings if self._changed(setting)]
         wanted = [
             one
@@ -137,7 +141,7 @@ class Configuration:
         return self.machine.read(path) if isinstance(wanted, str) else read_content(self.machine, path)
 
     def _changed(self, setting: Setting) -> list[str]:
-        return [path for path, wanted in setting.files.items() if self.before[path] != wanted]
+        return [path for path, wanted in setting.files.items() if self.before[path] != wanted or path in self.exposed]
 
     def result(self, *, check: bool) -> dict[str, Any]:
         """Applies the settings unless C(check). If a command fails, its files are restored before the error is raised."""
@@ -215,20 +219,23 @@ class Configuration:
             return
         target.parent.mkdir(parents=True, exist_ok=True)
         if isinstance(content, str):
-            write(target, content)
+            write(target, content, 0o600 if path in self.private else None)
             return
         temporary = target.with_name(f".{target.name}.{os.getpid()}~")
         temporary.unlink(missing_ok=True)
         temporary.symlink_to(content.target)
         temporary.replace(target)
 
+    def _shown(self, path: str, content: str | Symlink | None, side: str) -> str:
+        return f"({side} secret)\n" if content and path in self.private else _as_text(content)
+
     def _diff(self) -> list[dict[str, str]]:
         entries = [
             {
                 "before_header": path,
                 "after_header": path,
-                "before": _as_text(self.before[path]),
-                "after": _as_text(setting.files[path]),
+                "before": self._shown(path, self.before[path], "previous"),
+                "after": self._shown(path, setting.files[path], "new"),
             }
             for setting in self.changed_settings
             for path in self._changed(setting)

@@ -12,10 +12,11 @@ from ipaddress import ip_address
 from typing import TYPE_CHECKING, Any
 
 from ..core import wording
+from ..core.changes import refuse
 from ..core.effects import Declared
 from ..core.errors import InputError
 from ..core.findings import Invalid
-from . import keepalived, locales
+from . import keepalived, locales, service_check
 from .configuration import Configuration, Context, Setting
 from .kernel_settings import DAEMON_RELOAD
 from .machine import Machine, require_root
@@ -36,6 +37,7 @@ ARGUMENTS: dict[str, Any] = {
         "options": {
             "address": {"type": "str", "required": True},
             "guests": {"type": "list", "elements": "str", "required": True},
+            "check": {"type": "dict", "options": service_check.SPEC},
         },
     },
     "template": {"type": "bool", "default": False},
@@ -75,10 +77,15 @@ def converge(module: Options) -> dict[str, Any]:
     packages = ensure(machine, {"name": wanted}, check=check)
     settings = list(time_zone(params["timezone"], Context(machine, check))) if params["timezone"] else []
     settings += locales.settings(machine, locale) if locale else []
+    settings += service_check.settings(machine, pairs, addresses) if text else []
     settings += keepalived.settings(machine, text) if text else []
     settings += _template() if params["template"] else []
     configured = Configuration(machine, settings).result(check=check)
-    shared = [pair["address"] for pair in pairs]
+    # the service of a new guest may still lack its configuration, and then neither guest has the address
+    failing = [] if check else [one["address"] for one in pairs if service_check.fails(machine, one)]
+    for address in failing:
+        module.warn(f"pairs: the check for {address} fails in this guest, so it does not take the address.")
+    shared = [pair["address"] for pair in pairs if pair["address"] not in failing]
     result = {
         "changed": packages["changed"] or configured["changed"],
         "installed": packages["installed"],
@@ -97,7 +104,8 @@ def _canonical(pair: Mapping[str, Any]) -> dict[str, Any]:
         raise InputError(f"pairs: {error}.") from None
     if any(one.version != address.version for one in guests):
         raise InputError(f"pairs: {address} requires the IPv{address.version} addresses of its guests.")
-    return {"address": str(address), "guests": list(map(str, guests))}
+    refuse([one.inside("pairs.check") for one in service_check.problems(pair.get("check"))])
+    return {"address": str(address), "guests": list(map(str, guests)), "check": pair.get("check")}
 
 
 def _require_debian(machine: Machine) -> None:
@@ -121,8 +129,12 @@ def _keepalived(pairs: Sequence[Mapping[str, Any]], addresses: Mapping[str, str]
             raise InputError(f"pairs: this guest has none of the addresses {', '.join(guests)}.")
         peers = [f"    {one}" for one in guests if one != own]
         more = [f"unicast_src_ip {own}", "unicast_peer {", *peers, "}"]
+        if pair["check"]:
+            instances.append(service_check.definition(pair["address"]))
+            more += service_check.tracking(pair["address"])
         instances.append(keepalived.instance(pair["address"], addresses[own], 200 - guests.index(own) * 50, more))
-    return "".join(instances)
+    checked = any(pair["check"] for pair in pairs)
+    return (service_check.SECURITY if checked else "") + "".join(instances)
 
 
 def _template() -> Iterator[Setting]:

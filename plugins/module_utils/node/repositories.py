@@ -17,8 +17,9 @@ from typing import TYPE_CHECKING, Any
 from ..core import identifiers, wording
 from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
-from . import apt_sources
+from . import apt_sources, base
 from .files import write
+from .machine import Machine
 
 if TYPE_CHECKING:
     from ..core.options import Options
@@ -126,7 +127,8 @@ def _download(item: Mapping[str, Any]) -> bytes:
 
     url, checksum = item["keyring_url"], item["checksum"]
     try:
-        content: bytes = open_url(url, timeout=60).read()
+        with base.proxied(Machine(), url):
+            content: bytes = open_url(url, timeout=60).read()
     except (OSError, ValueError, UrlError, http.client.HTTPException) as error:
         raise ProxmoxError(f"keyring_url: {url} cannot be downloaded: {error}.") from error
     if not _matches(content, checksum):

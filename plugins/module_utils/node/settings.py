@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..core import identifiers
 from ..core.errors import InputError, ProxmoxError
+from . import kernel_pin
 from .boot import KernelParameters
 from .commands import Command
 from .configuration import HEADER, Configuration, Context, Refresh, RuntimeChange, Setting, Symlink, read_content
@@ -296,6 +297,7 @@ _BUILDERS: dict[tuple[str, ...], Callable[[Given, Context], Iterable[Setting]]] 
     ("multipath_wwids",): lambda given, on: (
         multipath_wwids(given["multipath_wwids"], on) if given["multipath_wwids"] else ()
     ),
+    ("kernel",): lambda given, on: kernel_pin.settings(given["kernel"], on),
     ("cmdline", "cmdline_absent"): lambda given, on: kernel_parameters(
         KernelParameters(given.get("cmdline", ()), given.get("cmdline_absent", ())), on
     ),
@@ -329,11 +331,14 @@ def _with_swappiness(given: Given) -> dict[str, Any]:
 
 
 _TEXTS = {"type": "list", "elements": "str"}
+# Those that have a variable in the role pbs_server
+OF_BACKUP_SERVER = ("timezone", "ntp_servers", "kernel", "cmdline", "cmdline_absent", "sysctl", "zfs_arc_max")
 CONFIG_SPEC: dict[str, dict[str, Any]] = {
     "fqdn": {"type": "str"},
     "address": {"type": "str"},
     "timezone": {"type": "str"},
     "ntp_servers": _TEXTS,
+    "kernel": {"type": "str"},
     "cmdline": _TEXTS,
     "cmdline_absent": _TEXTS,
     "modules": _TEXTS,

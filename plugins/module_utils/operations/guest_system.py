@@ -41,6 +41,16 @@ options:
         description: The shared IPv4 or IPv6 address. Its last byte is the VRRP router ID.
       guests:
         description: Addresses of all guests that share it, of the same IP version and in the order in which they take over.
+      check:
+        description: A guest only has the address while all of these succeed in it.
+        version_added: 0.3.0
+        suboptions:
+          service:
+            description: A systemd unit that has to be active.
+          port:
+            description: A TCP port that has to accept connections.
+          command:
+            description: A shell command that has to succeed within five seconds. It runs as root.
   template:
     description: Prepare the guest for clones, which get a machine ID and SSH host keys of their own.
   port:

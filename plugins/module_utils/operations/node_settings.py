@@ -23,8 +23,9 @@ class NodeSettings(Operation):
     documentation = """
 short_description: Manage host settings outside the Proxmox VE API
 description:
-  - Configures the host name, time, kernel parameters and modules, sysctl, the ZFS cache, swap, the watchdog, unattended
-    upgrades, iSCSI and multipath, on machines with or without Proxmox VE. Options that are not set are not changed.
+  - Configures the host name, time, the kernel with its parameters and modules, sysctl, the ZFS cache, swap, the watchdog,
+    unattended upgrades, iSCSI and multipath, on machines with or without Proxmox VE.
+  - Options that are not set are not changed.
   - All settings are validated before the first change.
   - Settings take effect immediately if possible. RV(reboot_required) lists the others until the machine is rebooted.
   - If a command such as C(update-grub) fails, the previous files are restored.
@@ -52,6 +53,11 @@ options:
           - Time servers for chrony, as addresses or host names. Options of chrony can follow (V(ntp.example.org iburst nts)), and
             C(pool) can precede.
           - They replace the servers and pools in C(/etc/chrony/chrony.conf). An empty list changes nothing.
+      kernel:
+        description:
+          - The kernel to boot, such as V(6.17.13-2-pve), even if there are newer ones. It has to be installed.
+          - V(latest) removes the pin.
+        version_added: 0.3.0
       cmdline:
         description:
           - Kernel parameters to set, such as V(intel_iommu=on). Other parameters are kept.

@@ -48,6 +48,11 @@ options:
     description:
       - Findings of Proxmox's check that do not matter. Each entry is a part of their text.
       - Besides failures, warnings about the boot loader, free space and LVM autoactivation end the module.
+  kernel:
+    description:
+      - The kernel that has to be pinned, or V(latest) for none. Otherwise, the module fails before it changes anything.
+      - With a pin, whoever has set it, a newer kernel is installed, but is no reason for a reboot.
+    version_added: 0.3.0
   timeout:
     description: Seconds to wait for other installations.
 """

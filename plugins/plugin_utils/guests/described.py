@@ -47,6 +47,10 @@ class Described:
         """The guests that have something to configure inside them. C(created): the new ones, None for all."""
         return [one.host(created) for one in self.systems if one.managed]
 
+    def by_address(self) -> dict[str, Entry]:
+        """The guests by each of their fixed addresses."""
+        return {str(net.ip): one.entry for one in self.systems for net in one.entry.connection.fixed}
+
     def templates(self) -> Templates:
         return Templates(self.items, [one.entry.vmid for one in self.systems if one.entry.software.golden])
 

@@ -15,6 +15,7 @@ from ansible.utils.display import Display
 
 from . import firewalls
 from .described import Described, describe
+from .entry import Entry
 from .items import Item
 from .site import Site
 from .systems import System
@@ -35,12 +36,13 @@ class Wanted:
 class Stages:
     """C(first): the items by module that wait for nothing. C(hosts): the guests for the role guest_system.
 
-    C(late): the items by module of templates with packages and of their clones.
+    C(late): the items by module of templates with packages and of their clones. C(by_address): see C(Described).
     """
 
     first: Mapping[str, list[Item]]
     hosts: list[Item]
     late: Mapping[str, list[Item]]
+    by_address: Mapping[str, Entry]
 
 
 def stages(wanted: Wanted, created: Collection[int] | None, ready: Collection[int] | None = None) -> Stages:
@@ -61,7 +63,7 @@ def stages(wanted: Wanted, created: Collection[int] | None, ready: Collection[in
     first, late = templates.first(), templates.late(proven)
     if wanted.state != "deleted":
         firewalls.add(firewalls.items(found.systems, wanted.firewalls), found.items, first, late)
-    return Stages(first, found.hosts(created), late)
+    return Stages(first, found.hosts(created), late, found.by_address())
 
 
 def _file_backups(system: System, jobs: Sequence[Mapping[str, Any]]) -> list[str]:

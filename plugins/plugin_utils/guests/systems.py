@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from ...module_utils.core.findings import Finding, Invalid, expected, missing
+from ...module_utils.node import service_check
 from ..common import ip
 from .entry import Entry
 
@@ -79,7 +80,8 @@ def join(
             continue
         result[name] = address
         taken[address] = routers[router] = name
-        findings += _share(name, address, members)
+        findings += _share(name, address, members, pair.get("check"))
+        findings += [one.inside(f"{VARIABLE}[{name}].check") for one in service_check.problems(pair.get("check"))]
     return result, findings
 
 
@@ -123,8 +125,14 @@ def _shared(pair: Mapping[str, Any], members: Sequence[System]) -> IPAddress:
     return address
 
 
-def _share(name: str, address: IPAddress, members: Sequence[System]) -> Iterator[Finding]:
-    shared = {"address": str(address), "guests": [str(_network(one, address.version).ip) for one in members]}
+def _share(
+    name: str, address: IPAddress, members: Sequence[System], check: Mapping[str, Any] | None
+) -> Iterator[Finding]:
+    shared: dict[str, Any] = {
+        "address": str(address),
+        "guests": [str(_network(one, address.version).ip) for one in members],
+    }
+    shared |= {"check": dict(check)} if check else {}
     for one in members:
         one.pairs.append(shared)
         others = {other.entry.vmid for other in members if other is not one}

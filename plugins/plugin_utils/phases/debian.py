@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.core.effects import Change
-from ...module_utils.node import secure_boot
+from ...module_utils.node import kernel_pin, secure_boot
 from ..host.findings import Candidate, host_problems
 from .context import Data, Host
 from .model import Call, Problem, Work
@@ -118,6 +118,17 @@ def finishing(host: Host, record: str) -> Work:
 def signed_boot(host: Host) -> list[str]:
     """Debian's shim does not start Proxmox's kernels."""
     return [secure_boot.PACKAGE] if host.node.get("secure_boot") else []
+
+
+def libraries(host: Host) -> list[str]:
+    """The packages that writing to the API still lacks."""
+    return [f"python3-{name}" for name in PYTHON if not host.node["python"][name]]
+
+
+def pinned_kernel(host: Host, version: str | None) -> list[str]:
+    """Its package, unless it is in /boot."""
+    present = version in (None, kernel_pin.LATEST) or version in host.node["kernel"]["installed_proxmox"]
+    return [] if present else [kernel_pin.package(str(version))]
 
 
 def missing(host: Host, names: Sequence[str]) -> list[str]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from . import guest
+from . import base, guest
 from .context import SEEN, Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -75,6 +75,12 @@ def running(host: Host) -> list[Data]:
 def _trust(key: object) -> str:
     """A node must not choose other words of this command."""
     return f' -o "KnownHostsCommand=/bin/echo %H {re.sub("[^A-Za-z0-9+/= -]", "", str(key))}"' if key else ""
+
+
+@PHASE.step("node_base", leaf=True)
+def site(host: Host) -> Work:
+    if given := base.of_guest(host):
+        yield Call(given)
 
 
 @PHASE.step("guest_system", leaf=True)

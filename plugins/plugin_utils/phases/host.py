@@ -27,6 +27,7 @@ _SETTINGS = (
     *(
         "timezone",
         "ntp_servers",
+        "kernel",
         "cmdline",
         "cmdline_absent",
         "modules",
@@ -70,8 +71,15 @@ def _microcode(host: Host) -> list[str]:
     return [_MICROCODE[cpu["vendor"]]] if wanted and physical and cpu["vendor"] in _MICROCODE else []
 
 
-def _libraries(host: Host) -> list[str]:
-    return [f"python3-{name}" for name in debian.PYTHON if not host.node["python"][name]]
+def _kernel(host: Host) -> list[str]:
+    return debian.pinned_kernel(host, host.values.get("pve_host_kernel"))
+
+
+def _proxy(host: Host) -> Work:
+    """Subscriptions and images need it before the other options of the datacenter have their turn."""
+    url = (host.values.get("pve_datacenter_options") or {}).get("http_proxy")
+    if url and host.values["pve_datacenter_state"] != "deleted":
+        yield Call({"config": {"datacenter_options": {"config": {"http_proxy": url}}}})
 
 
 def unfinished(host: Host) -> bool:
@@ -126,8 +134,13 @@ def name(host: Host) -> Work:
 
 @PHASE.step("packages")
 def libraries(host: Host) -> Work:
-    if _key_first(host) and (names := _libraries(host)):
+    if _key_first(host) and (names := debian.libraries(host)):
         yield Call({"name": names, "subscribed": False}, [Change("install", one) for one in names])
+
+
+@PHASE.step("resources", leaf=True)
+def early_proxy(host: Host) -> Work:
+    return _proxy(host) if _key_first(host) else ()
 
 
 @PHASE.step("subscription", leaf=True)
@@ -151,8 +164,9 @@ def repositories(host: Host) -> Work:
 def packages(host: Host) -> Work:
     if not unfinished(host):
         names = debian.missing(host, [*host.values.get("pve_host_packages", ()), *_microcode(host), *_tools(host)])
+        names += _kernel(host)
         yield from debian.installing(
-            [*([] if _key_first(host) else _libraries(host)), *names], host.answer("host.repositories")
+            [*([] if _key_first(host) else debian.libraries(host)), *names], host.answer("host.repositories")
         )
 
 
@@ -167,7 +181,7 @@ def install(host: Host) -> Work:
     if unfinished(host):
         own = host.values.get("pve_host_packages", _DEFAULT_PACKAGES)
         needed = [*debian.PYTHON_PACKAGES, *_microcode(host), *_tools(host), *debian.signed_boot(host)]
-        names = list(dict.fromkeys(["proxmox-ve", *own, *needed]))
+        names = list(dict.fromkeys(["proxmox-ve", *own, *needed, *_kernel(host)]))
         answers = ["postfix postfix/main_mailer_type select Local only"]
         change = Change("upgrade", "Debian and install Proxmox VE", new={"packages": names})
         yield Call({"name": names, "upgrade": True, "answers": answers, "record": "install"}, [change])
@@ -204,6 +218,12 @@ def boot(host: Host) -> Work:
     return debian.enabling(
         host, [] if unfinished(host) else [*_required(host), *of_cluster, *(_HA if ha.wanted(host) else ())]
     )
+
+
+@PHASE.step("resources", leaf=True)
+def proxy(host: Host) -> Work:
+    needed = "pve_host_subscription_key" in host.values or not host.node["cluster"]["member"]
+    return _proxy(host) if needed and not _key_first(host) else ()
 
 
 @PHASE.step("subscription", leaf=True)

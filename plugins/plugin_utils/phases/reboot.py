@@ -141,7 +141,8 @@ def settings(host: Host) -> Work:
 def applied(host: Host) -> Work:
     result = host.answer("reboot.settings")
     if lacking := [*result.get("reboot_required", ()), *result.get("not_in_force", ())]:
+        variable = "pve_host_kernel" if lacking == [f"kernel {config(host).get('kernel')}"] else "pve_host_cmdline"
         yield Problem(
-            f"{host.name}: pve_host_cmdline: still not active after the reboot: {'; '.join(lacking)}."
+            f"{host.name}: {variable}: still not active after the reboot: {'; '.join(lacking)}."
             " Check which boot loader starts this host."
         )

@@ -17,9 +17,9 @@ PHASE, SERVER = Phase("upgrade"), Phase("server_upgrade", hosts="servers")
 _FOUND, _EMPTIED, _DONE = "__pve_upgrade_found", "__pve_upgrade_emptied", "__pve_upgrade_done"
 
 
-def _packages(host: Host, role: str) -> Work:
+def _packages(host: Host, role: str, kernel: str) -> Work:
     release = {"release": "trixie"} if f"{role}_to" in host.values else {}
-    yield Call({**release, "accept": host.values[f"{role}_accept"]})
+    yield Call({**release, "accept": host.values[f"{role}_accept"], **host.values.pick(kernel=kernel)})
 
 
 def _limits(host: Host) -> dict[str, Any]:
@@ -51,7 +51,7 @@ def gateways(host: Host) -> list[str]:
 @PHASE.step("node_upgrade", reads=True)
 def look(host: Host) -> Work:
     """In check mode."""
-    return _packages(host, "pve_upgrade")
+    return _packages(host, "pve_upgrade", "pve_host_kernel")
 
 
 @PHASE.step("guest_backup", once=True)
@@ -134,7 +134,7 @@ def pending(host: Host) -> Work:
 @SERVER.step("node_upgrade", reads=True)
 def updates(host: Host) -> Work:
     """In check mode."""
-    return _packages(host, "pbs_server_upgrade")
+    return _packages(host, "pbs_server_upgrade", "pbs_server_kernel")
 
 
 @SERVER.decision

@@ -33,6 +33,20 @@ argument_specs:
             elements: str
             required: true
             description: Addresses of all guests that share it, of the same IP version and in the order in which they take over.
+          check:
+            type: dict
+            version_added: 0.3.0
+            description: A guest only has the address while all of these succeed in it.
+            options:
+              service:
+                type: str
+                description: A systemd unit that has to be active.
+              port:
+                type: int
+                description: A TCP port that has to accept connections.
+              command:
+                type: str
+                description: A shell command that has to succeed within five seconds. It runs as root.
       guest_system_template:
         type: bool
         default: false

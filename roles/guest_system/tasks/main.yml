@@ -5,6 +5,9 @@
     tasks_from: python
     rolespec_validate: false
 
+- name: Set the proxy and the CA certificates of the site
+  baremetal.proxmox.step: {name: guest_system.site}
+
 - name: Configure the system
   baremetal.proxmox.step: {name: guest_system.system}
   register: __guest_system

@@ -72,6 +72,20 @@ argument_specs:
             elements: str
             required: true
             description: Names of the guests, in the order in which they take over the address.
+          check:
+            type: dict
+            version_added: 0.3.0
+            description: A guest only has the address while all of these succeed in it.
+            options:
+              service:
+                type: str
+                description: A systemd unit that has to be active.
+              port:
+                type: int
+                description: A TCP port that has to accept connections.
+              command:
+                type: str
+                description: A shell command that has to succeed within five seconds. It runs as root.
       pve_guest_state:
         type: str
         choices: [merged, replaced, overridden, deleted]

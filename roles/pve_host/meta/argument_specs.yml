@@ -71,6 +71,11 @@ argument_specs:
         type: list
         elements: str
         description: NTP servers for chrony, optionally followed by chrony options. They replace all others.
+      pve_host_kernel:
+        type: str
+        version_added: 0.3.0
+        description: >-
+          The kernel to boot, such as V(6.17.13-2-pve), even after newer ones are installed. V(latest) removes the pin.
       pve_host_cmdline:
         type: list
         elements: str

@@ -8,6 +8,9 @@
 - name: Install the Python libraries that setting the subscription key requires
   baremetal.proxmox.step: {name: host.libraries}
 
+- name: Set the proxy that the subscription key is validated through
+  baremetal.proxmox.step: {name: host.early_proxy}
+
 - name: Set the subscription key before the repositories
   baremetal.proxmox.step: {name: host.early_subscription}
   no_log: true
@@ -36,6 +39,9 @@
 
 - name: Enable services at boot
   baremetal.proxmox.step: {name: host.boot}
+
+- name: Set the proxy for subscriptions and downloads
+  baremetal.proxmox.step: {name: host.proxy}
 
 - name: Set the subscription key
   baremetal.proxmox.step: {name: host.subscription}

@@ -7,7 +7,8 @@
     __pve_python:
       refuse: echo python3 is missing. A run without --check installs it; false
       install: >-
-        export DEBIAN_FRONTEND=noninteractive; dpkg --force-confdef --force-confold --configure -a;
+        {{ lookup('baremetal.proxmox.decided', 'base.bootstrap') }}export DEBIAN_FRONTEND=noninteractive;
+        dpkg --force-confdef --force-confold --configure -a;
         apt-get update -q && apt-get install -yq --fix-broken --no-remove && apt-get install -yq python3
         && echo baremetal.proxmox installed python3
   register: __pve_python_found

@@ -239,3 +239,22 @@ class TestNextRelease:
         run(old, monkeypatch, Call(DPKG), *tried, Call(UPDATE), Call(f"{APT} dist-upgrade"))
         assert old.read("/var/lib/baremetal-proxmox/release") is None
         assert "bookworm-updates" not in str(old.read("/etc/apt/sources.list.d/debian.sources"))
+
+
+def test_a_pin_makes_a_newer_kernel_no_reason_for_a_reboot(machine: Machine, monkeypatch: Any) -> None:
+    write(machine, "/etc/kernel/proxmox-boot-pin", "6.14.8-2-pve\n")
+    write(machine, "/proc/sys/kernel/osrelease", "6.14.8-2-pve\n")
+    installed(machine, KERNEL, 2000)
+    result = run(machine, monkeypatch, Call(UPDATE), Call(SIMULATE, stdout=PLAN), _ansible_check_mode=True)
+    assert result["changed"] and result["reboot_required"] == []
+
+
+def test_the_pinned_kernel_is_never_removed(machine: Machine, monkeypatch: Any) -> None:
+    write(machine, "/etc/kernel/proxmox-boot-pin", "6.14.8-2-pve\n")
+    plan = Call(SIMULATE, stdout="Remv proxmox-kernel-6.14.8-2-pve-signed [6.14.8-2]\n")
+    result = run(machine, monkeypatch, Call(UPDATE), plan, _ansible_check_mode=True)
+    assert result["failed"] and "proxmox-kernel-6.14.8-2-pve-signed" in result["msg"]
+
+
+def test_an_upgrade_is_refused_until_the_pin_is_in_place(machine: Machine, monkeypatch: Any) -> None:
+    assert "would boot latest" in run(machine, monkeypatch, kernel="6.14.8-2-pve")["msg"]

@@ -1,0 +1,3 @@
+---
+pve_base_proxy_exceptions: []
+pve_base_guests: true

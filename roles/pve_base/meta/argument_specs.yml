@@ -1,0 +1,32 @@
+---
+argument_specs:
+  main:
+    short_description: Set the APT proxy and the CA certificates of the site
+    version_added: 0.3.0
+    description:
+      - Runs on nodes and backup servers before their first package is installed.
+      - What a variable that is not set stands for stays as it is.
+    options:
+      pve_base_proxy:
+        type: str
+        description: URL of the proxy for APT, such as C(http://proxy.example.org:3128). An empty text removes it.
+      pve_base_proxy_username:
+        type: str
+        description: User name at the proxy.
+      pve_base_proxy_password:
+        type: str
+        no_log: true
+        description: Password at the proxy.
+      pve_base_proxy_exceptions:
+        type: list
+        elements: str
+        default: []
+        description: Hosts that APT connects to directly, as they stand in the URLs of their repositories.
+      pve_base_ca_certificates:
+        type: list
+        elements: str
+        description: PEM certificates of the authorities to trust. One that is no longer listed is removed.
+      pve_base_guests:
+        type: bool
+        default: true
+        description: Also apply these settings to the guests in which the collection installs packages.
