@@ -1,0 +1,82 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(node_security). Its action calls it a second time, over a new connection, to confirm a change of SSH."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..core import wording
+from ..core.changes import refuse
+from ..core.effects import Change, Declared
+from ..core.errors import ProxmoxError
+from ..node import packages
+from ..node.configuration import Configuration
+from ..node.files import write
+from ..node.machine import Machine
+from . import options, profile, rollback
+from .ssh import Logins
+
+
+def converge(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
+    refuse(list(options.check(given)))
+    if given["confirm"]:
+        return {"changed": False, "state": "unchanged" if check else _confirm(machine, given)}
+    Logins(machine, given).require_safe()
+    installed, others = _profile(machine, given, check=check)
+    unconfirmed = rollback.is_armed(machine)
+    logins = _logins(machine, given, check=check)
+    result = {
+        "changed": bool(installed or others["changed"] or logins["changed"] or unconfirmed),
+        "state": "unconfirmed" if (logins["changed"] or unconfirmed) and not check else "unchanged",
+        "installed": installed,
+        "files": [*others["files"], *logins["files"]],
+        "diff": [*others["diff"], *logins["diff"]],
+    }
+    resumed = [Change("finish", "the interrupted change of the SSH logins")] if unconfirmed else []
+    return Declared(result, *wording.installed(installed), *wording.files(result), *resumed)
+
+
+def _profile(machine: Machine, given: Mapping[str, Any], *, check: bool) -> tuple[list[str], Mapping[str, Any]]:
+    if given["hardening"] is None:
+        return [], Configuration(machine, []).result(check=True)
+    jails = profile.fail2ban(machine, given)
+    configuration = Configuration(machine, [jails, *profile.tls(machine, given)])
+    versions = machine.packages(profile.PACKAGES if given["hardening"] else ())
+    missing = [name for name, version in versions.items() if version is None]
+    if missing and not check:
+        # fail2ban starts with its installation, and has to know whom to spare by then
+        mark = {profile.INSTALLED: ""} if "fail2ban" in missing else {}
+        for path, text in {**jails.files, **mark}.items():
+            machine.path(path).parent.mkdir(parents=True, exist_ok=True)
+            write(machine.path(path), str(text), 0o644)
+        packages.ensure(machine, {"name": missing, "subscribed": False}, check=False)
+    return missing, configuration.result(check=check)
+
+
+def _logins(machine: Machine, given: Mapping[str, Any], *, check: bool) -> Mapping[str, Any]:
+    if check:
+        return Configuration(machine, [Logins(machine, given).setting()]).result(check=True)
+    with rollback.locked(machine):
+        configuration, armed = Configuration(machine, [Logins(machine, given).setting()]), rollback.is_armed(machine)
+        if configuration.result(check=True)["changed"] or armed:
+            rollback.arm(machine, given["confirm_timeout"])
+        try:
+            return configuration.result(check=False)
+        except ProxmoxError:
+            # the files are restored already
+            if not armed:
+                rollback.disarm(machine)
+            raise
+
+
+def _confirm(machine: Machine, given: Mapping[str, Any]) -> str:
+    with rollback.locked(machine):
+        setting = Logins(machine, given).setting()
+        kept = all(machine.read(path) == text for path, text in setting.files.items())
+        if kept or not rollback.is_armed(machine):
+            rollback.disarm(machine)
+        return "confirmed" if kept else "rolled_back"

@@ -1,0 +1,42 @@
+---
+argument_specs:
+  main:
+    short_description: Manage the administrators' SSH keys and the hardening profile
+    version_added: 0.3.0
+    description:
+      - Runs on nodes and backup servers. A change of SSH that locks the controller out is rolled back.
+      - What a variable that is not set stands for stays as it is.
+    options:
+      pve_security_ssh_keys:
+        type: list
+        elements: str
+        no_log: false
+        description: Public keys that may log in as root. One that is no longer listed is removed.
+      pve_security_revoked_ssh_keys:
+        type: list
+        elements: str
+        no_log: false
+        description: Public keys that nobody can log in with, in whichever file they are.
+      pve_security_hardening:
+        type: bool
+        description: >-
+          V(true) refuses root's password in SSH, has fail2ban watch SSH and the web login, and sets the TLS options of
+          pveproxy. V(false) takes that back.
+      pve_security_trusted:
+        type: list
+        elements: str
+        default: []
+        description: Addresses and networks that fail2ban never bans, besides the nodes and backup servers.
+      pve_security_tls_minimum:
+        type: str
+        choices: ["1.2", "1.3"]
+        default: "1.2"
+        description: Oldest version of TLS that pveproxy accepts with the profile.
+      pve_security_tls_ciphers:
+        type: str
+        default: ECDHE+AESGCM:ECDHE+CHACHA20
+        description: Its ciphers for TLS 1.2.
+      pve_security_confirm_timeout:
+        type: int
+        default: 120
+        description: Seconds after which an unconfirmed change of SSH is rolled back.

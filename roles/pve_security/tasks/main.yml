@@ -1,0 +1,3 @@
+---
+- name: Set the SSH keys and the hardening profile, and log in again
+  baremetal.proxmox.step: {name: security.machine}

@@ -1,0 +1,116 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""SSH keys, their rollback, and the hardening profile."""
+
+import base64
+import re
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_security import NodeSecurity
+from ansible_collections.baremetal.proxmox.plugins.module_utils.security import profile, rollback, ssh
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
+
+TIMER = "baremetal-ssh-rollback.timer"
+ARM = ["systemctl daemon-reload", f"systemctl enable {TIMER}", f"systemctl restart {TIMER}"]
+RELOAD = ["sshd -t", "systemctl try-restart ssh.service"]
+
+
+def key(number):
+    data = b"\0\0\0\x0bssh-ed25519\0\0\0\x20" + bytes([number]) * 32
+    return f"ssh-ed25519 {base64.b64encode(data).decode()} admin{number}"
+
+
+@pytest.fixture
+def box(tmp_path):
+    found = Box(tmp_path / "root")
+    found.put("/usr/bin/pveversion")
+
+    def effective():
+        usual = "permitrootlogin yes\nauthorizedkeysfile .ssh/authorized_keys\n"
+        return usual + "\n".join(ssh.lines(found, ssh.CONF))
+
+    found.cli.answers["sshd -T"] = effective
+    return found
+
+
+def test_keys_are_added_beside_those_of_the_cluster(box, monkeypatch):
+    assert box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(1), key(2)]) == [*ARM, *RELOAD]
+    assert ssh.lines(box, ssh.CONF) == ["Match User root", f"AuthorizedKeysFile {ssh.KEYS} .ssh/authorized_keys"]
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(2)])
+    assert ssh.lines(box, ssh.KEYS) == [key(2)]
+    assert not rollback.is_armed(box)
+
+
+def test_profile_and_its_end(box, monkeypatch):
+    box.put(profile.PROXY, "LISTEN_IP=192.0.2.1")
+    calls = box.converge(monkeypatch, NodeSecurity, hardening=True, trusted=["192.0.2.0/24"], tls_minimum="1.3")
+    own = [
+        "fail2ban-client --test",
+        "systemctl enable fail2ban.service",
+        "systemctl restart fail2ban.service",
+        "systemctl try-reload-or-restart pveproxy.service",
+    ]
+    assert calls == [*own, *ARM, *RELOAD]
+    assert ssh.lines(box, ssh.CONF) == ["Match User root", "PermitRootLogin prohibit-password"]
+    assert profile.in_force(box).items() >= {"trusted": ["192.0.2.0/24"], "tls_minimum": "1.3"}.items()
+    box.put(profile.INSTALLED)
+    assert "systemctl disable --now fail2ban.service" in box.converge(monkeypatch, NodeSecurity, hardening=False)
+    assert (box.read(profile.PROXY), box.read(profile.JAILS), ssh.lines(box, ssh.CONF)) == (
+        "LISTEN_IP=192.0.2.1\n",
+        None,
+        [],
+    )
+
+
+def test_the_last_confirmed_keys_are_those_to_return_to(box, monkeypatch):
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(1)])
+    for number in (2, 3):
+        assert box.module(monkeypatch, NodeSecurity, ssh_keys=[key(number)])["state"] == "unconfirmed"
+    assert ssh.lines(box, f"{rollback.PREVIOUS}/authorized_keys") == [key(1)]
+    # as the timer does
+    box.path(f"{rollback.PREVIOUS}/authorized_keys").replace(box.path(ssh.KEYS))
+    assert box.module(monkeypatch, NodeSecurity, ssh_keys=[key(3)], confirm=True)["state"] == "rolled_back"
+
+
+def test_an_sshd_that_ignores_the_file_is_an_error(box, monkeypatch):
+    box.cli.answers["sshd -T"] = "permitrootlogin yes\nauthorizedkeysfile .ssh/authorized_keys\n"
+    assert "sshd does not follow" in box.module(monkeypatch, NodeSecurity, ssh_keys=[key(1)])["msg"]
+    assert (box.read(ssh.KEYS), rollback.is_armed(box)) == (None, False)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "place"),
+    [
+        ({"ssh_keys": [key(1)[:40]]}, "ssh_keys[0]"),
+        ({"ssh_keys": [f"{key(1)}\n{key(2)}"]}, "ssh_keys[0]"),
+        ({"ssh_keys": [key(1)], "revoked_ssh_keys": [key(1)]}, "ssh_keys[0]"),
+        ({"revoked_ssh_keys": [key(9)]}, "revoked_ssh_keys"),
+        ({"revoked_ssh_keys": [key(8)]}, "revoked_ssh_keys"),
+        ({"hardening": True, "trusted": ["office"]}, "trusted"),
+        ({"hardening": True, "tls_ciphers": "HIGH:'$(id)'"}, "tls_ciphers"),
+    ],
+)
+def test_wrong_values_change_nothing(box, monkeypatch, arguments, place):
+    box.put("/root/.ssh/id_rsa.pub", key(9))
+    box.put("/etc/pve/.members", '{"nodelist": {"pve1": {}, "pve2": {}}}')
+    box.put("/etc/pve/priv/authorized_keys", key(8).replace("admin8", "root@pve2"))
+    before = box.files()
+    result = box.module(monkeypatch, NodeSecurity, **arguments)
+    assert result["failed"] and result["msg"].startswith(f"{place}: ")
+    assert (box.files(), box.cli.calls) == (before, [])
+
+
+@pytest.mark.parametrize(
+    ("line", "address"),
+    [
+        ("pve1 pvedaemon[7]: authentication failure; rhost=192.0.2.9 user=a@pam msg=no such user", "192.0.2.9"),
+        ("pve1 pvedaemon[7]: authentication failure; rhost=192.0.2.9 user=a rhost=192.0.2.1 user=b", "192.0.2.9"),
+        ("pve1 pvedaemon[7]: <a@pam> x pvedaemon[7]: authentication failure; rhost=192.0.2.1 user=b", None),
+    ],
+)
+def test_a_user_name_cannot_get_somebody_else_banned(box, monkeypatch, line, address):
+    box.module(monkeypatch, NodeSecurity, hardening=True)
+    pattern = re.search(r"failregex = (.*)", box.read(profile.FILTER))[1].replace("<ADDR>", r"([\d.]+)")
+    assert (re.search(pattern, line) or [None, None])[1] == address
