@@ -92,11 +92,12 @@ from ..module_utils.core import errors
 from ..module_utils.core.masking import Module
 from ..module_utils.gather import backup_server as gather_backup_server
 from ..module_utils.gather import ceph as gather_ceph
+from ..module_utils.gather import datastore_places, resources
 from ..module_utils.gather import host as gather_host
-from ..module_utils.gather import resources
+from ..module_utils.gather import site as gather_site
 from ..module_utils.gather import storage as gather_storage
 from ..module_utils.gather.resources import Found
-from ..module_utils.network.node import NodeNetwork
+from ..module_utils.network.node import INTERFACES, NodeNetwork
 from ..module_utils.node.hardware.devices import Devices
 from ..module_utils.node.machine import Machine, require_root
 
@@ -116,6 +117,15 @@ def opened(module: AnsibleModule, product: Product, ceph: Ceph | None = None) ->
         api.client.close()
 
 
+def _server_itself(machine: Machine, found: Found) -> None:
+    """Proxmox VE writes the interfaces of its containers, and the role would replace another network manager."""
+    guest = (machine.read("/run/systemd/container") or "").strip() == "lxc"
+    if not guest and machine.lstat(INTERFACES) and machine.packages(["ifupdown2"])["ifupdown2"]:
+        gather_host.network(NodeNetwork(machine), found, "pbs_server_interfaces")
+    gather_host.settings(machine, found, "pbs_server")
+    gather_host.leave_out_removed(machine, found, "pbs_server")
+
+
 def own(machine: Machine, ceph: Ceph | None, found: Found) -> dict[str, Any]:
     """Adds everything that does not need an API. Returns the name of the machine."""
     about = machine.host()
@@ -132,6 +142,9 @@ def own(machine: Machine, ceph: Ceph | None, found: Found) -> dict[str, Any]:
             )
     if any(map(os.path.exists, BACKUP_SERVER.installed)):
         gather_host.backup_repository(machine, about, found)
+        if not machine.has_proxmox:
+            _server_itself(machine, found)
+    gather_site.gather(machine, found)
     if ceph is not None:
         gather_ceph.osds(machine, ceph, found)
     return gather_host.who(about, found)
@@ -163,6 +176,8 @@ def gather(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
                 products.append("pbs")
                 resources.read(api, "backup_server", host)
                 host.notes += gather_backup_server.unmanaged(api)
+                if here:
+                    datastore_places.gather(api, Disks(machine), host)
     secrets = [
         {"scope": scope, **one} for scope, part in (("host", host), ("cluster", cluster)) for one in part.secrets
     ]

@@ -55,6 +55,12 @@ options:
     type: list
     elements: int
     default: []
+  mounts:
+    description: Mount points whose state to return.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
   quorum_timeout:
     description: Time in seconds to wait until a cluster member has quorum. After that, the current state is returned.
     type: int
@@ -143,6 +149,21 @@ node:
       description: A sentence for each NIC that C(/etc/network/interfaces) needs and the machine lacks. With V(host).
       type: list
       elements: str
+      version_added: 0.3.0
+    bonds:
+      description: Bonds of the kernel, each with C(name), its C(members), and those that are C(down). With V(host), if any.
+      type: list
+      elements: dict
+      version_added: 0.3.0
+    mounts:
+      description:
+        - For each of O(mounts), whether it is C(mounted), and its C(entry) in C(/etc/fstab) or null, as source, type and options.
+      type: dict
+      version_added: 0.3.0
+    vmids:
+      description: The guests of the whole cluster. With V(cluster), if there are any.
+      type: list
+      elements: int
       version_added: 0.3.0
     secure_boot:
       description: Whether the machine was started with Secure Boot. False in a container. With V(host).
@@ -385,8 +406,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
+from ..module_utils.health.node import read_bonds
 from ..module_utils.lease.record import Record
-from ..module_utils.node import ceph_keys, secure_boot, shutdown_record
+from ..module_utils.node import ceph_keys, fstab, secure_boot, shutdown_record
 from ..module_utils.node.hardware import firmware, nics
 from ..module_utils.node.machine import SERVICES, Machine, require_root
 
@@ -445,6 +467,9 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
             "secure_boot": secure_boot.enabled(machine),
             "missing_nics": nics.missing(machine, nics.links(machine)),
         }
+        node |= {"bonds": bonds} if (bonds := read_bonds(machine)) else {}
+    if paths := module.params["mounts"]:
+        node["mounts"] = fstab.states(machine, paths)
     if asked & {"host", "cluster"}:
         local = await_quorum(machine, module.params["quorum_timeout"])
         node["guests"] = local.own_guests
@@ -453,6 +478,7 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
             node["cluster"] = cluster_info(local, *corosync_status(machine))
             node |= {"shutdown": True} if shutdown_record.is_open(machine) else {}
             node |= _maintenance(machine)
+            node |= {"vmids": sorted(map(int, local.guests))} if local.guests else {}
     if "packages" in asked:
         node["packages"] = machine.packages(module.params["packages"])
         node["dpkg_unfinished"] = machine.dpkg_unfinished()
@@ -497,6 +523,7 @@ def main() -> None:
             "services": {"type": "list", "elements": "str", "default": list(SERVICES)},
             "python": {"type": "list", "elements": "str", "default": []},
             "guests": {"type": "list", "elements": "int", "default": []},
+            "mounts": {"type": "list", "elements": "str", "default": []},
             "quorum_timeout": {"type": "int", "default": 0},
         },
         supports_check_mode=True,

@@ -139,7 +139,7 @@ errors:
 """
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import closing
 from dataclasses import asdict
 from typing import Any
@@ -152,6 +152,7 @@ from ..module_utils.core import errors, units
 from ..module_utils.core.errors import InputError, ProxmoxError
 from ..module_utils.core.findings import Invalid
 from ..module_utils.core.masking import Module
+from ..module_utils.health import backups, capacity
 from ..module_utils.node.machine import Machine
 from ..module_utils.resources.backups import gaps
 from ..module_utils.resources.backups.catalog import Catalog
@@ -166,23 +167,17 @@ def usage(client: Client, journal: State | None = None, since: float | None = No
     catalog = Catalog(Api(client))
     journal = journal or State()
     copies = {vmid for vmid, one in journal.restores.items() if one.mark}
-    rows = [row for row in client.get("/cluster/resources") if row.get("vmid") not in copies]
-    offline = {row["node"] for row in rows if row["type"] == "node" and row["status"] == "offline"}
-    # Proxmox keeps the last status of their storages and guests for five minutes.
-    rows = [
-        {**row, "status": "unknown"} if row.get("node") in offline and row["type"] != "node" else row for row in rows
-    ]
-    of = {kind: [row for row in rows if row["type"] == kind] for kind in ("node", "storage")}
+    rows = [row for row in capacity.resources(client) if row.get("vmid") not in copies]
+    offline = capacity.offline(rows)
     guests = [row for row in rows if row["type"] in ("qemu", "lxc")]
-    backups, future, problems = _backups(client, of["storage"], {int(row["vmid"]): row["type"] for row in guests})
-    unscheduled = {int(row["vmid"]) for row in client.get("/cluster/backup-info/not-backed-up")}
+    found, unscheduled = backups.read(client, rows), backups.unscheduled(client)
     return {
-        "nodes": sorted(map(_node, of["node"]), key=lambda one: one["node"]),
-        "storages": [_storage(group) for group in _storages(of["storage"])],
+        "nodes": sorted((_node(row) for row in rows if row["type"] == "node"), key=lambda one: one["node"]),
+        "storages": capacity.storages(rows),
         "guests": sorted(
             (
                 {
-                    **_guest(row, unscheduled, backups),
+                    **_guest(row, unscheduled, found.latest),
                     **(_UNREAD if row["node"] in offline else _coverage(catalog, row, since)),
                     "drill": _drill(row, journal),
                 }
@@ -190,8 +185,8 @@ def usage(client: Client, journal: State | None = None, since: float | None = No
             ),
             key=lambda one: one["vmid"],
         ),
-        "errors": problems,
-        **({"future_backups": future} if future else {}),
+        "errors": found.errors,
+        **({"future_backups": found.future} if found.future else {}),
     }
 
 
@@ -207,29 +202,7 @@ def _node(row: Row) -> Row:
     }
 
 
-def _storages(rows: list[Row]) -> Iterator[list[Row]]:
-    """The rows of each storage: one per node, or all of them if the nodes share it."""
-    groups: dict[tuple[str, str], list[Row]] = {}
-    for row in sorted(rows, key=lambda one: (one["storage"], one["node"])):
-        shared = int(row.get("shared") or 0)
-        groups.setdefault((row["storage"], "" if shared else row["node"]), []).append(row)
-    yield from groups.values()
-
-
-def _storage(rows: list[Row]) -> Row:
-    # an offline node has no figures
-    best = max(rows, key=lambda row: int(row.get("maxdisk") or 0))
-    return {
-        "storage": best["storage"],
-        "type": best["plugintype"],
-        "nodes": [row["node"] for row in rows],
-        "size": int(best.get("maxdisk") or 0),
-        "used": int(best.get("disk") or 0),
-        "status": best["status"],
-    }
-
-
-def _guest(row: Row, unscheduled: set[int], backups: dict[int, Row]) -> Row:
+def _guest(row: Row, unscheduled: set[int], latest: dict[int, Row]) -> Row:
     vmid = int(row["vmid"])
     return {
         "vmid": vmid,
@@ -243,7 +216,7 @@ def _guest(row: Row, unscheduled: set[int], backups: dict[int, Row]) -> Row:
         "memory": int(row.get("maxmem") or 0),
         "disk": int(row.get("maxdisk") or 0),
         "scheduled": vmid not in unscheduled,
-        "backup": backups.get(vmid),
+        "backup": latest.get(vmid),
     }
 
 
@@ -269,31 +242,6 @@ def _drill(row: Row, journal: State) -> Row | None:
     if found is None or (found.name and row.get("name") not in (None, found.name)):
         return None
     return {key: value for key, value in asdict(found).items() if key != "name"}
-
-
-def _backups(client: Client, rows: list[Row], types: dict[int, str]) -> tuple[dict[int, Row], list[Row], list[str]]:
-    """The latest backup of each guest, those from the future, and which storages did not answer. C(types): by VMID."""
-    latest: dict[int, Row] = {}
-    future: list[Row] = []
-    problems = []
-    usable = [row for row in rows if "backup" in row["content"].split(",") and row["status"] == "available"]
-    for first, *_others in _storages(usable):
-        name, node = first["storage"], first["node"]
-        try:
-            volumes = client.get(f"/nodes/{node}/storage/{name}/content", content="backup")
-        except ProxmoxError as error:
-            problems.append(f"{name} on {node}: {error}")
-            continue
-        for one in volumes:
-            vmid = int(one.get("vmid") or 0)
-            own = vmid in types and one.get("subtype", types[vmid]) == types[vmid]
-            if units.in_future(one.get("ctime") or 0):
-                future.append({"storage": name, "backup": one["volid"], "time": one["ctime"]})
-            elif own and one["ctime"] > latest.get(vmid, {}).get("time", 0):
-                state = (one.get("verification") or {}).get("state")
-                verified = None if state is None else state == "ok"
-                latest[vmid] = {"storage": name, "time": one["ctime"], "size": one["size"], "verified": verified}
-    return latest, future, problems
 
 
 def _since(max_age: str | None) -> float | None:

@@ -9,19 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..api.connection import Api
+from ..certificates.server_certificate import is_generated
 from ..core.errors import ApiError
 
 _SECTIONS = {
-    "/config/encryption-keys": "encryption keys for sync jobs",
-    "/config/access/ldap": "LDAP realms",
-    "/config/access/ad": "Active Directory realms",
-    "/config/access/openid": "OpenID realms",
-    "/config/acme/account": "ACME accounts",
-    "/config/acme/plugins": "ACME plugins",
-    "/config/metrics/influxdb-http": "metric servers (HTTP)",
-    "/config/metrics/influxdb-udp": "metric servers (UDP)",
-    "/config/notifications/targets": "notification targets",
-    "/config/notifications/matchers": "notification matchers",
     "/config/changer": "tape changers",
     "/config/drive": "tape drives",
     "/config/media-pool": "tape media pools",
@@ -39,5 +30,7 @@ def unmanaged(api: Api) -> Iterator[str]:
             if error.status != 404:
                 yield f"pbs_server: cannot read the {what}, which this collection does not manage: {error.reason}"
             continue
-        if own := [row for row in rows if row.get("origin") != "builtin" and row.get("type") != "standalone"]:
-            yield f"pbs_server: the server has {what} ({len(own)}), which this collection does not manage"
+        if rows:
+            yield f"pbs_server: the server has {what} ({len(rows)}), which this collection does not manage"
+    if not is_generated(api.get("/nodes/{node}/certificates/info")[0]):
+        yield "pbs_server_certificate_pem: the server has a certificate that it has not generated; it stays as it is"

@@ -19,7 +19,7 @@ from ..cluster.running import resolve
 from ..core.errors import ProxmoxError
 from ..network.nics import devices
 from ..network.node import PENDING, NodeNetwork
-from ..node import apt_sources, kernel_settings
+from ..node import apt_sources, kernel_pin, kernel_settings
 from ..node import settings as _settings
 from ..node.boot import boot_loader, name_of
 from ..node.configuration import Configuration, Symlink, read_content
@@ -60,19 +60,20 @@ _BY_HAND = {
 _NOT_BY_HAND = re.compile(r"baremetal-proxmox|^(pve|qemu-server|30-ceph-osd|intel-microcode|amd64-microcode)\b")
 
 
-def network(node: NodeNetwork, found: Found) -> None:
+def network(node: NodeNetwork, found: Found, variable: str = "pve_network_interfaces") -> None:
     text, links = node.interfaces(), devices(node.machine)
     physical = [link.name for link in links.values() if link.physical]
     config, notes = adoptable(text, physical, list(links), node.sourced())
     if node.machine.lstat(PENDING):
         notes.append(f"the changes in {PENDING} have not been applied, so they are left out")
-    found.notes += [f"pve_network_interfaces: {note}" for note in notes]
-    found.add("pve_network_interfaces", config)
+    found.notes += [f"{variable}: {note}" for note in notes]
+    found.add(variable, config)
 
 
-def settings(machine: Machine, found: Found) -> None:
-    """The variables pve_host_X of what the module node_settings knows."""
-    known = _read_settings(machine)
+def settings(machine: Machine, found: Found, role: str = "pve_host") -> None:
+    """The variables of a role for what the module node_settings knows."""
+    offered = _settings.OF_BACKUP_SERVER if role == "pbs_server" else _settings.CONFIG_SPEC
+    known = {name: value for name, value in _read_settings(machine).items() if name in offered}
     for names in _settings.OPTION_GROUPS:
         values = {name: known[name] for name in names if name in known}
         reason = "is not in force, or its file was edited by hand"
@@ -84,23 +85,23 @@ def settings(machine: Machine, found: Found) -> None:
             differs, reason = True, f"would be refused ({error})"
         for name, value in values.items():
             if differs:
-                found.notes.append(f"pve_host_{name}: {value} {reason}, so it is left out")
+                found.notes.append(f"{role}_{name}: {value} {reason}, so it is left out")
             else:
-                found.add(f"pve_host_{name}", value)
+                found.add(f"{role}_{name}", value)
     for name, (patterns, start) in _BY_HAND.items():
-        if files := _files_with(machine, patterns, start):
-            found.notes.append(f"pve_host_{name}: the role has its own file, so {', '.join(files)} is not gathered")
+        if name in offered and (files := _files_with(machine, patterns, start)):
+            found.notes.append(f"{role}_{name}: the role has its own file, so {', '.join(files)} is not gathered")
 
 
-def leave_out_removed(machine: Machine, found: Found) -> None:
+def leave_out_removed(machine: Machine, found: Found, role: str = "pve_host") -> None:
     """The files of a setting outlast its package, which the role would install again."""
-    given = {name.removeprefix("pve_host_"): value for name, value in found.variables.items()}
+    given = {name.removeprefix(f"{role}_"): value for name, value in found.variables.items()}
     required = _settings.required_packages(given)
     installed = machine.packages(list(required.values()))
     for name, package in required.items():
         if not installed[package]:
-            del found.variables[f"pve_host_{name}"]
-            found.notes.append(f"pve_host_{name}: {package} is not installed, so it is left out")
+            del found.variables[f"{role}_{name}"]
+            found.notes.append(f"{role}_{name}: {package} is not installed, so it is left out")
 
 
 def _files_with(machine: Machine, patterns: Sequence[str], start: str) -> list[str]:
@@ -137,6 +138,7 @@ def _read_settings(machine: Machine) -> dict[str, Any]:
     found = {
         "timezone": zone.target.partition("/zoneinfo/")[2] if isinstance(zone, Symlink) else "",
         "ntp_servers": servers,
+        "kernel": kernel_pin.pinned(machine),
         "cmdline": _command_line(machine),
         "modules": _lines(machine, kernel_settings.MODULES),
         "module_options": options,

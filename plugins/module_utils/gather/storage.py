@@ -75,29 +75,19 @@ class _Node:
         if tree["state"] != "ONLINE" or any(one.leaving for one in zfs.members(tree)):
             raise Invalid("one of its disks has failed or is being replaced")
         vdevs = zfs.vdevs(tree)
-        item: Item = {"name": name, "type": "zfs", "devices": self._members(vdevs), **_layout(vdevs)}
+        item: Item = {"name": name, "type": "zfs", "devices": members(self.disks, vdevs), **layout(vdevs)}
         for option in CLASSES:
             if some := zfs.vdevs(tree, SECTIONS[option]):
                 if len(some) > 1 and option != "cache":
                     raise Invalid(f"it has several {option} vdevs")
-                item[option] = self._members(some)
+                item[option] = members(self.disks, some)
         self._try(item)
         for section in (one["name"] for one in tree["children"][1:] if one["name"] not in SECTIONS.values()):
             self.notes.append(f"the disks in '{section}' of the ZFS pool {name} have no option. They stay as they are")
         return item
 
-    def _members(self, vdevs: Sequence[zfs.Vdev]) -> list[str]:
-        names = []
-        for member in (one for vdev in vdevs for one in vdev.members):
-            path = self.disks.real(member.path)
-            found = [disk for disk in self.disks.all.values() if path in {one["device"] for one in disk.contents}]
-            if not found:
-                raise Invalid(f"{member.path} is not a local disk")
-            names.append(_whole(found[0]))
-        return names
-
     def _group(self, name: str) -> Item:
-        devices = [_whole(disk) for disk in self.disks.all.values() if name in disk.groups]
+        devices = [whole(disk) for disk in self.disks.all.values() if name in disk.groups]
         if len(devices) != 1:
             raise Invalid("it is on several disks" if devices else "it is not on a local disk")
         thin = self.storages.get(name, {}).get("type") == "lvmthin"
@@ -112,7 +102,7 @@ class _Node:
         found = [disk for disk in self.disks.all.values() if FileSystem.from_config(item).on(disk)]
         if not found:
             raise Invalid("it is not mounted, or its disks cannot be identified")
-        item["devices"] = list(map(_whole, found))
+        item["devices"] = list(map(whole, found))
         if any(disk.groups for disk in found):
             raise Invalid("it is on a logical volume")
         if unit["type"] == "btrfs" and len(found) > 1:
@@ -140,7 +130,18 @@ class _Node:
         return item
 
 
-def _whole(disk: Disk) -> str:
+def members(disks: Disks, vdevs: Sequence[zfs.Vdev]) -> list[str]:
+    names = []
+    for member in (one for vdev in vdevs for one in vdev.members):
+        path = disks.real(member.path)
+        found = [disk for disk in disks.all.values() if path in {one["device"] for one in disk.contents}]
+        if not found:
+            raise Invalid(f"{member.path} is not a local disk")
+        names.append(whole(found[0]))
+    return names
+
+
+def whole(disk: Disk) -> str:
     """The name of a disk that has no other use."""
     partitions = [one for one in disk.contents if one["what"] == "partition" and one["type"] != "ZFS reserved"]
     if disk.facts["boot"]:
@@ -156,7 +157,7 @@ def _whole(disk: Disk) -> str:
     return disk.name
 
 
-def _layout(vdevs: Sequence[zfs.Vdev]) -> Item:
+def layout(vdevs: Sequence[zfs.Vdev]) -> Item:
     first, count = vdevs[0], len(vdevs)
     if any((one.level, len(one.members)) != (first.level, len(first.members)) for one in vdevs):
         raise Invalid("its vdevs differ in level or width")

@@ -14,6 +14,7 @@ from typing import Any
 import yaml
 
 from ...module_utils.gather import resources
+from ...module_utils.node.settings import OF_BACKUP_SERVER
 
 # Variables of the connection, which no host reports
 CONNECTION = (
@@ -29,6 +30,7 @@ _NAMES = [f"{role}_{fact}" for role in _NAMED_BY.values() for fact in ("name", "
 _HOST_VARIABLES = (
     *_NAMES, "pve_network_interfaces", "pve_cluster_links", "pve_ceph_osds", "pve_datacenter_node_options",
     "pve_firewall_node_options", "pve_firewall_node_rules", "pve_storage_local",
+    "pbs_server_interfaces", "pbs_server_disks",
 )  # fmt: skip
 # What inventory_info reports of a host and of its cluster. Any other variable could redirect other hosts or name files on the
 # controller, so a host that reports one is not trusted.
@@ -36,7 +38,9 @@ _ANY = r"pve_ceph_(?:release|repository(?:_url)?)"
 _REPORTED = {
     "host": re.compile(
         rf"pve_network_interfaces|pve_host_(?!keyring)[a-z_]+|pve_cluster_(?:name|links|votes)|pve_ceph_osds|{_ANY}"
-        r"|pbs_server_repository(?:_url)?|pve_storage_local"
+        r"|pbs_server_(?:repository(?:_url)?|interfaces|disks|mounts)|pve_storage_local|pve_ceph_health_accept"
+        rf"|pbs_server_(?:{'|'.join(OF_BACKUP_SERVER)})|pve_base_(?:proxy(?:_exceptions)?|ca_certificates)"
+        r"|pve_alerts_(?:relay|syslog|watch(?:_interval)?|full_percent|backup_max_age)|pve_security_[a-z_]+"
     ),
     "cluster": re.compile(
         rf"pve_ceph_(?:mons|mgrs|mds|rgw|mgr_modules|(?:cluster_)?network)|pve_ha_[a-z_]+|{_ANY}|pve_storage_shared"

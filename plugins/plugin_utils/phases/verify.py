@@ -11,16 +11,16 @@ from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Any
 
-from ..ceph import checks as ceph_checks
+from ...module_utils.health import ceph as ceph_health
 from ..ceph.findings import ceph_problems
 from ..ceph.layout import Daemons
 from ..ceph.status import first_answer
-from ..report import ages, checks
+from ..report import access, ages, checks
 from ..report.change_summary import plan_summary
 from ..report.document import Readings, report_text
-from ..verify.findings import cluster_problems
+from ..verify.findings import cluster_problems, degraded_bonds
 from ..verify.summary import summary_lines
-from . import backup, guest_system
+from . import backup, guest_system, verify_servers
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -79,7 +79,10 @@ def _source(host: Host) -> Host:
 
 def _readings(host: Host) -> Readings:
     facts = {one.name: one.result("__pve_verify_host").get("facts", {}) for one in _members(host)}
-    return Readings(_nodes(host), facts, _source(host).result("__pve_verify_used"))
+    source = _source(host)
+    declared = (host.values.get(f"pve_access_{name}") or () for name in ("users", "acls"))
+    review = access.review(source.answer("report.accounts"), *declared)
+    return Readings(_nodes(host), facts, source.result("__pve_verify_used"), verify_servers.healths(host), review)
 
 
 @PHASE.decision
@@ -106,7 +109,7 @@ def _in_maintenance(host: Host) -> list[str]:
 
 def _own_flags(host: Host) -> list[str]:
     ceph = first_answer(_cephs(host).values()) or {}
-    return ceph_checks.own(ceph, host.values.get("pve_ceph_flags", {}), _in_maintenance(host))
+    return ceph_health.own(ceph, host.values.get("pve_ceph_flags", {}), _in_maintenance(host))
 
 
 def _health(host: Host) -> list[str]:
@@ -128,7 +131,9 @@ def _health(host: Host) -> list[str]:
 
 
 def _findings(host: Host) -> list[str]:
-    found = _health(host)
+    found = [*_health(host), *verify_servers.problems(host)]
+    if verify_servers.on_request(host):
+        found += degraded_bonds(_nodes(host))
     if not host.run.check_mode:
         found += backup.unproven(host, _nodes(host), skipped=_skips(host, "backup"))
     if own_checks(host):
@@ -191,6 +196,8 @@ def verdict(host: Host) -> Work:
     else:
         summary = [] if findings else summary_lines(_nodes(host), _cephs(host))
         summary += ages.left_out(_readings(host).usage.get("guests", ()))
+        summary += verify_servers.summary(host)
+        summary += [] if verify_servers.on_request(host) else degraded_bonds(_nodes(host))
         summary += [f"{name} is in maintenance." for name in _in_maintenance(host)]
         # the run does not get to its end if all of these guests fail
         summary += findings if findings and host.run.variables.get("__pve_site") and guest_system.vmids(host) else []
@@ -205,6 +212,12 @@ def result(host: Host) -> Work:
         )
     if (found := host.result("__pve_verdict")) and not found["passed"]:
         yield from map(Problem, found["findings"])
+
+
+@REPORT.step("access_info", reads=True)
+def accounts(host: Host) -> Work:
+    if _source(host) is host and _answering(host):
+        yield Call()
 
 
 @REPORT.step("ansible.builtin.copy", reads=True)

@@ -8,24 +8,36 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
-from . import model, page
+from . import model, page, servers
 from .changes import since
 
 
 @dataclass(frozen=True)
 class Readings:
-    """C(nodes), from node_info, and C(facts), about the hardware, are by host. C(usage) is the result of usage_info."""
+    """C(nodes), from node_info, and C(facts), about the hardware, are by host. C(usage) is the result of usage_info.
+
+    C(servers): the health of each backup server. C(access): see access.py, None if it was not read.
+    """
 
     nodes: Mapping[str, Any]
     facts: Mapping[str, Any]
     usage: Mapping[str, Any]
+    servers: Mapping[str, Any] = field(default_factory=dict)
+    access: Mapping[str, list[str]] | None = None
 
     def data(self, findings: Sequence[str] = (), changes: Sequence[str] = ()) -> dict[str, Any]:
         """Return the JSON format of a report, as of now."""
-        return model.build(self.nodes, self.facts, self.usage, findings, changes, time.time())
+        now = time.time()
+        report = model.build(self.nodes, self.facts, self.usage, findings, changes, now)
+        report["backup_servers"] = [{"name": name, **health} for name, health in self.servers.items()]
+        report["advice"] += [
+            text for name, health in self.servers.items() for text in servers.advice(name, health, now)
+        ]
+        report["access"] = self.access
+        return report
 
 
 def report_text(readings: Readings, format: str, findings: Sequence[str], changes: Sequence[str], previous: str) -> str:

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ...module_utils.core.findings import Finding
+from ...module_utils.health import backups, capacity
 from ..ceph.status import first_answer, good_osds, unmuted_checks
 from ..preflight.machine import label
 from .ages import failed_drills, left_out
@@ -29,7 +30,6 @@ SUPPORT = {
 SUPPORT_DAYS = 90
 CERTIFICATE_DAYS = 30
 BACKUP_DAYS = 7
-FULL = 0.85
 # Interfaces of guests, and of the firewall in front of them (PVE/Network.pm)
 GUEST_INTERFACES = ("tap", "veth", "fwbr", "fwln", "fwpr")
 DRIVE = {"ceph_osd": "ceph", "zfs": "zfs", "lvm": "lvm"}
@@ -178,11 +178,7 @@ def _advice(report: Mapping[str, Any], errors: Iterable[str], now: float) -> Ite
         for disk in node.get("disks", []):
             if disk["failing"]:
                 yield Finding("", f"SMART predicts the failure of {disk['name']}", "Replace the disk", node["name"])
-    for storage in report["storages"]:
-        if storage["size"] and storage["used"] > FULL * storage["size"]:
-            percent = round(100 * storage["used"] / storage["size"])
-            where = "" if len(storage["nodes"]) > 1 else f" on {storage['nodes'][0]}"
-            yield Finding("", f"Storage {storage['storage']}{where} is {percent}% full")
+    yield from (Finding("", one.text) for one in capacity.filling(report["storages"]))
     yield from _backups(report["guests"], now)
     yield from (Finding("", text) for text in left_out(report["guests"]))
     yield from (Finding("", text) for text in failed_drills(report["guests"]) if text not in report["problems"])
@@ -203,7 +199,7 @@ def _memory(nodes: Iterable[Mapping[str, Any]]) -> Iterator[Finding]:
 
 def _backups(guests: Iterable[Mapping[str, Any]], now: float) -> Iterator[Finding]:
     kept = [guest for guest in guests if not guest["template"]]
-    late = [one for one in kept if one["scheduled"] and (one["backup"] or {}).get("time", 0) < now - BACKUP_DAYS * DAY]
+    late = [one for one in kept if one["scheduled"] and backups.is_late(one["backup"], now, BACKUP_DAYS * DAY)]
     broken = [one for one in kept if one["backup"] and one["backup"]["verified"] is False]
     for which, problem in (
         ([one for one in kept if not one["scheduled"]], "No backup job includes"),

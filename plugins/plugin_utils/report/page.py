@@ -15,6 +15,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from ...module_utils.core.units import age, moment, size
+from . import access
 
 _DATA = re.compile(r'<script type="application/json" id="report">(.*?)</script>', re.DOTALL)
 
@@ -30,10 +31,12 @@ def render(report: dict[str, Any], name: str) -> str:
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    environment.filters |= {"size": size, "age": age, "moment": moment, "cell": cell}
+    environment.filters |= {"size": size, "age": age, "moment": moment, "cell": cell, "sections": access.sections}
     # "<" would end the script, or begin a comment
     data = Markup(json.dumps(report, separators=(",", ":")).replace("<", "\\u003c"))
-    return environment.get_template(f"page.{name}.j2").render(report, data=data)
+    return environment.get_template(f"page.{name}.j2").render(
+        {"backup_servers": [], "access": None, **report}, data=data
+    )
 
 
 def parse(text: str) -> dict[str, Any] | None:

@@ -15,6 +15,15 @@
         tasks_from: usage
       when: __pve_site is undefined or __pve_verify_host is undefined
 
+    - name: Ask the backup servers
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_verify
+        tasks_from: servers
+
+    - name: Gather users, tokens and permissions
+      baremetal.proxmox.step: {name: report.accounts}
+      register: __pve_report_accounts
+
     - name: Write the files
       baremetal.proxmox.step: {name: report.files}
       diff: false

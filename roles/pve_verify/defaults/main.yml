@@ -13,3 +13,4 @@ pve_verify_services:
 pve_verify_ceph_mons: "{{ pve_ceph_mons | default([]) }}"
 pve_verify_ha_guests: "{{ pve_ha_guests | default([]) | map(attribute='sid') }}"
 pve_verify_checks: []
+pve_verify_notifications: false

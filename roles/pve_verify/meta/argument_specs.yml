@@ -68,3 +68,10 @@ argument_specs:
         description: >-
           Fail if a guest of a backup job has no successful drill younger than this, such as V(5w), or if its last drill has
           failed. Not in C(site.yml).
+      pve_verify_notifications:
+        type: bool
+        default: false
+        version_added: 0.3.0
+        description: >-
+          Have each node and backup server send a test message to all targets in use, and fail if one does not accept it.
+          Not in C(site.yml).

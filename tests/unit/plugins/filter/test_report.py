@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.filter.report import report
 from ansible_collections.baremetal.proxmox.plugins.filter.verify_findings import verify_findings
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import document
 
 from ..plugin_utils.preflight.racks import facts
 from .cephs import healthy
@@ -188,3 +189,39 @@ def shown(page: str, width: int, tmp_path: Path) -> dict[str, float]:
     found = re.search("<pre>(.*)</pre>", done.stdout)
     assert found
     return json.loads(found[1])
+
+
+def with_server(name: str) -> str:
+    now = int(time.time())
+    store = {"name": "store1", "used": 880 * GIB, "free": 120 * GIB, "full_at": now + 20 * 86400, "error": None}
+    job = {"kind": "verification job", "id": "weekly", "store": "store1", "scheduled": True, "time": now - 7200}
+    health = {
+        "datastores": [
+            {**store, "damaged": ["rack/vm/100/2026-12-01T21:00:00Z"]},
+            {
+                **store,
+                "name": "usb",
+                "used": None,
+                "free": None,
+                "full_at": None,
+                "error": "it is not mounted",
+                "damaged": [],
+            },
+        ],
+        "jobs": [
+            {**job, "result": "<b>failed</b> | see\nthe log", "failed": True},
+            {**job, "kind": "prune job", "id": "daily", "result": None, "time": None, "failed": False},
+        ],
+        "certificate_expires": None,
+    }
+    lists = ("without_second_factor", "tokens_without_expiry", "undeclared_users", "undeclared_acls")
+    access = {one: [] for one in lists} | {"without_second_factor": ["root@pam", "<i>@pve"]}
+    return document.report_text(document.Readings(*rack(), {"pbs1": health}, access), name, [], [], "")
+
+
+@pytest.mark.parametrize("name", ["html", "md"])
+def test_backup_servers_and_access(name: str) -> None:
+    text = with_server(name).partition("<script")[0]
+    for part in ("rack/vm/100", "it is not mounted", "has not run yet", "will be full in", "without a second factor"):
+        assert part in text
+    assert "<b>failed" not in text and "<i>@" not in text and "never expire" not in text

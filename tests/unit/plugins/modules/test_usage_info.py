@@ -38,7 +38,11 @@ CALLS = [
         "GET",
         "/nodes/pve1/storage/pbs/content",
         {"content": "backup"},
-        [{**OLD, "ctime": 90}, {**OLD, "ctime": 200, "verification": {"state": "failed"}}, {"ctime": 300, "size": 1}],
+        [
+            {**OLD, "ctime": 90},
+            {**OLD, "ctime": 200, "volid": "pbs:backup/vm/100/b", "verification": {"state": "failed"}},
+            {"ctime": 300, "size": 1},
+        ],
     ),
     ("GET", "/cluster/backup-info/not-backed-up", {}, [{"vmid": 104, "type": "lxc"}]),
     (

@@ -1,0 +1,88 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The parts of the verification that ask the backup servers, and those that send test messages."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Iterator
+
+from ...module_utils.alerts import proof
+from ..backups.storages import Server
+from ..report import servers
+from .context import Data, Host
+from .model import Call, Phase, Work
+
+PHASE = Phase("verify_servers", tags=["verify"], compared=False)
+
+
+def _names(host: Host) -> list[str]:
+    run = host.run
+    skipped = "backup_server" in run.variables.get("ansible_skip_tags", ())
+    return [] if skipped else [name for name in run.servers if name not in run.postponed]
+
+
+def on_request(host: Host) -> bool:
+    """site.yml and upgrade.yml are judged by their own work, not by last night's jobs."""
+    return not (host.run.variables.get("__pve_site") or host.run.variables.get("__pve_upgraded"))
+
+
+@PHASE.decision
+def wanted(host: Host) -> bool:
+    return on_request(host) and bool(_names(host) or host.values["pve_verify_notifications"])
+
+
+@PHASE.step("pbs_info", reads=True)
+def health(host: Host) -> Work:
+    return (Call({"health": True}, on=name) for name in _names(host))
+
+
+def _tests(host: Host, names: Iterable[str]) -> Work:
+    """From each machine, because each has its own way out."""
+    wanted = host.values["pve_verify_notifications"]
+    return (Call({"force": True, "on_failure": "warn"}, on=name) for name in names if wanted)
+
+
+@PHASE.step("notification_test", reads=True, checkable=False)
+def node_messages(host: Host) -> Work:
+    return _tests(host, (name for name in host.run.play if host.run.host(name).result("__pve_verify").get("node")))
+
+
+@PHASE.step("pbs_notification_test", reads=True, checkable=False)
+def server_messages(host: Host) -> Work:
+    return _tests(host, healths(host))
+
+
+def _answers(host: Host) -> list[Data]:
+    return list(host.answer("verify_servers.health").get("results", ()))
+
+
+def healths(host: Host) -> dict[str, Data]:
+    """Of the servers that have answered."""
+    return {one["item"]: one["health"] for one in _answers(host) if "health" in one}
+
+
+def problems(host: Host) -> Iterator[str]:
+    for answer in (one for one in _answers(host) if one.get("unreachable") or one.get("msg")):
+        yield f"{answer['item']}: cannot read the backup server: {' '.join(str(answer.get('msg')).split())}"
+    for name, found in healths(host).items():
+        declared = Server.read(name, host.run.host(name).values)
+        offline = [one["name"] for one in found["datastores"] if declared.maintenance(one["name"])]
+        yield from servers.problems(name, found, offline, time.time())
+    tests = (host.answer(f"verify_servers.{kind}_messages") for kind in ("node", "server"))
+    for answer in (one for test in tests for one in test.get("results", ())):
+        name = answer["item"]
+        yield from proof.sentences(name, answer.get("failures") or {})
+        if "tested" not in answer and answer.get("msg"):
+            yield f"{name}: cannot send test messages: {answer['msg']}"
+        elif answer.get("tested") == []:
+            yield f"{name}: no notification target is in use, so nobody would hear of a failure"
+
+
+def summary(host: Host) -> Iterator[str]:
+    now = time.time()
+    for name, found in healths(host).items():
+        yield from servers.summary(name, found, now)
+        yield from (f"{text}." for text in servers.advice(name, found, now))
