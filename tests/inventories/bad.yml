@@ -1784,6 +1784,7 @@
   set:
     pve.pve_storage_state: overridden
     pve.pve_storage_definitions: [{storage: nas, type: dir, path: /srv/nas}]
+    pve.pve_datacenter_notification_matchers: [{name: all, target: [mail-to-root]}]
     pve.pve_backup_jobs: [{id: nightly, schedule: "02:00", storage: usbdisk, all: true}]
     pve.pve_ceph_pools_state: overridden
     pve.pve_ceph_pools: [{name: vm}]
@@ -2122,6 +2123,7 @@
             pve_cluster_name: backed
             pve_backup_storages:
               - {storage: pbs, host: pbs1, datastore: store1, namespace: rack, prune_backups: {keep_daily: 7}}
+            pve_datacenter_notification_matchers: [{name: all, target: [mail-to-root]}]
             pve_backup_jobs:
               - {id: nightly, storage: pbs, all: true, prune_backups: {keep_last: 3}}
         pbs:
@@ -2147,6 +2149,7 @@
             pve_cluster_name: backed
             pve_backup_storages:
               - {storage: pbs, host: pbs1, datastore: store1, namespace: site/rack}
+            pve_datacenter_notification_matchers: [{name: all, target: [mail-to-root]}]
             pve_backup_jobs:
               - {id: nightly, storage: pbs, all: true, schedule: sun, prune-backups: keep-weekly=4}
         pbs:
@@ -2252,6 +2255,7 @@
           hosts: {pve1: {ansible_host: 192.0.2.11}}
           vars:
             pve_cluster_name: backed
+            pve_datacenter_notification_matchers: [{name: all, target: [mail-to-root]}]
             pve_backup_jobs:
               - {id: nightly, storage: nas, all: true}
             pve_backup_window: {start: '25:00', end: '01:00'}
@@ -2270,6 +2274,7 @@
           hosts: {pve1: {ansible_host: 192.0.2.11}}
           vars:
             pve_cluster_name: backed
+            pve_datacenter_notification_matchers: [{name: all, target: [mail-to-root]}]
             pve_backup_jobs:
               - {id: nightly, storage: nas, all: true}
         pbs:
@@ -2801,6 +2806,7 @@
           vars:
             pve_cluster_name: backed
             pve_backup_storages: [{storage: pbs, host: pbs1.example.org, datastore: store1}]
+            pve_datacenter_notification_matchers: [{name: all, target: [mail-to-root]}]
             pve_backup_jobs: [{id: nightly, storage: pbss, all: true, schedule: daily}]
   warnings:
     - >-
@@ -2881,6 +2887,7 @@
       - {name: a, kind: vm, vmid: 201, storage: backup}
       - {name: b, kind: container, vmid: 202, storage: files}
     pve.pve_guest_images: [{name: debian.qcow2, storage: nas, url: 'https://example.org/debian.qcow2'}]
+    pve.pve_datacenter_notification_matchers: [{name: all, target: [mail-to-root]}]
     pve.pve_backup_jobs:
       - {id: nightly, storage: nas, all: true, schedule: daily}
       - {id: weekly, storage: backup, all: true, schedule: weekly}
@@ -2956,3 +2963,98 @@
     - >-
       pve1, pve2, pve3: pve_network_interfaces[bond0]: corosync runs over bond0 with slow LACP, which needs 90 s to drop a failed
       link, while HA fences a node after 60 s. Set bond_lacp_rate to fast, and the same on the switch
+
+# ---- alerts, the site and backup servers
+
+- name: a backup job that nobody hears of
+  set:
+    pve.pve_backup_jobs:
+      - {id: nightly, storage: local, all: true, schedule: daily}
+      - {id: mailed, storage: local, all: true, schedule: daily, mailto: [ops@example.org]}
+    pve.pve_datacenter_notification_matchers: [{name: others, match_field: ['exact:type=fencing'], target: [mail-to-root]}]
+  warnings:
+    - >-
+      pve1, pve2, pve3: pve_backup_jobs: the inventory names nobody who would hear of a failure of nightly. Set
+      pve_alerts_mailto or pve_alerts_webhooks
+- name: wrong routes
+  set:
+    pve.pve_alerts_mailto: [ops]
+    pve.pve_alerts_webhooks: [{name: chat, url: chat.example.org, body: '{% raw %}{"text": "{{ title }}"}{% endraw %}'}]
+    pve.pve_alerts_relay: {server: 'smtp.example.org:587', sender: rack@example.org}
+    pve.pve_alerts_watch_interval: 1
+    pve.pve_datacenter_notification_matchers: [{name: alerts, target: [mail-to-root]}]
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_alerts_relay.server: expected a host name or an address, without a port, found
+      'smtp.example.org:587'
+    - >-
+      pve1, pve2, pve3: pve_alerts_watch_interval: expected 5 to 3600, found 1
+    - >-
+      pve1, pve2, pve3: pve_alerts_mailto: expected a mail address, found 'ops'
+    - >-
+      pve1, pve2, pve3: pve_alerts_webhooks[0].url: expected an HTTP or HTTPS URL without a login. A login belongs in header
+    - >-
+      pve1, pve2, pve3: pve_alerts_webhooks[0].body: a quote in a guest's name would break this JSON. Write {{ json title }},
+      or {{ escape title }} between quotes
+    - >-
+      pve1, pve2, pve3: pve_datacenter_notification_matchers[alerts]: the role pve_alerts manages this name. Remove the item,
+      or rename it
+- name: a wrong proxy, key and kernel
+  set:
+    pve.pve_base_proxy: proxy.example.org
+    pve.pve_security_ssh_keys: [admin.pub]
+    pve.pve_host_kernel: '6.14'
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_host_kernel: expected a kernel such as 6.17.13-2-pve, or latest, found '6.14'
+    - >-
+      pve1, pve2, pve3: pve_base_proxy: expected a URL such as http://proxy.example.org:3128
+    - >-
+      pve1, pve2, pve3: pve_security_ssh_keys[0]: expected one public key such as 'ssh-ed25519 AAAA… admin'
+- name: settings of a backup server on a node
+  inventory:
+    all: {vars: {pbs_server_timezone: Europe/Vienna, pve_cluster_name: prod}}
+    pve: {hosts: {pve1: {ansible_host: 192.0.2.11}, pve2: {ansible_host: 192.0.2.12}, pve3: {ansible_host: 192.0.2.13}}}
+    pbs: {hosts: {pve1: {}}}
+  errors:
+    - >-
+      pve1: pbs_server_timezone: not valid on a node. Use pve_host_timezone
+- name: a backup server in a container, with ACME and without alerts
+  inventory:
+    pve:
+      hosts:
+        pve1:
+          ansible_host: 192.0.2.11
+          pve_alerts_mailto: [ops@example.org]
+          pve_guests:
+            - {name: vault, kind: container, vmid: 120, address: 192.0.2.31/24, storage: local, image: 'local:vztmpl/a.tar.zst'}
+          pve_backup_storages: [{storage: pbs, host: pbs1, datastore: store1, prune_backups: {keep_last: 3}}]
+    pbs:
+      hosts:
+        pbs1:
+          ansible_host: 192.0.2.31
+          pbs_server_mounts: [{path: /srv/store1, src: '192.0.2.5:/backup'}]
+          pbs_server_certificate_domains: [{domain: pbs1.example.org}]
+          pbs_server_interfaces: [{name: bond0, type: bond}]
+          pbs_server_subscription_key: pve2c-0123456789
+  errors:
+    - >-
+      pve1: pve_guests[vault]: Proxmox VE writes its interfaces, so pbs1 cannot have pbs_server_interfaces
+    - >-
+      pbs1: pbs_server_subscription_key: expected a Proxmox Backup Server subscription key such as pbsc-0123456789, found a
+      hidden value
+    - >-
+      pbs1: pbs_server_interfaces[bond0].slaves: a bond needs at least one NIC
+  warnings:
+    - >-
+      pve1: pve_guests[vault]: is the backup server pbs1, so it is lost with the cluster. Keep this inventory and the
+      encryption keys elsewhere, and sync to a server outside
+    - >-
+      pve1: pve_guests[vault]: an unprivileged container cannot mount 192.0.2.5:/backup for pbs1. Use a VM, or unprivileged:
+      false with features: {mount: [nfs]}
+    - >-
+      pbs1: pve_alerts_mailto: not set for this backup server, so nobody would hear of its failed jobs. Move pve_alerts_* to
+      the group all
+    - >-
+      pve1: pve_backup_storages[0].pin: pbs1 renews its ACME certificate by itself, and backups would fail until the next
+      run. Set pin: false, and server to a domain of the certificate

@@ -37,6 +37,7 @@ _NESTED = re.compile(r"\b(?:pci|rootflags|video)=\S*,\S")
 _MAC = {"read": lambda value: read_mac(value).lower()}
 _GIB = {"read": lambda value: read_bytes(value, GIB) / GIB if isinstance(value, str) else value}
 _ADDRESS, _INT = {"read": read_address}, {"type": "int"}
+_INTERFACE = INTERFACE | {"match": {"options": {"mac": _MAC}}}
 _FORMS: dict[str, Option] = {
     **{
         one.variable: one().form | ({} if one.single and not one.listed else {"type": "list", "elements": "dict"})
@@ -50,7 +51,8 @@ _FORMS: dict[str, Option] = {
             ("pve_guest_pairs", {"address": _ADDRESS}),
             ("pve_cluster_links", {"address": _ADDRESS}),
             ("pve_ceph_osds", {"db_size": _GIB, "wal_size": _GIB}),
-            ("pve_network_interfaces", INTERFACE | {"match": {"options": {"mac": _MAC}}}),
+            ("pve_network_interfaces", _INTERFACE),
+            ("pbs_server_interfaces", _INTERFACE),
         )
     },
     **dict.fromkeys(("pve_host_address", "pbs_server_address", "pve_cluster_qdevice_address"), _ADDRESS),
@@ -59,7 +61,10 @@ _FORMS: dict[str, Option] = {
     "pve_networks": {"each": {"options": {"cidr": _ADDRESS, "gateway": _ADDRESS, "vlan": _INT, "mtu": _INT}}},
     "pve_restore_guests": {"read": read_guests},
     "pve_install_mac": _MAC,
-    "pve_install_ssh_keys": {"read": read_keys},
+    **{
+        name: {"read": read_keys}
+        for name in ("pve_install_ssh_keys", "pve_security_ssh_keys", "pve_security_revoked_ssh_keys")
+    },
 }
 
 
@@ -75,7 +80,7 @@ def converted(name: str, option: Option, value: object) -> object:
             value = _structure(value)
             survey(value)
             value = plain(value)
-        elif name in ("pve_host_cmdline", "pve_host_cmdline_absent"):
+        elif name.endswith(("_cmdline", "_cmdline_absent")):
             value = _kernel_parameters(text)
         elif kind == "dict" and "=" in text:
             value = _pairs(text)

@@ -82,6 +82,8 @@ class Inventory:
     skipped: frozenset[str] = frozenset()
     servers: dict[str, Host] = field(default_factory=dict)
     everyone: frozenset[str] = frozenset()
+    # the group pbs: other hosts may only have such variables through the group all
+    installed_servers: frozenset[str] = frozenset()
     once: Memory = field(default_factory=Memory)
 
     def __iter__(self) -> Iterator[Host]:

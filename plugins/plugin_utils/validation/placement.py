@@ -30,7 +30,8 @@ _EXTENSIONS = ("", *constants.YAML_FILENAME_EXTENSIONS)
 _SPARE = re.compile(r"^\.|~$|\.(bak|dist|example|md|off|old|orig|rej|sample|swp|disabled)$")
 # Backup servers, gateways and other machines read these, too
 _OF_ANY_HOST = re.compile(
-    r"pve_(install|power|gather|preflight)_.*|pve_ceph_rgw_(?!users|buckets|remove).*|pve_upgrade_reboot|pve_host_address"
+    r"pve_(install|power|gather|preflight|base|alerts|security|network_confirm)_.*|pve_ceph_rgw_(?!users|buckets|remove).*"
+    r"|pve_upgrade_reboot|pve_host_address"
 )
 # install.yml reads these on any machine
 _OF_INSTALLATION = re.compile(r"pve_host_(name|domain|timezone)|pve_networks|pve_network_interfaces")
@@ -176,6 +177,8 @@ def _serves(variable: str, own: Mapping[str, Any]) -> bool:
     """Whether a host has a use for a variable of another group, if only in the template of another one."""
     installed = any(name.startswith("pve_install_") for name in own)
     if _OF_ANY_HOST.fullmatch(variable) or (installed and _OF_INSTALLATION.fullmatch(variable)):
+        return True
+    if variable == "pve_networks" and "pbs_server_interfaces" in own:
         return True
     others = (value for name, value in own.items() if name.startswith("pbs_") and name != variable)
     return any(re.search(rf"{{{{[^}}]*\b{variable}\b", repr(value)) for value in others)

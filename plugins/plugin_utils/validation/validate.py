@@ -22,6 +22,7 @@ from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
     access,
     addresses,
+    alerts,
     backup,
     backup_s3,
     ceph,
@@ -37,8 +38,11 @@ from .rules import (
     networks,
     restore,
     sdn,
+    servers,
+    site,
     values,
 )
+from .specs import Specs
 from .values import SPECS
 
 PREFIXES = ("pve_", "pbs_")
@@ -111,12 +115,19 @@ def validate(source: Source) -> Verdict:
         findings += renamed.deprecations(name, variables)
     hosts = {name: reader.host(name, renamed.with_new_names(source.variables[name]), specs) for name in source.hosts}
     backup = {
-        name: hosts.get(name) or reader.host(name, source.variables[name], specs.of(SERVER, also=["pve_task_hooks"]))
+        name: hosts.get(name) or reader.host(name, source.variables[name], _of_server(source.variables[name]))
         for name in _servers(source)
     }
     if ip.HAS_NETADDR:
         findings += examine(
-            Inventory(source.pattern, hosts, specs, servers=backup, everyone=frozenset(source.variables))
+            Inventory(
+                source.pattern,
+                hosts,
+                specs,
+                servers=backup,
+                everyone=frozenset(source.variables),
+                installed_servers=frozenset(source.groups.get("pbs", ())),
+            )
         )
     findings = reader.without_secrets([*reader.findings, *findings])
     findings = [renamed.as_written(one, source.variables.get(one.host, {})) for one in findings]
@@ -148,8 +159,22 @@ def _of_given(source: Source, findings: Sequence[Finding]) -> Iterator[Finding]:
 
 
 def _servers(source: Source) -> list[str]:
-    """Hosts with variables of a backup server, in any group."""
-    return [name for name, own in source.variables.items() if any(one.startswith(f"{SERVER}_") for one in own)]
+    """Hosts with variables of a backup server, in any group, and the other hosts of the group pbs."""
+    return [
+        name
+        for name, own in source.variables.items()
+        if name in source.groups.get("pbs", ()) or any(one.startswith(f"{SERVER}_") for one in own)
+    ]
+
+
+def _of_server(variables: Mapping[str, Any]) -> Specs:
+    """Other variables of a node may reach it through the group all, and make no sense there."""
+    prefixes = ["pve_task_hooks", "pve_base_", "pve_alerts_", "pve_security_"]
+    if variables.keys() & {"pbs_server_iso", "pbs_server_media"}:
+        prefixes += ["pve_install_", "pve_allow_reinstall", "pve_networks"]
+    if "pbs_server_interfaces" in variables:
+        prefixes += ["pve_network_confirm_", "pve_networks"]
+    return SPECS.of(SERVER, also=[name for name in SPECS.options if name.startswith(tuple(prefixes))])
 
 
 def _common(source: Source) -> dict[str, Any]:
@@ -231,7 +256,7 @@ RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES,
     *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
-    *file_backups.RULES, *restore.RULES, *hooks.RULES, preflight,
+    *file_backups.RULES, *restore.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
 )  # fmt: skip
 
 

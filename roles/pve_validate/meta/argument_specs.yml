@@ -40,6 +40,7 @@ argument_specs:
           before:
             type: str
             choices: &phases
+              - base
               - network
               - host
               - cluster
@@ -56,6 +57,8 @@ argument_specs:
               - firewall
               - backup
               - ha
+              - alerts
+              - security
               - guest_system
               - upgrade_node
             description: The phase before which they run.

@@ -16,6 +16,9 @@ pve:
       - {id: nightly, storage: pbs, all: true, schedule: 'mon..sat'}
       - {id: weekly, storage: offsite, all: true, schedule: sun, mode: stop, prune_backups: {keep_weekly: 4}}
     pve_backup_window: {start: '21:00', end: '05:00'}
+all:
+  vars:
+    pve_alerts_mailto: [ops@example.org]
 pbs:
   hosts:
     pbs1:

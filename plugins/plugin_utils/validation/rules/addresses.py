@@ -265,14 +265,17 @@ def macs(inventory: Inventory) -> Iterator[Finding]:
 def interface_lists(inventory: Inventory) -> Iterator[Finding]:
     """The interfaces of each host, as its network module checks them."""
     for host in inventory:
-        config = host.get(INTERFACES)
-        # interfaces that refer to an invalid one would look wrong as well
-        if config and None not in config:
-            place = host.place(INTERFACES)
-            found = check_interfaces(list(map(_plain, config)), partial=host.get("pve_network_state") != "overridden")
-            findings = [one.inside(place.path) for one in found]
-            yield from (replace(finding, host=host.name) for finding in findings)
-            yield from _types(host, config, {finding.path for finding in findings})
+        yield from interface_list(host, INTERFACES, "pve_network_state")
+
+
+def interface_list(host: Host, variable: str, state: str) -> Iterator[Finding]:
+    config = host.get(variable)
+    # interfaces that refer to an invalid one would look wrong as well
+    if config and None not in config:
+        found = check_interfaces(list(map(_plain, config)), partial=host.get(state) != "overridden")
+        findings = [one.inside(variable) for one in found]
+        yield from (replace(finding, host=host.name) for finding in findings)
+        yield from _types(host, variable, config, {finding.path for finding in findings})
 
 
 def _plain(item: Mapping[str, Any]) -> dict[str, Any]:
@@ -285,12 +288,12 @@ def _plain(item: Mapping[str, Any]) -> dict[str, Any]:
     return plain | ({"routes": []} if wrong else {})
 
 
-def _types(host: Host, config: Sequence[Any], known: Collection[str]) -> Iterator[Finding]:
+def _types(host: Host, variable: str, config: Sequence[Any], known: Collection[str]) -> Iterator[Finding]:
     """Options of the wrong type, unless C(known) paths have a finding already."""
     checker = Checker()
     for item in config:
         if item.get("name"):
-            place = Place(host.name, f"{INTERFACES}[{item['name']}]")
+            place = Place(host.name, f"{variable}[{item['name']}]")
             options = {key: value for key, value in item.items() if key in INTERFACE}
             checker.value(place, {"type": "dict", "options": INTERFACE}, options)
     for finding in checker.findings:

@@ -11,73 +11,93 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 
 from ....module_utils.core.errors import InputError, NotInstalled
 from ....module_utils.core.findings import Finding
+from ....module_utils.core.resource import Resource
 from ....module_utils.node import pem
 from ....module_utils.resources.acme import AcmeAccount, AcmePlugin
 from ....module_utils.resources.datacenter import ACME_DOMAINS, domain_findings
+from ....module_utils.resources.pbs.acme import ServerAccount, ServerPlugin
+from ....module_utils.resources.pbs.node import DOMAINS
 from ...common.findings import Place
 from ..inventory import Host, Inventory
 from ..resources import missing
 
-PEM, KEY, DOMAINS = "pve_certificate_pem", "pve_certificate_key", "pve_certificate_domains"
-_OF_MODULE = {"certificate": PEM, "key": KEY}
+
+@dataclass(frozen=True)
+class Product:
+    """C(prefix): of its variables. C(most): domains in its options."""
+
+    prefix: str
+    most: int
+    account: type[Resource]
+    plugin: type[Resource]
+
+    def variable(self, name: str) -> str:
+        return f"{self.prefix}_{name}"
+
+
+NODE = Product("pve_certificate", len(ACME_DOMAINS), AcmeAccount, AcmePlugin)
+SERVER = Product("pbs_server_certificate", len(DOMAINS), ServerAccount, ServerPlugin)
+_OF_MODULE = {"certificate": "pem", "key": "key"}
+
+
+def _hosts(inventory: Inventory) -> list[tuple[Host, Product]]:
+    return [*((host, NODE) for host in inventory), *((host, SERVER) for host in inventory.servers.values())]
 
 
 def custom(inventory: Inventory) -> Iterator[Finding]:
     """Custom certificates and their keys."""
-    for host in inventory:
-        certificate, key = host.get(PEM), host.get(KEY)
+    for host, product in _hosts(inventory):
+        names = product.variable("pem"), product.variable("key")
+        certificate, key = map(host.get, names)
         if (certificate is None) != (key is None):
-            given, missing = (PEM, KEY) if key is None else (KEY, PEM)
+            given, missing = names if key is None else reversed(names)
             yield host.place(missing).finding(f"required because {given} is set")
-        elif certificate is not None and not {PEM, KEY} & set(host.broken):
-            yield from _pair(host, certificate, key)
+        elif certificate is not None and not set(names) & set(host.broken):
+            yield from _pair(host, product, certificate, key)
 
 
-def _pair(host: Host, certificate: str, key: str) -> Iterator[Finding]:
+def _pair(host: Host, product: Product, certificate: str, key: str) -> Iterator[Finding]:
     try:
         pem.read_pair(certificate, key, time.time())
     except InputError as error:
         fields = error.fields
-        yield host.place(_OF_MODULE[fields["option"]]).finding(fields["problem"], error.hint or "")
+        yield host.place(product.variable(_OF_MODULE[fields["option"]])).finding(fields["problem"], error.hint or "")
     except NotInstalled:
         return
 
 
 def sources(inventory: Inventory) -> Iterator[Finding]:
     """A host has a custom certificate, one from ACME, or that of the cluster."""
-    for host in inventory:
-        options = {
-            PEM: host.get(PEM),
-            DOMAINS: host.get(DOMAINS),
-            "pve_certificate_absent": host.get("pve_certificate_absent"),
-        }
-        given = [name for name, value in options.items() if value]
+    for host, product in _hosts(inventory):
+        given = [name for name in map(product.variable, ("pem", "domains", "absent")) if host.get(name)]
         if len(given) > 1:
             yield host.place(given[0]).finding(f"cannot be combined with {' or '.join(given[1:])}")
 
 
 def domains(inventory: Inventory) -> Iterator[Finding]:
-    for host in inventory:
-        rows = [row for row in host.get(DOMAINS, ()) if isinstance(row, Mapping)]
-        if len(rows) > len(ACME_DOMAINS):
-            yield host.place(DOMAINS).finding(f"expected at most {len(ACME_DOMAINS)} domains, found {len(rows)}")
+    for host, product in _hosts(inventory):
+        variable = product.variable("domains")
+        rows = [row for row in host.get(variable, ()) if isinstance(row, Mapping)]
+        if len(rows) > product.most:
+            yield host.place(variable).finding(f"expected at most {product.most} domains, found {len(rows)}")
         seen: set[str] = set()
         for row in rows:
             name = str(row.get("domain", ""))
-            place = Place(host.name, f"{DOMAINS}[{name}]")
+            place = Place(host.name, f"{variable}[{name}]")
             if row.get("domain") == "":
                 yield place.inside("domain").wrong("a domain name such as pve1.example.org", name)
             elif name.lower() in seen:
                 yield place.inside("domain").finding(f"`{name}` is listed twice")
             seen.add(name.lower())
-            yield from missing(host, place.inside("plugin"), AcmePlugin(), str(row.get("plugin") or "standalone"))
+            yield from missing(host, place.inside("plugin"), product.plugin(), str(row.get("plugin") or "standalone"))
             yield from (place.inside(one.path).finding(one.problem, one.hint) for one in domain_findings(row))
         if rows:
-            place = host.place("pve_certificate_account")
-            yield from missing(host, place, AcmeAccount(), str(host.get("pve_certificate_account", "default")))
+            account = product.variable("account")
+            yield from missing(host, host.place(account), product.account(), str(host.get(account, "default")))
 
 
 RULES = (custom, sources, domains)

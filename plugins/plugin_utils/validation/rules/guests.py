@@ -23,7 +23,7 @@ from ...guests.site import EVERY, Site
 from ...guests.systems import VARIABLE as PAIRS
 from ..inventory import Host, Inventory
 from ..resources import judge, readable
-from . import guest_firewalls
+from . import guest_firewalls, server_guests
 from .addresses import missing_bridge, uses
 
 _LISTS = (VARIABLE, PAIRS, guest_firewalls.LIST, *(one.variable for one in KINDS.values()))
@@ -71,8 +71,8 @@ def guests(inventory: Inventory) -> Iterator[Finding]:
         yield from (replace(finding, host=host.name) for finding in seen[key])
 
 
-def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
-    site = Site(
+def _site(host: Host) -> Site:
+    return Site(
         host.get("pve_networks", {}),
         host.get("pve_guest_images", []),
         host.get("pve_guest_defaults", {}),
@@ -81,7 +81,12 @@ def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
         host.get(PAIRS, []),
         None if host.get("pve_guest_netbox") else {},
     )
+
+
+def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
+    site = _site(host)
     described = describe(host.get(VARIABLE, []), site)
+    yield from server_guests.judged(inventory, host, described)
     yield from described.findings
     yield from ignored_defaults(site.defaults)
     yield from guest_firewalls.judged(inventory, host, described)

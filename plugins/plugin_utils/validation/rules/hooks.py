@@ -62,7 +62,8 @@ def hosts(inventory: Inventory) -> Iterator[Finding]:
         for place, hook in host.items(hooks.VARIABLE):
             key = tuple(hook.get(name) for name in ("tasks", *hooks.MOMENTS))
             places[key] = place
-            if host.name in (inventory.servers if "backup_server" in key[1:] else inventory.hosts):
+            takes_part = inventory.servers if "backup_server" in key[1:] else inventory.hosts
+            if host.name in takes_part or {"base", "alerts", "security"} & set(key[1:]):
                 reached.add(key)
     for key in (one for one in places if one not in reached):
         yield places[key].finding("never runs, because no host that has it takes part in that phase", warning=True)

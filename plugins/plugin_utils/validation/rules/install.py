@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
 from ...install import answer as install_answer
+from ...install.images import PBS, PVE
 from ..inventory import Host, Inventory
 
 BMC = "pve_install_bmc_address"
@@ -21,10 +22,11 @@ def machines(inventory: Inventory) -> Iterator[Finding]:
         for name in ("pve_install_bmc_username", "pve_install_bmc_password"):
             if not host.get(name) and name not in host.broken:
                 yield host.place(name).finding(f"required with {BMC}")
-        if not host.get("pve_install_iso") and not host.get("pve_install_media"):
-            yield host.place("pve_install_iso").finding("required: the ISO image of Proxmox VE on the controller")
-        given = {name: host.get(name) for name in install_answer.VARIABLES}
-        for finding in install_answer.problems(given):
+        product = PVE if host.name in inventory.hosts else PBS
+        if not host.get(product.iso) and not host.get(product.media):
+            yield host.place(product.iso).finding(f"required: the ISO image of {product.title} on the controller")
+        given = {name: host.get(product.own(name)) for name in install_answer.VARIABLES}
+        for finding in install_answer.problems(given, product):
             if finding.path.partition("[")[0].partition(".")[0] not in host.broken:
                 yield replace(finding, host=host.name)
         if host.get("pve_install_reinstall") and not host.get("pve_allow_reinstall"):
@@ -61,7 +63,7 @@ def duplicates(inventory: Inventory) -> Iterator[Finding]:
 
 
 def _with_bmc(inventory: Inventory) -> Iterator[Host]:
-    return (host for host in inventory if host.get(BMC) is not None)
+    return (host for host in inventory.all() if host.get(BMC) is not None)
 
 
 RULES = (machines, data_disks, duplicates)

@@ -15,10 +15,10 @@ from ....module_utils.core import identifiers
 from ....module_utils.core.errors import InputError
 from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.network.interfaces.checks import MTU
-from ....module_utils.node import boot, kernel_settings, settings
+from ....module_utils.node import boot, kernel_pin, kernel_settings, settings
 from ...common.ip import address
 from ...report.checks import problem as query_problem
-from ..inventory import Inventory
+from ..inventory import Host, Inventory
 
 _URL = re.compile(r"[a-z][a-z0-9+.-]*:/\S+")
 # deb-version(7); apt takes NAME=VERSION, NAME/RELEASE and NAME:ARCHITECTURE
@@ -55,6 +55,15 @@ _FORMS: tuple[tuple[str, re.Pattern[str], str], ...] = (
     ("pve_ceph_repository_url", _URL, "a URL"),
     ("pve_ceph_health_accept", _CHECK, "a health check such as OSDMAP_FLAGS"),
     ("pve_power_ceph_accept", _CHECK, "a health check such as OSD_DOWN"),
+    ("pve_host_kernel", kernel_pin.VERSION, kernel_pin.MEANING),
+    ("pbs_server_kernel", kernel_pin.VERSION, kernel_pin.MEANING),
+    ("pbs_server_timezone", settings.ZONE, "a time zone such as Europe/Vienna"),
+    (
+        "pbs_server_ntp_servers",
+        kernel_settings.ONE_LINE,
+        "an address or a host name, optionally followed by chrony options",
+    ),
+    ("pbs_server_subscription_key", identifiers.SERVER_SUBSCRIPTION, identifiers.SERVER_SUBSCRIPTION_MEANING),
     ("pve_host_subscription_key", identifiers.SUBSCRIPTION, identifiers.SUBSCRIPTION_MEANING),
 )
 # vm.swappiness: Documentation/admin-guide/sysctl/vm.rst. Times: seconds
@@ -69,6 +78,11 @@ _RANGES: tuple[tuple[str, int, int | None], ...] = (
     ("pve_ceph_drain_timeout", 1, None),
     ("pve_ceph_health_timeout", 1, None),
 )
+
+
+def _roles(inventory: Inventory) -> list[tuple[Host, str]]:
+    """Each host with the role that has its settings."""
+    return [*((host, "pve_host") for host in inventory), *((host, "pbs_server") for host in inventory.servers.values())]
 
 
 def forms(inventory: Inventory) -> Iterator[Finding]:
@@ -107,31 +121,31 @@ def ranges(inventory: Inventory) -> Iterator[Finding]:
 
 def zones(inventory: Inventory) -> Iterator[Finding]:
     """A warning only, because the host may know other time zones than the controller."""
-    named = {zone for host in inventory if (zone := host.get("pve_host_timezone"))}
+    named = {zone for host, role in _roles(inventory) if (zone := host.get(f"{role}_timezone"))}
     # listing all of them opens each of their files
     if all(any(os.path.isfile(f"{folder}/{zone}") for folder in zoneinfo.TZPATH) for zone in named):
         return
     known = zoneinfo.available_timezones()
-    for host in inventory if known else ():
-        zone = host.get("pve_host_timezone")
+    for host, role in _roles(inventory) if known else ():
+        zone = host.get(f"{role}_timezone")
         if zone and settings.ZONE.fullmatch(zone) and zone not in known:
             problem = f"no time zone `{zone}` on the controller{did_you_mean(zone, known)}"
-            yield host.place("pve_host_timezone").finding(problem, warning=True)
+            yield host.place(f"{role}_timezone").finding(problem, warning=True)
 
 
 def kernel(inventory: Inventory) -> Iterator[Finding]:
     """Kernel command line and module options."""
-    for host in inventory:
-        variables = ("pve_host_cmdline", "pve_host_cmdline_absent")
+    for host, role in _roles(inventory):
+        variables = (f"{role}_cmdline", f"{role}_cmdline_absent")
         present, absent = ([word for word in host.get(name, []) if word is not None] for name in variables)
         for name, words in zip(variables, (present, absent), strict=True):
             for word in words:
                 if not _accepted(word):
                     yield host.place(name).wrong("a single parameter without spaces, quotes, \\, $, ` or #", word)
         if both := [word for word in present if f"-{word}" in boot.KernelParameters((), absent).difference([word])]:
-            yield host.place("pve_host_cmdline").finding(f"also in pve_host_cmdline_absent: {' '.join(both)}")
-        for name, text in host.get("pve_host_module_options", {}).items():
-            place = host.place("pve_host_module_options").inside(name)
+            yield host.place(f"{role}_cmdline").finding(f"also in {role}_cmdline_absent: {' '.join(both)}")
+        for name, text in host.get(f"{role}_module_options", {}).items():
+            place = host.place(f"{role}_module_options").inside(name)
             if not kernel_settings.MODULE.fullmatch(str(name)):
                 yield place.wrong("the name of a kernel module", str(name))
             if not isinstance(text, (str, int)) or not kernel_settings.ONE_LINE.fullmatch(str(text)):
@@ -147,9 +161,9 @@ def _accepted(word: str) -> bool:
 
 
 def sysctl(inventory: Inventory) -> Iterator[Finding]:
-    for host in inventory:
-        for name, value in host.get("pve_host_sysctl", {}).items():
-            place = host.place("pve_host_sysctl").inside(name)
+    for host, role in _roles(inventory):
+        for name, value in host.get(f"{role}_sysctl", {}).items():
+            place = host.place(f"{role}_sysctl").inside(name)
             if not _SYSCTL.fullmatch(str(name)):
                 yield place.wrong("a kernel setting such as net.ipv4.ip_forward", str(name))
             if isinstance(value, (list, dict)) or value is None or "\n" in str(value).strip():
@@ -158,18 +172,18 @@ def sysctl(inventory: Inventory) -> Iterator[Finding]:
 
 def zfs(inventory: Inventory) -> Iterator[Finding]:
     """ZFS ignores a maximum that is not above the minimum."""
-    for host in inventory:
+    for host, role in _roles(inventory):
         sizes = {}
-        for name in ("pve_host_zfs_arc_min", "pve_host_zfs_arc_max"):
+        for name in (f"{role}_zfs_arc_min", f"{role}_zfs_arc_max"):
             if (size := host.get(name)) is None:
                 continue
             try:
                 sizes[name] = kernel_settings.number_of_bytes(name, size)
             except InputError:
                 yield host.place(name).wrong("a number of bytes or a size such as 8G", size)
-        if len(sizes) == 2 and 0 < sizes["pve_host_zfs_arc_max"] <= sizes["pve_host_zfs_arc_min"]:
-            place = host.place("pve_host_zfs_arc_max")
-            yield place.wrong("more than pve_host_zfs_arc_min", host.get("pve_host_zfs_arc_max"))
+        if len(sizes) == 2 and 0 < sizes[f"{role}_zfs_arc_max"] <= sizes[f"{role}_zfs_arc_min"]:
+            place = host.place(f"{role}_zfs_arc_max")
+            yield place.wrong(f"more than {role}_zfs_arc_min", host.get(f"{role}_zfs_arc_max"))
 
 
 def pings(inventory: Inventory) -> Iterator[Finding]:

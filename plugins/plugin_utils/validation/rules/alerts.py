@@ -1,0 +1,101 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Where messages go, and whether anybody would hear of a failed backup."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from ....module_utils.alerts import options
+from ....module_utils.core.findings import Finding
+from ....module_utils.core.resource import Resource
+from ....module_utils.resources.access.users import User
+from ....module_utils.resources.jobs import BackupJob
+from ....module_utils.resources.notifications import NotificationMatcher, NotificationTarget
+from ....module_utils.resources.pbs.notifications import ServerMatcher, ServerTarget
+from ...alerts import hearing
+from ...alerts.routes import MATCHER, Routes
+from ..inventory import Host, Inventory
+from ..resources import readable
+
+_ROUTES = ("pve_alerts_mailto", "pve_alerts_webhooks", "pve_alerts_severities")
+_WATCH = {
+    "interval": "pve_alerts_watch_interval",
+    **{name: f"pve_alerts_{name}" for name in ("full_percent", "backup_max_age", "heartbeat")},
+}
+
+
+def _routes(host: Host) -> Routes:
+    return Routes(*([one for one in host.get(name, ()) if one is not None] for name in _ROUTES))
+
+
+def values(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory.all():
+        watch = {name: host.get(variable) for name, variable in _WATCH.items() if host.get(variable) is not None}
+        given = {"relay": host.get("pve_alerts_relay"), "syslog": host.get("pve_alerts_syslog"), "watch": watch}
+        for finding in options.check(given):
+            path = _WATCH.get(finding.path.removeprefix("watch."), f"pve_alerts_{finding.path}")
+            yield replace(finding, path=path, host=host.name)
+        yield from (replace(finding, host=host.name) for finding in _routes(host).problems())
+
+
+def _sides(inventory: Inventory) -> Iterator[tuple[Host, Resource, Resource]]:
+    yield from ((host, NotificationTarget(), NotificationMatcher()) for host in inventory)
+    yield from ((host, ServerTarget(), ServerMatcher()) for host in inventory.servers.values())
+
+
+def names(inventory: Inventory) -> Iterator[Finding]:
+    """Each run would change such an item twice."""
+    for host, targets, matchers in _sides(inventory):
+        routes = _routes(host)
+        taken = [(targets, routes.names()), (matchers, [MATCHER])] if routes else []
+        for resource, own in taken:
+            for name in (one["name"] for one in readable(host, resource).values() if one["name"] in own):
+                place = host.place(f"{resource.variable}[{name}]")
+                yield place.finding("the role pve_alerts manages this name", "Remove the item, or rename it")
+
+
+def _hears(host: Host, targets: Resource, matchers: Resource, event: Mapping[str, str]) -> bool:
+    routes = _routes(host)
+    own = list(readable(host, matchers).values())
+    known = {one["name"]: one for one in readable(host, targets).values()}
+    root = readable(host, User()).get("root@pam", {}).get("email")
+    if root and not routes and not any(one["name"] == "default-matcher" for one in own):
+        own.append({"target": ["mail-to-root"]})
+    return (bool(routes) and "error" in routes.severities) or hearing.reaches(own, known, event)
+
+
+def _legacy(job: Mapping[str, Any]) -> bool:
+    return bool(job.get("mailto")) and job.get("notification_mode") != "notification-system"
+
+
+def failed_backups(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory:
+        jobs = [job for job in readable(host, BackupJob()).values() if job.get("enabled") is not False]
+        event = {"type": "vzdump", "hostname": host.get("pve_host_name", "")}
+        sides = NotificationTarget(), NotificationMatcher()
+        unheard = [
+            job["id"] for job in jobs if not (_legacy(job) or _hears(host, *sides, event | {"job-id": job["id"]}))
+        ]
+        if unheard and not host.broken:
+            problem = f"the inventory names nobody who would hear of a failure of {', '.join(unheard)}"
+            yield host.place("pve_backup_jobs").finding(
+                problem, "Set pve_alerts_mailto or pve_alerts_webhooks", warning=True
+            )
+
+
+def silent_servers(inventory: Inventory) -> Iterator[Finding]:
+    """The declaration is in the variables of the nodes, where the servers do not see it."""
+    if not any(map(_routes, inventory)):
+        return
+    for host in (one for one in inventory.servers.values() if one.name in inventory.installed_servers):
+        if not (host.broken or _hears(host, ServerTarget(), ServerMatcher(), {"type": "verify"})):
+            problem = "not set for this backup server, so nobody would hear of its failed jobs"
+            yield host.place("pve_alerts_mailto").finding(problem, "Move pve_alerts_* to the group all", warning=True)
+
+
+RULES = (values, names, failed_backups, silent_servers)
