@@ -3,6 +3,7 @@
 requires_ansible: '>=2.17.0'
 action_groups:
   proxmox:
+    - access_info
     - acl
     - acme_account
     - acme_plugin
@@ -37,6 +38,7 @@ action_groups:
     - node_options
     - notification_matcher
     - notification_target
+    - notification_test
     - pool
     - realm
     - realm_sync_job
@@ -45,6 +47,7 @@ action_groups:
     - role
     - sdn
     - storage
+    - storage_pbs_fingerprint
     - subscription
     - token
     - usage_info
@@ -52,13 +55,25 @@ action_groups:
     - vm
   backup_server:
     - pbs_acl
+    - pbs_acme_account
+    - pbs_acme_plugin
     - pbs_backup_info
+    - pbs_certificate
     - pbs_datastore
+    - pbs_dns
+    - pbs_encryption_key
     - pbs_info
+    - pbs_metric_server
     - pbs_namespace
+    - pbs_node_options
+    - pbs_notification_matcher
+    - pbs_notification_target
+    - pbs_notification_test
     - pbs_prune_job
+    - pbs_realm
     - pbs_remote
     - pbs_s3_endpoint
+    - pbs_subscription
     - pbs_sync_job
     - pbs_test_cleanup
     - pbs_token
@@ -67,6 +82,8 @@ action_groups:
     - pbs_verify_job
 plugin_routing:
   modules:
+    access_info:
+      action_plugin: baremetal.proxmox.node_module
     acl:
       action_plugin: baremetal.proxmox.node_module
     acme_account:
@@ -185,6 +202,10 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     multipath_lun:
       action_plugin: baremetal.proxmox.node_module
+    node_alerts:
+      action_plugin: baremetal.proxmox.node_module
+    node_base:
+      action_plugin: baremetal.proxmox.node_module
     node_dns:
       action_plugin: baremetal.proxmox.node_module
     node_facts:
@@ -211,27 +232,53 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     notification_target:
       action_plugin: baremetal.proxmox.node_module
+    notification_test:
+      action_plugin: baremetal.proxmox.node_module
     packages:
       action_plugin: baremetal.proxmox.node_module
     pbs_acl:
       action_plugin: baremetal.proxmox.node_module
+    pbs_acme_account:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_acme_plugin:
+      action_plugin: baremetal.proxmox.node_module
     pbs_backup_info:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_certificate:
       action_plugin: baremetal.proxmox.node_module
     pbs_datastore:
       action_plugin: baremetal.proxmox.node_module
     pbs_disk:
       action_plugin: baremetal.proxmox.node_module
+    pbs_dns:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_encryption_key:
+      action_plugin: baremetal.proxmox.node_module
     pbs_info:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_metric_server:
       action_plugin: baremetal.proxmox.node_module
     pbs_namespace:
       action_plugin: baremetal.proxmox.node_module
+    pbs_node_options:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_notification_matcher:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_notification_target:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_notification_test:
+      action_plugin: baremetal.proxmox.node_module
     pbs_prune_job:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_realm:
       action_plugin: baremetal.proxmox.node_module
     pbs_recovery:
       action_plugin: baremetal.proxmox.node_module
     pbs_remote:
       action_plugin: baremetal.proxmox.node_module
     pbs_s3_endpoint:
+      action_plugin: baremetal.proxmox.node_module
+    pbs_subscription:
       action_plugin: baremetal.proxmox.node_module
     pbs_sync_job:
       action_plugin: baremetal.proxmox.node_module
@@ -264,6 +311,8 @@ plugin_routing:
     storage:
       action_plugin: baremetal.proxmox.node_module
     storage_ceph_conf:
+      action_plugin: baremetal.proxmox.node_module
+    storage_pbs_fingerprint:
       action_plugin: baremetal.proxmox.node_module
     storage_pbs_info:
       action_plugin: baremetal.proxmox.node_module

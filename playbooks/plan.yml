@@ -44,6 +44,26 @@
           run_once: true
           register: __pve_plan_health
 
+- name: Checks of the backup servers
+  # Avoids a warning if the inventory has no backup server
+  hosts: "{{ pbs_hosts | default('pbs' if 'pbs' in groups else 'all:!all') }}"
+  become: true
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  tags: [always]
+  vars:
+    __pve_site: true
+    __pve_planning: true
+  tasks:
+    - name: Check the hosts
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_preflight
+        tasks_from: server
+        rolespec_validate: false
+      when:
+        - lookup('baremetal.proxmox.due', 'outlook.checks_servers')
+        - lookup('baremetal.proxmox.due', 'server_preflight.wanted')
+
 - name: Plan
   # Avoids a warning if the inventory has no backup server
   hosts: >-

@@ -134,6 +134,11 @@
         apply: {tags: [access]}
       tags: [access]
 
+    - name: Test new and changed notification targets
+      baremetal.proxmox.step: {name: target_tests.cluster}
+      run_once: true
+      tags: [datacenter]
+
     - name: Release the addresses of removed guests
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_guest

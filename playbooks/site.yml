@@ -11,6 +11,10 @@
   # The phases follow the plan, and do not validate again
   vars: &site {__pve_site: true}
 
+- name: Proxy and CA certificates
+  ansible.builtin.import_playbook: base.yml
+  vars: *site
+
 - name: Network
   ansible.builtin.import_playbook: network.yml
   vars: *site
@@ -35,6 +39,10 @@
   ansible.builtin.import_playbook: ceph.yml
   vars: *site
 
+- name: Guests that are backup servers
+  ansible.builtin.import_playbook: backup_server_guest.yml
+  vars: *site
+
 - name: Backup servers
   ansible.builtin.import_playbook: backup_server.yml
   vars: *site
@@ -49,6 +57,14 @@
 
 - name: HA
   ansible.builtin.import_playbook: ha.yml
+  vars: *site
+
+- name: Alerts
+  ansible.builtin.import_playbook: alerts.yml
+  vars: *site
+
+- name: SSH keys and hardening
+  ansible.builtin.import_playbook: security.yml
   vars: *site
 
 - name: Verify

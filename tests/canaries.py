@@ -12,7 +12,7 @@ import importlib
 import json
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -295,6 +295,67 @@ CALLS = [
         where="pbs",
     ),
     Call(
+        "pbs_realm",
+        [
+            {
+                "realm": "corp",
+                "type": "ad",
+                "server1": "ad.example.org",
+                "base_dn": "dc=example",
+                "bind_dn": "cn=backup",
+                "password": canary("pbsldap"),
+            },
+            {
+                "realm": "sso",
+                "type": "openid",
+                "issuer_url": "https://sso.example.org",
+                "client_id": "pbs",
+                "client_key": canary("pbsopenid"),
+            },
+        ],
+        where="pbs",
+    ),
+    Call(
+        "pbs_metric_server",
+        [
+            {
+                "name": "influx",
+                "type": "influxdb-http",
+                "url": "https://192.0.2.1",
+                "token": canary("pbsinflux"),
+                "enable": False,
+            }
+        ],
+        where="pbs",
+    ),
+    Call(
+        "pbs_node_options",
+        {"http_proxy": f"http://u:{canary('pbsproxy', '')}@192.0.2.1", "default_lang": "de"},
+        where="pbs",
+    ),
+    Call("pbs_encryption_key", [{"id": "offsite", "key": json.dumps(_KEY)}], where="pbs"),
+    Call("pbs_subscription", extra={"key": canary("pbssubscription")}, where="pbs", refused=True),
+    Call(
+        "node_base",
+        extra={"proxy": "proxy.example.org", "proxy_username": "rack", "proxy_password": canary("aptproxy")},
+        where="node",
+        refused=True,
+    ),
+    Call(
+        "node_alerts",
+        extra={
+            "relay": {
+                "server": "smtp.example.org",
+                "username": "rack",
+                "password": canary("relay"),
+                "sender": "nobody",
+            },
+            "watch": {"heartbeat": f"https://192.0.2.1/{canary('heartbeat', '')}"},
+        },
+        where="node",
+        refused=True,
+    ),
+    Call(
         "storage_ceph_conf",
         extra={"storage": "away", "conf": f"[client.admin]\nkey = {canary('cephconf', '')}\n"},
         where="node",
@@ -380,6 +441,13 @@ CALLS = [
     ),
 ]
 
+# A backup server has the same options for these.
+CALLS += [
+    replace(call, module=f"pbs_{call.module}", where="pbs")
+    for call in CALLS
+    if call.module in ("acme_account", "acme_plugin", "certificate", "notification_target")
+]
+
 
 def _together(where: str, *, refused: bool = False) -> Call:
     """All calls of resource modules as one of the module that runs several."""
@@ -398,12 +466,14 @@ def _planned() -> Call:
         for call in CALLS
         if call.config is not None
         or call.module in ("ceph_rgw", "certificate", "cluster", "file_backup", "sdn", "subscription")
+        or call.module in ("node_alerts", "node_base", "pbs_certificate", "pbs_subscription")
     ]
     steps = [{"step": call.module, "modules": {call.module: call.arguments}} for call in known]
     return Call("planned_changes", extra={"steps": steps}, where="node")
 
 
 CALLS += [_planned(), _together("pve"), _together("pve", refused=True), _together("pbs"), _together("node")]
+CALLS += [_together("pbs", refused=True)]
 
 
 def module_names() -> list[str]:

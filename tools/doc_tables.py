@@ -24,7 +24,7 @@ AREAS = {
     "S3 storage": "ceph_rgw*",
     "Storage": "storage* multipath_lun node_storage replication_job",
     "Guests": "container guest_* vm",
-    "Access control": "acl group pool realm* role token user",
+    "Access control": "access_info acl group pool realm* role token user",
     "Firewall": "firewall_*",
     "High availability": "ha_*",
     "Backups": "backup_* file_backup guest_backup guest_drill guest_restore pbs_*",

@@ -410,6 +410,7 @@ def variables(resources: Sequence[Any], specs: Mapping[str, str]) -> str:
 QUESTIONS = {
     "upgrade": ("pve_upgrade_reboot", "pve_upgrade_quorum", "pve_upgrade_patience"),
     "plan": ("pve_plan_fail",),
+    "verify": ("pve_verify_notifications",),
     "restore": ("pve_restore_guests", "pve_restore_before", "pve_restore_replace"),
     "drill": ("pve_drill_guests", "pve_drill_count"),
     "backup_server_recovery": ("pbs_server_recover",),

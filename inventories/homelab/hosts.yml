@@ -1,8 +1,7 @@
 ---
 # Four small machines, each with an NVMe disk for Proxmox VE and an SSD for a ZFS pool, one network with the VLANs 10, 30 and 40,
-# and the backup server in a container of the cluster. This container does not exist yet, so leave out backups in the first run:
+# and the backup server in a container of the cluster, with its datastore on a NAS:
 #
-#   ansible-playbook -i inventories/homelab playbooks/site.yml --limit pve --skip-tags backup
 #   ansible-playbook -i inventories/homelab playbooks/site.yml
 all:
   children:
@@ -20,5 +19,8 @@ all:
       hosts:
         backup.home.example.org:
           ansible_host: 192.168.10.20
+          # The exported directory belongs to UID 34
+          pbs_server_mounts: [{path: /srv/store1, src: '192.168.10.5:/backup'}]
           pbs_server_datastores: [{name: store1, path: /srv/store1, gc_schedule: daily}]
+          pbs_server_verify_jobs: [{id: weekly, store: store1, schedule: 'sun 06:00'}]
           pbs_server_prune_jobs: [{id: retention, store: store1, schedule: daily, keep_daily: 7, keep_weekly: 4, keep_monthly: 6}]

@@ -3,6 +3,9 @@
 - name: Preflight
   ansible.builtin.import_playbook: ../preflight.yml
 
+- name: Proxy and CA certificates
+  ansible.builtin.import_playbook: ../base.yml
+
 - name: Network
   ansible.builtin.import_playbook: ../network.yml
 
@@ -17,6 +20,9 @@
 
 - name: Ceph
   ansible.builtin.import_playbook: ../ceph.yml
+
+- name: Guests that are backup servers
+  ansible.builtin.import_playbook: ../backup_server_guest.yml
 
 - name: Backup servers
   ansible.builtin.import_playbook: ../backup_server.yml

@@ -6,6 +6,12 @@
 - name: HA
   ansible.builtin.import_playbook: ../ha.yml
 
+- name: Alerts
+  ansible.builtin.import_playbook: ../alerts.yml
+
+- name: SSH keys and hardening
+  ansible.builtin.import_playbook: ../security.yml
+
 - name: Verify
   ansible.builtin.import_playbook: ../verify.yml
 

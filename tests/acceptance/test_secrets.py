@@ -37,6 +37,12 @@ VARIABLES = {
     "pbs_user": "pbs_server_users",
     "pbs_remote": "pbs_server_remotes",
     "pbs_s3_endpoint": "pbs_server_s3_endpoints",
+    "pbs_acme_plugin": "pbs_server_acme_plugins",
+    "pbs_realm": "pbs_server_realms",
+    "pbs_metric_server": "pbs_server_metric_servers",
+    "pbs_node_options": "pbs_server_options",
+    "pbs_encryption_key": "pbs_server_encryption_keys",
+    "pbs_notification_target": "pbs_server_notification_targets",
 }
 OTHERWISE = {
     "subscription": "pve_host_subscription_key",
@@ -47,6 +53,11 @@ OTHERWISE = {
     "pbs_recovery": "test_modules_of_a_node",
     "planned_changes": "test_modules_of_a_node",
     "resources": "test_modules_of_a_node, and every run of site.yml",
+    **dict.fromkeys(("node_alerts", "node_base"), "test_modules_of_a_node, and tests/acceptance/test_site_services.py"),
+    **dict.fromkeys(
+        ("pbs_acme_account", "pbs_certificate", "pbs_subscription"),
+        "tests/conformance/test_secrets.py",
+    ),
     "container": "tests/conformance/test_secrets.py",
     "sdn": "tests/conformance/test_secrets.py",
     "vm": "tests/conformance/test_secrets.py",
@@ -65,7 +76,7 @@ KEEP = {
         SNIPPET: "guest_snippet is told to write it",
     },
     "pbs1": {
-        "/etc/proxmox-backup/": "remote.cfg and s3.cfg",
+        "/etc/proxmox-backup/": "remotes, endpoints, realms, metric servers, options and notification targets",
     },
 }
 # /etc/pve holds no more than it has to
@@ -112,6 +123,7 @@ class Secrets(Site):
         self.variables = {
             **{VARIABLES[call.module]: call.config for call in CALLS if call.module in VARIABLES and not call.refused},
             "pve_host_subscription_key": next(call for call in CALLS if call.module == "subscription").extra["key"],
+            "pve_alerts_test": False,
             "pve_certificate_pem": pem.read_text(),
             "pve_certificate_key": key.read_text(),
         }

@@ -52,6 +52,11 @@ HOLD_THEM = {
     "pve1/etc/subscription": "the key is what is registered",
     "pve1/etc/apt/auth.conf.d/pve.conf": "the enterprise repository is read with it (PVE/API2/Subscription.pm)",
     "pbs1/etc/proxmox-backup/remote.cfg": "the remote is asked with it, in base64",
+    "pbs1/etc/proxmox-backup/acme-plugins.json": "the DNS API is asked with it",
+    "pbs1/etc/proxmox-backup/domains.cfg": "client-key is a setting of the realm",
+    "pbs1/etc/proxmox-backup/metricserver.cfg": "sent to the server",
+    "pbs1/etc/proxmox-backup/node.cfg": "http-proxy is an option of the server",
+    "pbs1/etc/proxmox-backup/notifications-priv.cfg": "sent to the targets",
     "pbs1/etc/proxmox-backup/s3.cfg": "the endpoint is asked with it",
 }
 
@@ -77,7 +82,7 @@ class Servers:
         (root / "etc").mkdir()
         (root / "etc/resolv.conf").touch()
         (place / "version.json").write_text(
-            json.dumps({"version": "4.1", "release": "1", "repoid": "0123456789abcdef"})
+            json.dumps({"version": "4.2", "release": "3", "repoid": "0123456789abcdef"})
         )
         with socket.socket() as probe:
             probe.bind((PBS, 0))
@@ -345,7 +350,9 @@ def test_in_check_mode_in_earnest_and_again(player: Player, servers: Servers) ->
     again = [
         (call, with_option(given, "update_password", "always") if _may(call) else given) for call, given in usual()
     ]
-    assert changed(player.play(again)) == [_may(call) for call, _given in again]
+    # an encryption key is known by its fingerprint, and never sent again
+    sent = [_may(call) and call.module != "pbs_encryption_key" for call, _given in again]
+    assert changed(player.play(again)) == sent
     assert servers.holding().keys() == held.keys()
 
 

@@ -55,6 +55,26 @@ BLOCKS = {
 EXAMPLES = {name: text for name, text in BLOCKS.items() if OURS.match(text)}
 
 
+class _Unsafe(str):
+    __slots__ = ()
+
+
+class _Loader(yaml.SafeLoader):
+    pass
+
+
+class _Dumper(yaml.SafeDumper):
+    pass
+
+
+_Loader.add_constructor("!unsafe", lambda _loader, node: _Unsafe(node.value))
+_Dumper.add_representer(_Unsafe, lambda dumper, text: dumper.represent_scalar("!unsafe", str(text)))
+
+
+def _load(text: str) -> Any:
+    return _Loader(text).get_single_data()
+
+
 def _blocks(text: str) -> list[range]:
     """Lines of each commented block that begins with a key or an item."""
     blocks: list[range] = []
@@ -83,7 +103,8 @@ COMMENTS = [
 @pytest.mark.parametrize("inventory", WORKED, ids=lambda path: path.name)
 def test_a_worked_inventory(inventory: Path):
     verdict = judge(inventory)
-    assert (verdict.errors, verdict.warnings) == ([], [])
+    lost = [one for one in verdict.warnings if "is the backup server" in one]
+    assert (verdict.errors, verdict.warnings, len(lost)) == ([], lost, inventory.name == "homelab")
 
 
 @pytest.mark.parametrize("file, block", COMMENTS)
@@ -130,18 +151,21 @@ def test_the_first_inventory_of_new_machines(disks: str, variables: int, tmp_pat
 
 @pytest.mark.parametrize("example", EXAMPLES)
 def test_an_example_of_the_documentation(example: str, tmp_path: Path):
-    variables = yaml.safe_load(EXAMPLES[example])
-    if "pve_certificate_pem" in variables:
+    variables = _load(EXAMPLES[example])
+    if variables.keys() & {"pve_certificate_pem", "pbs_server_certificate_pem", "pve_base_ca_certificates"}:
         pytest.skip("it needs its file, and has a test of its own")
     inventory = copy.deepcopy(AROUND)
     pve = inventory["all"]["children"]["pve"]
     for name, value in variables.items():
         (pve["hosts"]["pve1"] if name in OWN and len(variables) == 1 else pve["vars"])[name] = value
-    (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory, sort_keys=False))
+    (tmp_path / "hosts.yml").write_text(yaml.dump(inventory, Dumper=_Dumper, sort_keys=False))
     for hook in variables.get("pve_task_hooks", ()):
         (tmp_path / hook["tasks"]).parent.mkdir(exist_ok=True)
         (tmp_path / hook["tasks"]).write_text("[]")
-    secrets = dict.fromkeys(re.findall(r"vault_\w+", EXAMPLES[example]), "correct-horse-battery")
+    secrets = {
+        name: "https://example.org/correct-horse-battery" if name.endswith("_url") else "correct-horse-battery"
+        for name in re.findall(r"vault_\w+", EXAMPLES[example])
+    }
     assert judge(tmp_path / "hosts.yml", secrets).errors == []
 
 
@@ -173,7 +197,7 @@ def test_a_certificate_beside_the_variables_of_its_host(tmp_path: Path, play: Pl
 def test_a_token_with_permissions_has_a_user_with_permissions(whole: Path):
     """Without them the token can do nothing (PVE/AccessControl.pm: its permissions are those that both have)."""
     texts = [(whole / "group_vars/pve.yml").read_text(), (ROOT / "inventories/rack/group_vars/pve.yml").read_text()]
-    lists = [yaml.safe_load(text).get("pve_access_acls", []) for text in [*texts, *EXAMPLES.values()]]
+    lists = [_load(text).get("pve_access_acls", []) for text in [*texts, *EXAMPLES.values()]]
     for entries in lists:
         holders = {(entry["path"], entry["ugid"]) for entry in entries}
         assert {(path, ugid.partition("!")[0]) for path, ugid in holders if "!" in ugid} <= holders

@@ -8,7 +8,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.value
 from validate_in_process import judge
 
 HOSTS = "[pve]\npve1 ansible_host=192.0.2.11\n[pbs]\npbs1 ansible_host=192.0.2.21\n[web]\nweb1\n[spare]\n"
-JOBS = "pve_backup_jobs: [{id: daily, schedule: daily, storage: local, all: true}]\n"
+JOBS = "pve_backup_jobs: [{id: daily, schedule: daily, storage: local, all: true, mailto: [ops@example.org]}]\n"
 GUEST = {"name": "app", "kind": "container", "vmid": 120, "image": "local:vztmpl/debian.tar.zst"}
 ELSEWHERE = "ignored, because no host of the group `pve` has it. Move it to the variables of the group `pve`"
 

@@ -71,7 +71,7 @@ def test_the_text_form_of_every_variable_equals_its_clean_form(seed):
     random = Random(seed)
     for name, option in SPECS.options.items():
         clean, text = forms(option, random)
-        if name == "pve_install_ssh_keys":
+        if name.endswith("_ssh_keys"):
             clean = text = [f"ssh-ed25519 AAAA{one}" for one in clean]
         texts = [clean, text]
         if isinstance(clean, (list, dict)):

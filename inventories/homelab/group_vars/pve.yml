@@ -40,7 +40,9 @@ pve_guests:
     address: 192.168.10.20
     storage: tank
     memory: 2G
-    mounts: {mp0: {mp: /srv/store1, size: 500G, backup: false}}
+    # Only a privileged container can mount NFS
+    unprivileged: false
+    features: {nesting: true, mount: [nfs]}
   - {name: dns1, kind: container, address: 192.168.10.111, packages: [unbound], tags: [dns]}
   - {name: dns2, kind: container, address: 192.168.10.112, packages: [unbound], tags: [dns]}
   - {name: proxy1, kind: container, address: 192.168.30.111, packages: [haproxy], tags: [proxy]}
@@ -50,11 +52,11 @@ pve_guests:
   - {name: semaphore, kind: container, preset: docker, address: 192.168.30.66, cores: 2, memory: 2G, tags: [ops]}
   - {name: postgres, kind: container, address: 192.168.30.70, packages: [postgresql], memory: 4G, disk: 32G, tags: [database]}
   - {name: build, kind: vm, address: 192.168.30.80, image: debian-13-cloud, cores: 4, memory: 8G, disk: 64G, tags: [ops]}
-# Each pair shares an address, and its guests run on different nodes
+# Each pair shares an address, which follows the service. Its guests run on different nodes.
 pve_guest_pairs:
-  - {name: dns, address: 192.168.10.110, guests: [dns1, dns2]}
-  - {name: proxy, address: 192.168.30.110, guests: [proxy1, proxy2]}
-  - {name: mqtt, address: 192.168.40.110, guests: [mqtt1, mqtt2]}
+  - {name: dns, address: 192.168.10.110, guests: [dns1, dns2], check: {service: unbound}}
+  - {name: proxy, address: 192.168.30.110, guests: [proxy1, proxy2], check: {service: haproxy}}
+  - {name: mqtt, address: 192.168.40.110, guests: [mqtt1, mqtt2], check: {service: mosquitto, port: 1883}}
 
 # The jobs start one after another in this window
 pve_backup_storages:
@@ -63,15 +65,3 @@ pve_backup_jobs:
   - {id: databases, storage: pbs, vmid: [30070], schedule: daily}
   - {id: all, storage: pbs, all: true, exclude: [10020, 30070], schedule: daily}
 pve_backup_window: {start: '01:00', end: '05:00'}
-
-# Errors go to a Discord channel. Put the end of its webhook URL (ID/TOKEN) into a vault.
-pve_datacenter_notification_targets:
-  - name: discord
-    type: webhook
-    method: post
-    url: !unsafe 'https://discord.com/api/webhooks/{{ secrets.hook }}'
-    header: {Content-Type: application/json}
-    body: !unsafe '{"content": "{{ escape title }}"}'
-    secret: {hook: "{{ vault_discord_hook | default('ID/TOKEN') }}"}
-pve_datacenter_notification_matchers:
-  - {name: trouble, match_severity: ['warning,error'], target: [discord]}

@@ -102,4 +102,6 @@ pve_datacenter_node_options: {description: "A machine of the virtual rack {{ rac
 pve_datacenter_notification_targets:
   - {name: operators, type: sendmail, mailto: [ops@example.org]}
 pve_datacenter_notification_matchers:
-  - {name: trouble, match_severity: ['warning,error'], target: [operators]}
+  - {name: trouble, match_severity: ['warning,error,unknown'], target: [operators]}
+# The rack has no mail server
+pve_alerts_test: false

@@ -44,8 +44,10 @@ pve_guests:
 pve_backup_jobs:
   - {id: nightly, storage: nas, all: true, schedule: '22:00'}
 
-# An email after failed jobs
-# pve_datacenter_notification_targets:
-#   - {name: mail, type: smtp, server: smtp.example.org, from_address: pve@example.org, mailto: [admin@example.org]}
-# pve_datacenter_notification_matchers:
-#   - {name: trouble, match_severity: ['warning,error'], target: [mail]}
+# An email after failed jobs and other problems, through the server of your mail provider. Put its password into a vault.
+pve_alerts_mailto: [admin@example.org]
+pve_alerts_relay:
+  server: smtp.example.org
+  username: pve
+  password: "{{ vault_smtp_password | default(omit) }}"
+  sender: pve@example.org

@@ -76,13 +76,9 @@ pve_storage_definitions:
 #   - {path: /, ugid: terraform@pve, roleid: PVEAdmin}
 #   - {path: /, ugid: terraform@pve!rack1, roleid: PVEAdmin}
 
-# Datacenter options and notifications.
+# Datacenter options. Alerts are in all.yml.
 # pve_datacenter_options:
 #   migration: {type: secure, network: 198.51.100.0/24}
-# pve_datacenter_notification_targets:
-#   - {name: mail, type: smtp, server: smtp.example.org, from_address: pve@example.org, mailto: [ops@example.org]}
-# pve_datacenter_notification_matchers:
-#   - {name: trouble, match_severity: ['warning,error'], target: [mail]}
 
 # Backups to a server in the group pbs (see hosts.yml), which also prunes them.
 # pve_backup_storages:

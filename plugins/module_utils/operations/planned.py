@@ -22,10 +22,17 @@ NAMES = {
     "cluster_links",
     "file_backup",
     "guest_system",
+    "node_alerts",
+    "node_base",
     "node_network",
+    "node_security",
     "node_settings",
     "node_storage",
+    "notification_test",
+    "pbs_certificate",
     "pbs_disk",
+    "pbs_notification_test",
+    "pbs_subscription",
     "storage_shared_lvm",
     "subscription",
 }
@@ -76,10 +83,22 @@ def named(name: str) -> Operation:
         from .guest_system import GuestSystem
 
         return GuestSystem()
+    if name == "node_alerts":
+        from .node_alerts import NodeAlerts
+
+        return NodeAlerts()
+    if name == "node_base":
+        from .node_base import NodeBase
+
+        return NodeBase()
     if name == "node_network":
         from .node_network import NodeNetwork
 
         return NodeNetwork()
+    if name == "node_security":
+        from .node_security import NodeSecurity
+
+        return NodeSecurity()
     if name == "node_settings":
         from .node_settings import NodeSettings
 
@@ -88,10 +107,26 @@ def named(name: str) -> Operation:
         from .node_storage import NodeStorage
 
         return NodeStorage()
+    if name == "notification_test":
+        from .notification_test import NotificationTest
+
+        return NotificationTest()
+    if name == "pbs_certificate":
+        from .pbs_certificate import PbsCertificate
+
+        return PbsCertificate()
     if name == "pbs_disk":
         from .pbs_disk import PbsDisk
 
         return PbsDisk()
+    if name == "pbs_notification_test":
+        from .pbs_notification_test import PbsNotificationTest
+
+        return PbsNotificationTest()
+    if name == "pbs_subscription":
+        from .pbs_subscription import PbsSubscription
+
+        return PbsSubscription()
     if name == "storage_shared_lvm":
         from .storage_shared_lvm import StorageSharedLvm
 

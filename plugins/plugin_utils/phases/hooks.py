@@ -25,10 +25,11 @@ class Place:
     play: str
     names: Sequence[str] = ()
     tags: Sequence[str] = ()
-    hosts: Literal["nodes", "servers"] = "nodes"
+    hosts: Literal["nodes", "servers", "machines"] = "nodes"
 
 
 PLACES = (
+    Place("base", hosts="machines"),
     Place("network"),
     Place("host"),
     Place("cluster"),
@@ -38,6 +39,8 @@ PLACES = (
     Place("qdevice"),
     Place("resources", names=tuple(OF_CLUSTER)),
     Place("ha"),
+    Place("alerts", hosts="machines"),
+    Place("security", hosts="machines"),
     Place("guest_system", tags=["guest"]),
     Place("upgrade_node"),
 )
@@ -50,7 +53,7 @@ def listed(host: Host, moment: str, names: Sequence[str]) -> list[Data]:
 def _left_out(host: Host, place: Place) -> bool:
     """By a restore of single guests. Only the nodes take part in the play that decides this."""
     variables = host.run.variables
-    if place.hosts == "servers" and host.run.nodes:
+    if place.hosts != "nodes" and host.run.nodes:
         variables = variables["hostvars"].raw_get(host.run.nodes[0])
     return variables.get("__pve_builds") is False
 

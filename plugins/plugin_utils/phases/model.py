@@ -95,13 +95,14 @@ class Step:
 class Phase:
     """Steps that belong together. The ID of one is C(name), a dot, and the name of its function.
 
+    C(hosts): machines are the nodes and the backup servers.
     C(tags) select it, by default its name. C(title) is its key C(step) in the JSON of a plan, by default its name.
     C(asks): lists for node_info, such as C(packages) and C(services), that the comparison has to read for it.
     C(applies): whether the inventory wants it at all. Not C(compared): it only checks, and the plan leaves it out.
     """
 
     name: str
-    hosts: Literal["nodes", "servers", "guests"] = "nodes"
+    hosts: Literal["nodes", "servers", "machines", "guests"] = "nodes"
     tags: Sequence[str] = ()
     title: str = ""
     applies: Callable[[Host], bool] = lambda _host: True

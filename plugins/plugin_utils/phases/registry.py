@@ -7,9 +7,11 @@
 from __future__ import annotations
 
 from . import (
+    alerts,
     backup,
     backup_recovery,
     backup_server,
+    base,
     ceph,
     ceph_gateways,
     ceph_upgrade,
@@ -25,6 +27,7 @@ from . import (
     hooks,
     host,
     install,
+    machines,
     network,
     power,
     preflight,
@@ -32,17 +35,27 @@ from . import (
     reboot,
     resources,
     restore,
+    security,
+    server_certificate,
+    server_guest,
+    server_network,
+    server_preflight,
+    server_settings,
     storage,
+    target_tests,
     upgrade,
     verify,
+    verify_servers,
 )
 from .model import Phase
 from .order import ORDER
 
 _FILES = (
+    alerts,
     backup,
     backup_recovery,
     backup_server,
+    base,
     ceph,
     ceph_gateways,
     ceph_upgrade,
@@ -57,6 +70,7 @@ _FILES = (
     ha,
     host,
     install,
+    machines,
     network,
     power,
     preflight,
@@ -64,9 +78,17 @@ _FILES = (
     reboot,
     resources,
     restore,
+    security,
+    server_certificate,
+    server_guest,
+    server_network,
+    server_preflight,
+    server_settings,
     storage,
+    target_tests,
     upgrade,
     verify,
+    verify_servers,
 )
 PHASES = [*(one for file in _FILES for one in vars(file).values() if isinstance(one, Phase)), *hooks.PHASES]
 _COMPARED = {name: step for phase in PHASES if phase.compared for name, step in phase.steps.items()}

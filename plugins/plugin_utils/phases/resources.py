@@ -14,7 +14,7 @@ from ansible.release import __version__
 
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
-from . import backup, certificate, firewall, guest, ha, storage
+from . import alerts, backup, certificate, firewall, guest, ha, storage
 from .context import Data, Host
 from .model import Call, Phase, Unknown, Work
 
@@ -41,6 +41,7 @@ def _access(host: Host) -> Data:
 def _datacenter(host: Host) -> Data:
     found = lists(host, "pve_datacenter")
     _including(found["datacenter_options"], ha.datacenter_options(host))
+    alerts.make_room(host, found, alerts.OF_CLUSTER)
     return found
 
 

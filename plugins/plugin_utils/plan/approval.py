@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ...module_utils.core.errors import InputError
 from ...module_utils.resources.guests import creation
-from ..phases import guest, guest_system
+from ..phases import guest, guest_system, inner_servers, server_guest
 from ..phases.context import Host
 from ..phases.registry import STEPS
 from ..validation.raw import plain
@@ -25,6 +25,7 @@ VARIABLE = "pve_plan_approved"
 # AWX passes the artifact of plan.yml to the later jobs of a workflow
 ARTIFACT = "proxmox_plan"
 SET_UP = "set up"
+SERVER_GUEST = "server_guest.create"
 # What an interrupted run leaves to the next one
 _RESUMING = ("finish", "complete", "arm")
 # The installation adds and disables it
@@ -47,6 +48,9 @@ def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
 
 def _outdated(host: Host, one: Line) -> bool:
     """The line for a new guest stands for all changes inside it, as long as the inventory says the same."""
+    if one["id"] == SERVER_GUEST:
+        entry = inner_servers.entry_of(host.run, one["host"])
+        return not entry or server_guest.summary(host.run, one["host"], entry) != one["new"]
     if (one["id"], one["action"]) != ("guest_system.system", SET_UP):
         return False
     wanted = {guest.host_name(system): guest_system.content(system) for system in guest.items(host).hosts}
@@ -82,12 +86,17 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
     begun = {one["host"] for one in approved if one["kind"] == "change"}
     rebooting = {one["host"] for one in approved if (one["kind"], one["action"]) == ("change", "reboot")}
     founded = {(one["host"], one["step"]) for one in approved if one["id"] in STEPS and STEPS[one["id"]].founds}
-    systems = {one["host"]: one for one in approved if one["id"] == "guest_system.system" and one["action"] == SET_UP}
+    set_up = [one for one in approved if one["action"] == SET_UP]
+    systems = {one["host"] for one in set_up if one["id"] in ("guest_system.system", SERVER_GUEST)}
+
+    servers = {one["host"] for one in set_up if one["id"] == SERVER_GUEST}
 
     def allowed(now: Line) -> bool:
         place = now["host"], now["step"]
         # these change nothing, and hide no change
         if (now["kind"] == "unknown" and (now["action"] or now["id"] == _PROVING)) or now["action"] == pending.ACTION:
+            return True
+        if (now["kind"], now["id"]) == ("unknown", "backup_server.mounts") and now["host"] in servers:
             return True
         # the reason for the one reboot of a new node depends on where its installation was interrupted
         if now["action"] == "reboot" and place in founded and now["host"] in rebooting:

@@ -15,7 +15,7 @@ from ansible.errors import AnsibleError
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.node import shutdown_record
-from ..phases import debian, guest, guest_system, registry, resources, survivors
+from ..phases import debian, guest, guest_system, inner_servers, registry, resources, server_guest, survivors
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from . import approval, pending, postponement, releases
@@ -52,7 +52,8 @@ def wanted(host: Host) -> bool:
 
 
 def taking_part(run: Run) -> list[str]:
-    return [name for name in run.variables["ansible_play_hosts_all"] if name not in run.postponed]
+    absent = {*run.postponed, *inner_servers.awaited(run)}
+    return [name for name in run.variables["ansible_play_hosts_all"] if name not in absent]
 
 
 @PHASE.decision
@@ -78,7 +79,8 @@ def hosts_change(host: Host) -> bool:
 
 def _kinds(host: Host) -> list[str]:
     groups = {"nodes": host.run.nodes, "servers": host.run.servers}
-    return [kind for kind, names in groups.items() if host.name in names] or ["guests"]
+    own = [kind for kind, names in groups.items() if host.name in names]
+    return [*own, "machines"] if own else ["guests"]
 
 
 def _questions(host: Host) -> Data:
@@ -198,8 +200,12 @@ def collect(run: Run) -> list[Line]:
     start = next(step for step in registry.STEPS.values() if not step.opaque)
     for name in taking_part(run):
         lines += _of_host(run.host(name), start, "problem")
-    for name in silent(run):
+    awaited = inner_servers.awaited(run) if "backup_server" in _selected(run) else {}
+    for name in (*silent(run), *awaited):
         lines += describe(run.host(name), only_hooks=True)[0]
+    for name, entry in awaited.items():
+        change = Change(approval.SET_UP, "the backup server", new=server_guest.summary(run, name, entry))
+        lines.append(line(registry.STEPS[approval.SERVER_GUEST], name, change))
     lines += [remark(start, name, f"{name} {postponement.REASON}", "unknown", POSTPONE) for name in run.postponed]
     if guests(run.own) and (first := _first(run)):
         created = {one["subject"] for one in lines if one["action"] == "create"}

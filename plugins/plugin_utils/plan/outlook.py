@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ..phases import preflight, verify
+from ..phases import preflight, server_preflight, verify
 from ..phases.context import SEEN, Host, Run
 from ..phases.model import Call, Phase, Work
 from . import comparison
@@ -34,6 +34,11 @@ def checks_hosts(host: Host) -> bool:
 
 
 @PHASE.decision
+def checks_servers(host: Host) -> bool:
+    return comparison.hosts_change(host) and _includes(host.run, "preflight")
+
+
+@PHASE.decision
 def checks_health(host: Host) -> bool:
     """A run with changes may repair what is wrong now."""
     return host.run.idle and _includes(host.run, "verify")
@@ -47,6 +52,9 @@ def _failed_checks(run: Run) -> Iterator[Line]:
     answer = _registered(run, _PREFLIGHT).get("preflight")
     for failure in answer["failures"] if isinstance(answer, dict) else ():
         yield remark(preflight.PHASE.steps["preflight.verdict"], failure["host"], failure["sentence"], "problem")
+    step = server_preflight.PHASE.steps["server_preflight.verdict"]
+    for name in run.servers:
+        yield from (remark(step, name, text, "problem") for text in run.host(name).answer(step.id).get("refusals", ()))
 
 
 def _health_problems(run: Run) -> Iterator[Line]:

@@ -9,6 +9,7 @@ To Ansible, they are unreachable from then on, so that no play waits for them ag
 
 from __future__ import annotations
 
+from ..phases import inner_servers
 from ..phases.context import SEEN, Data, Host, Run
 
 REASON = "is off, so all that concerns it is postponed"
@@ -17,7 +18,8 @@ REASON = "is off, so all that concerns it is postponed"
 def hosts(run: Run) -> list[str]:
     """None, unless the cluster is complete and quorate, and itself misses each node that cannot be reached."""
     answers = {name: run.host(name).result(SEEN) for name in run.variables["ansible_play_hosts_all"]}
-    lost = [name for name, answer in answers.items() if answer.get("unreachable")]
+    awaited = inner_servers.awaited(run)
+    lost = [name for name, answer in answers.items() if answer.get("unreachable") and name not in awaited]
     nodes = {name: answers[name].get("node") for name in run.nodes if name in answers and name not in lost}
     if not (lost and nodes and all(node and _in_service(run.host(name), node) for name, node in nodes.items())):
         return []

@@ -194,7 +194,7 @@ def test_guests(cluster: Cluster) -> None:
 @pytest.mark.parametrize("name", sorted(contract_backup.CASES))
 def test_a_backup_server(name: str, tmp_path: Path, monkeypatch: Any) -> None:
     case, resource = contract_backup.CASES[name], contract.table(name)
-    server = BackupStandIn(tmp_path / "node", monkeypatch, "4.1")
+    server = BackupStandIn(tmp_path / "node", monkeypatch, case.releases[-1])
     for file, text in case.files.items():
         server.write(file, text)
     for method, path, params in case.before:
@@ -205,6 +205,8 @@ def test_a_backup_server(name: str, tmp_path: Path, monkeypatch: Any) -> None:
     assert [secret for secret in case.secrets if secret in json.dumps(found.variables)] == []
     # existing users keep their password
     needed = {one.option for one in resource.fields if one.secret} - ({"password"} if name == "pbs_user" else set())
+    # the cases have no login at the relay or the directory, and no target of the type gotify
+    needed -= {"pbs_notification_target": {"password", "token"}, "pbs_realm": {"password"}}.get(name, set())
     assert {one["option"] for one in found.secrets if one["variable"] == resource.variable} == needed
     result = server.module(resource, config=found.variables[resource.variable], state="overridden", **case.arguments)
     assert (result["failed"], result["changed"]) == (False, False)

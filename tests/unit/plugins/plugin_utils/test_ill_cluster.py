@@ -6,6 +6,7 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health import ceph as ceph_health
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.ceph import checks as ceph_checks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import ceph as ceph_phase
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import guest, ha
@@ -164,7 +165,7 @@ def ceph(*checks, summary="", detail=()):
     ],
 )
 def test_own_flags(state, flags, maintenance, own):
-    assert bool(ceph_checks.own(state, flags, maintenance)) is own
+    assert bool(ceph_health.own(state, flags, maintenance)) is own
 
 
 @pytest.mark.parametrize(

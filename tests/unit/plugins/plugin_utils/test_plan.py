@@ -24,7 +24,7 @@ def vm(action="update", old=None, new=None, effects=(), name="erp", host="pve1")
 
 
 def run(**variables):
-    return Run({"inventory_hostname": "pve1", **variables}, DataLoader())
+    return Run({"inventory_hostname": "pve1", "groups": {}, **variables}, DataLoader())
 
 
 def test_page_shows_values_in_80_columns():

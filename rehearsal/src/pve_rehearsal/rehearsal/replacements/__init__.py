@@ -21,6 +21,7 @@ from pve_rehearsal.rehearsal.replacements import (
     references,
     repositories,
     services,
+    site,
     storages,
 )
 from pve_rehearsal.rehearsal.replacements.draft import Draft
@@ -35,6 +36,7 @@ STEPS = {
         machines.timeouts,
         machines.cluster,
         services.replace,
+        site.replace,
         ceph.replace,
         netbox.replace,
         guests.replace,
@@ -44,7 +46,7 @@ STEPS = {
         storages.replace,
         references.replace,
     ),
-    "pbs": (repositories.backup_server, backups.server),
+    "pbs": (repositories.backup_server, backups.server, site.replace),
 }
 
 

@@ -11,12 +11,24 @@ import os
 from pve_rehearsal.rehearsal.addresses import parsed
 from pve_rehearsal.rehearsal.replacements.draft import Draft, Item, is_on, spelled, without
 
-_UNCONTACTED = ("pbs_server_remotes", "pbs_server_s3_endpoints")
+_UNCONTACTED = ("pbs_server_remotes", "pbs_server_s3_endpoints", "pbs_server_realms", "pbs_server_metric_servers")
+_LEFT_OUT = {
+    "pbs_server_subscription_key": "the stand-in has no shop",
+    "pbs_server_interfaces": "the twin gives a backup server one address",
+    "pbs_server_certificate_domains": "the stand-in's backup server orders no certificate",
+}
 
 
 def server(draft: Draft) -> None:
     for variable in filter(draft.get, _UNCONTACTED):
         draft.note(variable, "configured, but never contacted")
+    for variable in filter(draft.get, _LEFT_OUT):
+        draft.set(
+            variable, [] if variable == "pbs_server_interfaces" else None, f"left out, because {_LEFT_OUT[variable]}"
+        )
+    for variable, option in (("pbs_server_options", "http_proxy"), ("pbs_server_dns", "servers")):
+        if spelled(draft.get(variable, {})).get(option):
+            draft.set(variable, without(draft.get(variable), option), f"{option} is left out")
     draft.edit("pbs_server_mounts", lambda mount: (None, f"{mount['path']} is a directory on the system disk"))
     draft.edit(
         "pbs_server_datastores",
