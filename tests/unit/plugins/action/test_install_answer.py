@@ -96,6 +96,16 @@ def test_an_installation(directory: Path, offer: Offer) -> None:
 
 
 @pytest.mark.system
+def test_a_backup_server_and_a_node_each_have_their_image_and_their_answer(directory: Path, offer: Offer) -> None:
+    offer()
+    offer("pbs1", product="pbs", pve_host_name="pbs1", pve_install_mac="52:54:00:00:00:07")
+    for name, number, host in (("proxmox-backup.iso", 7, "pbs1"), ("proxmox.iso", 1, "pve1")):
+        answer = installer.fetch_answer(directory / name, installer.description("X7", f"52:54:00:00:00:0{number}"))
+        assert answer["global"]["fqdn"] == f"{host}.internal"
+    assert (directory / "url-backup").read_text().endswith("/proxmox-backup.iso")
+
+
+@pytest.mark.system
 def test_an_answer_is_given_once_and_only_to_its_machine(directory: Path, offer: Offer) -> None:
     offer(pve_install_serial="X7")
     url = installer.settings(prepared(directory))["http"]["url"]
@@ -191,7 +201,7 @@ def test_a_port_that_is_taken(directory: Path, image: Path) -> None:
     with socket.create_server(("", 0)) as taken:
         given = {"host": "pve1", "image": None, "address": None, "port": taken.getsockname()[1], "variables": VARIABLES}
         with pytest.raises(AnsibleActionFail, match=r"Address already in use\. Set pve_install_port"):
-            action._offer(directory, given)
+            action._offer(directory, {**given, "product": "pve"})
 
 
 @pytest.mark.system
@@ -202,7 +212,7 @@ def test_an_image_of_something_else(directory: Path, tmp_path: Path) -> None:
     subprocess.run(command, check=True, capture_output=True)
     given = {"host": "pve1", "image": str(tmp_path / "other.iso"), "address": None, "port": 1, "variables": VARIABLES}
     with pytest.raises(AnsibleActionFail, match=r"other\.iso is no Proxmox VE image"):
-        action._offer(directory, given)
+        action._offer(directory, {**given, "product": "pve"})
 
 
 @pytest.mark.system
