@@ -173,6 +173,10 @@ def _port(options: argparse.Namespace) -> int:
     for key in ("mtu", "native"):
         if getattr(options, key) is not None:
             values[key] = getattr(options, key)
+    if options.lag:
+        values["lag"] = None if options.lag == "none" else options.lag
+    if options.swap:
+        values["swap"] = options.swap
     if options.tagged is not None:
         words = options.tagged.replace(",", " ").split()
         values["tagged"] = None if words == ["all"] else [int(word) for word in words if word != "none"]
@@ -189,6 +193,8 @@ def _add_port(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--mtu", type=int, help="lose frames with a larger payload")
     parser.add_argument("--native", type=int, metavar="VLAN", help="the VLAN of untagged frames")
     parser.add_argument("--tagged", metavar="VLANS", help="VLANs that pass with a tag: 20,30, or all, or none")
+    parser.add_argument("--lag", metavar="NAME", help="the LACP group of the port, or none")
+    parser.add_argument("--swap", metavar="NODE/NIC", help="exchange its cable with that of another port")
 
 
 def _add_faults(parser: argparse.ArgumentParser) -> None:

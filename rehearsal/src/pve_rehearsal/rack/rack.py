@@ -366,7 +366,9 @@ class Rack:
             self.wait_for_ssh(node)
 
     def set_port(self, node: str, interface: str, **values: Any) -> None:
-        """Change the switch's port of a NIC: up (bool), native (VLAN), tagged (list of VLANs, None: all), mtu."""
+        """Change the switch's port of a NIC: up (bool), native (VLAN), tagged (list of VLANs, None: all), mtu, lag (None: in
+        no LACP group), swap (NODE/INTERFACE: the port to exchange cables with).
+        """
         self.backend.set_port(self.spec.node(node), interface, values)
 
     def ports(self) -> dict[str, Any]:

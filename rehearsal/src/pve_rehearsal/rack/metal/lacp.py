@@ -63,11 +63,16 @@ class Lacp:
     def __init__(self) -> None:
         self._members: dict[str, _Member] = {}
         self._keys: dict[str, int] = {}
+        self._numbers: dict[str, int] = {}
         self._active: dict[str, tuple[str, ...]] = {}
 
     def add(self, port: str, group: str) -> None:
         self._keys.setdefault(group, len(self._keys) + 1)
-        self._members.setdefault(port, _Member(group, len(self._members) + 1))
+        self._members.setdefault(port, _Member(group, self._numbers.setdefault(port, len(self._numbers) + 1)))
+
+    def remove(self, port: str) -> None:
+        self.forget(port)
+        self._members.pop(port, None)
 
     def members(self, group: str) -> tuple[str, ...]:
         """Ports of the group that carry frames now."""

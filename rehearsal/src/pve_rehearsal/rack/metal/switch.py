@@ -6,6 +6,7 @@ import zlib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from pve_rehearsal.rack.metal import lldp
 from pve_rehearsal.rack.metal.lacp import LACP_ADDRESS, SLOW_PROTOCOLS, Lacp
 
 TAG = b"\x81\x00"
@@ -29,6 +30,8 @@ class Port:
     up: bool = True
     group: str | None = None
     dropped: dict[str, int] = field(default_factory=dict)
+    # As printed on the switch. The rack's own ports have none.
+    number: int = 0
 
     def takes(self, vlan: int) -> bool:
         return vlan == self.native or self.tagged is None or vlan in self.tagged
@@ -58,6 +61,16 @@ class Switch:
         if not up:
             self.lacp.forget(name)
         self.forget(name)
+
+    def set_group(self, name: str, group: str | None) -> None:
+        self.forget(name)
+        self.lacp.remove(name)
+        self.ports[name].group = group
+        self.add(self.ports[name])
+
+    def announcements(self) -> list[tuple[str, bytes]]:
+        """LLDP on the ports of machines."""
+        return [(port.name, lldp.announcement(port.number)) for port in self.ports.values() if port.number and port.up]
 
     def forget(self, name: str) -> None:
         places = (name, f"group {self.ports[name].group}")

@@ -19,7 +19,7 @@ from typing import Any
 
 from pve_rehearsal.rack import kernel, network, state
 from pve_rehearsal.rack.errors import RackError
-from pve_rehearsal.rack.metal import qemu, sockets
+from pve_rehearsal.rack.metal import lldp, qemu, sockets
 from pve_rehearsal.rack.metal.switch import Port, Switch
 from pve_rehearsal.rack.model import Spec
 
@@ -39,7 +39,7 @@ def port_name(node: str, interface: str) -> str:
 
 
 def settings(rack_dir: Path) -> dict[str, dict[str, Any]]:
-    """What was changed at ports since the rack was made: {port: {up, native, tagged, mtu}}."""
+    """What was changed at ports since the rack was made: {port: {up, native, tagged, mtu, lag, cable}}."""
     path = rack_dir / SETTINGS
     return json.loads(path.read_text()) if path.exists() else {}
 
@@ -66,16 +66,19 @@ class Daemon:
         self.switch = Switch()
         self.selector = selectors.DefaultSelector()
         self.send: dict[str, Callable[[bytes], object]] = {}
+        # Ports by name that have the cable of another NIC
+        self.cables: dict[str, str] = {}
 
     def _write(self, name: str, frame: bytes) -> None:
         try:
-            self.send[name](frame)
+            self.send[self.cables.get(name, name)](frame)
         except (BlockingIOError, ConnectionRefusedError, FileNotFoundError):
             self.switch.ports[name].drop("not taken")
         except OSError as error:
             self.switch.ports[name].drop(error.strerror or "error")
 
-    def _work(self, name: str, read: Callable[[], bytes]) -> None:
+    def _work(self, cable: str, read: Callable[[], bytes]) -> None:
+        name = next((port for port, plugged in self.cables.items() if plugged == cable), cable)
         for _frame in range(FRAMES_AT_A_TIME):
             try:
                 frame = read()
@@ -119,6 +122,7 @@ class Daemon:
                     None if nic.tagged is None else frozenset(nic.tagged),
                     nic.mtu or spec.network(nic.network).mtu,
                     group=f"{node.name}/{nic.lag}" if nic.lag else None,
+                    number=1 + max(other.number for other in self.switch.ports.values()),
                 )
                 self._add_cable(port, qemu.port_of(node, slot), qemu.socket_of(node, slot))
                 self._change(name, changed.get(name, {}))
@@ -138,6 +142,10 @@ class Daemon:
                 setattr(port, key, values[key])
         if "tagged" in values:
             port.tagged = None if values["tagged"] is None else frozenset(values["tagged"])
+        if "lag" in values:
+            self.switch.set_group(name, f"{name.partition('/')[0]}/{values['lag']}" if values["lag"] else None)
+        if "cable" in values:
+            self.cables[name] = values["cable"]
         self.switch.set_up(name, values.get("up", port.up))
 
     def _answer(self, question: dict[str, Any]) -> Any:
@@ -146,11 +154,23 @@ class Daemon:
         if question["ask"] == "grow":
             self.add_cables(_spec(self.rack_dir))
             return None
-        self._change(question["port"], question["values"])
-        kept = settings(self.rack_dir)
-        kept.setdefault(question["port"], {}).update(question["values"])
-        state.write_json(self.rack_dir / SETTINGS, kept)
+        values = dict(question["values"])
+        if other := values.pop("swap", None):
+            self._swap(question["port"], other)
+        self._set(question["port"], values)
         return None
+
+    def _swap(self, first: str, second: str) -> None:
+        self._change(second, {})
+        ours, theirs = (self.cables.get(name, name) for name in (first, second))
+        self._set(first, {"cable": theirs})
+        self._set(second, {"cable": ours})
+
+    def _set(self, name: str, values: dict[str, Any]) -> None:
+        self._change(name, values)
+        kept = settings(self.rack_dir)
+        kept.setdefault(name, {}).update(values)
+        state.write_json(self.rack_dir / SETTINGS, kept)
 
     def status(self) -> dict[str, Any]:
         ports = {}
@@ -185,13 +205,17 @@ class Daemon:
         listener.listen(8)
         self.selector.register(listener, selectors.EVENT_READ, lambda: self._serve(listener))
         network.publish(self.rack_dir)
-        due = time.monotonic()
+        due = announced = time.monotonic()
         while True:
             for key, _events in self.selector.select(max(0.0, due - time.monotonic())):
                 key.data()
             if time.monotonic() >= due:
                 due = time.monotonic() + 1
                 for name, frame in self.switch.tick(time.monotonic()):
+                    self._write(name, frame)
+            if time.monotonic() >= announced + lldp.PAUSE_SECONDS:
+                announced = time.monotonic()
+                for name, frame in self.switch.announcements():
                     self._write(name, frame)
 
 
