@@ -32,6 +32,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "serial": {"type": "str"},
     "wait_for": {"type": "str", "choices": ["on", "off"]},
     "power": {"type": "str", "choices": ["on", "off"]},
+    "reset": {"type": "bool", "default": False},
     # such a URL may hold a secret
     "media": {"type": "str", "no_log": True},
     "eject": {"type": "bool", "default": False},
@@ -39,7 +40,10 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "boot_url": {"type": "str", "no_log": True},
     "timeout": {"type": "int", "default": 300},
 }
-RELATIONS: dict[str, Any] = {"mutually_exclusive": [("media", "eject")], "required_by": {"boot_url": ["boot"]}}
+RELATIONS: dict[str, Any] = {
+    "mutually_exclusive": [("media", "eject"), ("power", "reset")],
+    "required_by": {"boot_url": ["boot"]},
+}
 
 _ADDRESS = re.compile(r"(?:\w[\w.-]*|\[[\w:.%]+\])(?::\d+)?/?")
 _TARGETS = {"cd": "Cd", "disk": "Hdd", "pxe": "Pxe", "http": "UefiHttp"}
@@ -168,6 +172,10 @@ class Bmc:
                 self.system.reset_system(types.ON if wanted == "on" else types.FORCE_OFF)
         self.wait_for_power(wanted)
 
+    def reset(self) -> None:
+        with self._in_words():
+            self.system.reset_system(self.sushy.ResetType.FORCE_RESTART)
+
     def eject(self) -> None:
         with self._in_words():
             for drive in self._drives():
@@ -228,8 +236,10 @@ def converge(module: Module) -> dict[str, Any]:
     )
     if not module.check_mode:
         _apply(bmc, before, after, params["boot_url"])
+        if params["reset"]:
+            bmc.reset()
     return {
-        "changed": before != after,
+        "changed": before != after or params["reset"],
         "already_inserted": bool(params["media"]) and params["media"] == before.media,
         "machine": {
             "serial": bmc.system.serial_number,

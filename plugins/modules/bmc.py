@@ -49,6 +49,11 @@ options:
     description: Power state. V(off) does not shut down the operating system.
     type: str
     choices: ['on', 'off']
+  reset:
+    description: Restart the machine as the last step, without shutting down the operating system. This is always a change.
+    type: bool
+    default: false
+    version_added: 0.3.0
   media:
     description: URL of an ISO image for the virtual CD drive. The BMC has to reach it. Any other image is ejected.
     type: str

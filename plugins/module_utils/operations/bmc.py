@@ -47,6 +47,9 @@ options:
       Ignored in check mode.
   power:
     description: Power state. V(off) does not shut down the operating system.
+  reset:
+    description: Restart the machine as the last step, without shutting down the operating system. This is always a change.
+    version_added: 0.3.0
   media:
     description: URL of an ISO image for the virtual CD drive. The BMC has to reach it. Any other image is ejected.
   eject:

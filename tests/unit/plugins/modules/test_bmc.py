@@ -192,3 +192,11 @@ def test_an_old_sushy_is_reported(run: Run, monkeypatch: pytest.MonkeyPatch) -> 
 def test_a_malformed_address_is_refused(run: Run, bmc: redfish.Bmc, address: str) -> None:
     assert run(address=address.format(bmc.address), power="on")["msg"].startswith("address: expected the host name")
     assert bmc.writes == []
+
+
+def test_a_reset(run, bmc, machine):
+    machine.running = True
+    assert run(check=True, reset=True)["changed"] and bmc.writes == []
+    assert run(reset=True, serial="another")["failed"] and bmc.writes == []
+    assert run(reset=True, serial="X7")["changed"]
+    assert bmc.writes == [("POST", f"X7/{RESET}", {"ResetType": "ForceRestart"})]
