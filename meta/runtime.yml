@@ -82,6 +82,26 @@ action_groups:
     - pbs_verify_job
 plugin_routing:
   modules:
+    accept_canary:
+      action_plugin: baremetal.proxmox.node_module
+    accept_cleanup:
+      action_plugin: baremetal.proxmox.node_module
+    accept_disks:
+      action_plugin: baremetal.proxmox.node_module
+    accept_fault:
+      action_plugin: baremetal.proxmox.node_module
+    accept_frames:
+      action_plugin: baremetal.proxmox.node_module
+    accept_info:
+      action_plugin: baremetal.proxmox.node_module
+    accept_network:
+      action_plugin: baremetal.proxmox.node_module
+    accept_pool:
+      action_plugin: baremetal.proxmox.node_module
+    accept_tools:
+      action_plugin: baremetal.proxmox.node_module
+    accept_watch:
+      action_plugin: baremetal.proxmox.node_module
     access_info:
       action_plugin: baremetal.proxmox.node_module
     acl:

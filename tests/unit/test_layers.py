@@ -6,11 +6,11 @@ from pathlib import Path
 PLUGINS = Path(__file__).parents[2] / "plugins"
 # From the top. A package may import those after it. Above all are the plugins, which import no other plugins.
 CONTROLLER = (
-    "plan phases validation gather verify report preflight install guests"
+    "plan phases validation gather verify accept report preflight install guests"
     " alerts backups certificates ceph cluster network host disks common"
 )
 NODE = (
-    "operations gather alerts health security power maintenance restores recovery certificates resources disks"
+    "operations accept gather alerts health security power maintenance restores recovery certificates resources disks"
     " gate network cluster ceph lease bmc idrac api node core"
 )
 ORDER = [(top, name) for top, names in (("plugin_utils", CONTROLLER), ("module_utils", NODE)) for name in names.split()]

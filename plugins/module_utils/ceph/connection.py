@@ -14,7 +14,7 @@ import errno
 import json
 import os
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -120,6 +120,29 @@ class Ceph:
         if code != 0:
             raise CephError(prefix, code, sentence)
         return _parsed(output, plain=request["format"] != "json")
+
+    def tell(self, osd: int, prefix: str, /, **arguments: Any) -> Any:
+        """The parsed answer of an OSD. Raises CephError."""
+        rados = self._connect(prefix)
+        try:
+            code, output, sentence = rados.osd_command(osd, json.dumps({"prefix": prefix, **arguments}), b"")
+        except Exception as error:
+            raise _failure(prefix, error) from error
+        if code != 0:
+            raise CephError(prefix, code, sentence)
+        return _parsed(output, plain=False)
+
+    def write(self, pool: str, names: Sequence[str], data: bytes) -> bool:
+        """Whether all these objects were written in time."""
+        rados = self._connect("write")
+        try:
+            with rados.open_ioctx(pool) as objects:
+                writes = [objects.aio_write_full(name, data) for name in names]
+                for one in writes:
+                    one.wait_for_complete_and_cb()
+                return all(one.get_return_value() == 0 for one in writes)
+        except Exception as error:
+            raise _failure("write", error) from error
 
     def close(self) -> None:
         if self._rados is not None:

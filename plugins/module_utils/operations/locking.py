@@ -9,6 +9,10 @@
 from __future__ import annotations
 
 NAMES = {
+    "accept_canary",
+    "accept_cleanup",
+    "accept_fault",
+    "accept_pool",
     "ceph_mds",
     "ceph_mgr",
     "ceph_mgr_module",

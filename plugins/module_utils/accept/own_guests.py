@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which guests belong to the tests: the canary, whose record is in the cluster's file system, and its restored copy."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict, dataclass
+
+from ..api.connection import Api
+from ..core.errors import ProxmoxError
+from ..node.files import write
+from ..node.machine import Machine
+from ..resources.guests import located
+from ..restores.journal import Journal
+from .units import PREFIX
+
+PATH = f"/etc/pve/priv/{PREFIX}.json"
+FORMAT = 1
+
+
+@dataclass
+class Record:
+    """C(mark): the notes of the canary and of its backup, by which they differ from whatever gets the VMID later.
+
+    C(backups): the node and the storage of each backup that was begun.
+    """
+
+    vmid: int
+    mark: str
+    backups: list[list[str]]
+
+
+def read(machine: Machine) -> Record | None:
+    if not (text := machine.read(PATH)):
+        return None
+    try:
+        data = json.loads(text)
+        if data["format"] != FORMAT:
+            raise ProxmoxError(f"{PATH} has format {data['format']}.", hint="Use a newer release of this collection.")
+        found = Record(int(data["vmid"]), data["mark"].strip(), [[node, store] for node, store in data["backups"]])
+        if not found.mark:
+            raise ValueError("no mark")
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        hint = "Remove it, and look for a VM with the name accept-canary."
+        raise ProxmoxError(f"{PATH} is damaged ({error}).", hint=hint) from error
+    return found
+
+
+def store(machine: Machine, record: Record) -> None:
+    write(machine.path(PATH), json.dumps({"format": FORMAT, **asdict(record)}) + "\n", 0o600)
+
+
+def forget(machine: Machine) -> None:
+    machine.path(PATH).unlink(missing_ok=True)
+
+
+def node_of(machine: Machine, record: Record) -> str | None:
+    """Where the canary is, None if it does not exist."""
+    for folder in sorted(machine.path("/etc/pve/nodes").iterdir()):
+        text = machine.read(f"/etc/pve/nodes/{folder.name}/qemu-server/{record.vmid}.conf") or ""
+        if f"#{record.mark}" in text.splitlines():
+            return folder.name
+    return None
+
+
+def others(api: Api, machine: Machine) -> list[located.Row]:
+    """The guests of the users, without templates."""
+    own = _vmids(machine)
+    return [row for vmid, row in located.guests(api).items() if int(vmid) not in own and not row.get("template")]
+
+
+def _vmids(machine: Machine) -> set[int]:
+    record = read(machine)
+    if not (record and node_of(machine, record)):
+        return set()
+    restores = Journal(machine).read().restores.items()
+    return {
+        record.vmid,
+        *(vmid for vmid, one in restores if one.mark and f"-{record.vmid}-" in one.backup.replace("/", "-")),
+    }

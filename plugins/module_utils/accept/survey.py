@@ -1,0 +1,138 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the acceptance tests have to know of a node, and of its cluster."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ..api.connection import Api
+from ..cluster.membership import corosync_status, read_membership
+from ..core.kinds import parse_property_string
+from ..node import ifupdown
+from ..node.commands import Command
+from ..node.hardware import facts, nics, sysfs
+from ..node.hardware.devices import Devices
+from ..node.interfaces import file
+from ..node.machine import Machine
+from ..resources.backups.saved import is_on
+from ..resources.content_types import generic
+from ..resources.guests import located
+from . import bonds, own_guests
+from .tools import TOOLS
+
+Data = dict[str, Any]
+_DRIVER = Command(("ethtool", "--driver"), ("nic",))
+_DISK = ("name", "size", "model", "serial", "wwn", "rotational", "transport", "removable", "smart")
+_NIC = ("driver", "carrier", "speed", "lldp")
+
+
+def of_node(machine: Machine) -> Data:
+    found = facts.read_facts(machine, Devices(machine), ("cpu", "memory", "system", "disks"))
+    links = nics.links(machine)
+    cards = nics.nics(machine, links, found["container"])
+    return {
+        **{key: found[key] for key in ("hostname", "proxmox", "system", "memory")},
+        "cpu": {key: found["cpu"][key] for key in ("model", "threads", "microcode")},
+        "kernel": sysfs.text(machine, "/proc/sys/kernel/osrelease"),
+        "disks": [{key: one[key] for key in _DISK} | {"firmware": _revision(machine, one)} for one in found["disks"]],
+        "nics": {one["name"]: {key: one[key] for key in _NIC} | _firmware(machine, one["name"]) for one in cards},
+        "interfaces": nics.configured(machine),
+        "links": {
+            link["ifname"]: _link(link) for link in links if not re.match(r"(tap|fw|veth)\D*\d+[ip]\d", link["ifname"])
+        },
+        "vids": _vids(machine),
+        "bonds": bonds.read(machine),
+        "peers": _peers(machine),
+        "tools": [name for name, version in machine.packages(TOOLS).items() if version],
+    }
+
+
+def _peers(machine: Machine) -> int:
+    """How many nodes it has online, itself included. 0 without the cluster's file system."""
+    local = read_membership(machine) if machine.has_proxmox else None
+    return max(sum(one.online for one in local.members.values()), 1) if local and local.mounted else 0
+
+
+def _link(link: Mapping[str, Any]) -> Data:
+    info = link.get("linkinfo", {})
+    vlan = info.get("info_data", {}).get("id") if info.get("info_kind") == "vlan" else None
+    shown = (one for one in link.get("addr_info", ()) if one.get("scope") == "global" and not one.get("temporary"))
+    return {
+        "mtu": link.get("mtu"),
+        "vlan": vlan,
+        "altnames": link.get("altnames", []),
+        "addresses": [f"{one['local']}/{one['prefixlen']}" for one in shown],
+    }
+
+
+def _vids(machine: Machine) -> dict[str, str]:
+    """The VLANs that the ports of each VLAN-aware bridge take."""
+    interfaces = file.parse("\n".join(ifupdown.files(machine).values())).interfaces
+    options = {
+        name: {key.replace("_", "-"): text for key, text in one.options().items()} for name, one in interfaces.items()
+    }
+    return {name: one["bridge-vids"] for name, one in options.items() if one.get("bridge-vids")}
+
+
+def _firmware(machine: Machine, nic: str) -> Data:
+    found = re.search(r"(?m)^firmware-version: *(\S.*)$", sysfs.output(machine, _DRIVER, nic=nic) or "")
+    return {"firmware": found[1] if found else None}
+
+
+def _revision(machine: Machine, disk: Mapping[str, Any]) -> str | None:
+    base = f"/sys/class/block/{disk['name']}/device"
+    return sysfs.text(machine, f"{base}/firmware_rev") or sysfs.text(machine, f"{base}/rev")
+
+
+def of_cluster(api: Api, machine: Machine) -> Data:
+    local, votes = read_membership(machine), corosync_status(machine)[1]
+    entries = local.conf.nodes if local.conf else {}
+    rows = own_guests.others(api, machine)
+    online = {row["node"]: row["status"] != "offline" for row in api.get("/nodes")}
+    return {
+        "name": local.name,
+        "nodes": online,
+        "drained": located.drained(api),
+        "votes": {name: one.votes for name, one in entries.items()},
+        "quorum": votes,
+        "links": {name: {str(number): to for number, to in one.links.items()} for name, one in entries.items()},
+        # a guest that is paused, or whose state is unknown, may be alive
+        "guests": [
+            {"node": row["node"], "title": located.title(row), "running": row["status"] != "stopped"}
+            for row in rows
+            if online.get(row["node"])
+        ],
+        "attached": list(_attached(machine, rows)),
+        "zones": list(api.get("/cluster/sdn/zones")) if _has_sdn(machine) else [],
+        "vnets": list(api.get("/cluster/sdn/vnets")) if _has_sdn(machine) else [],
+        "storages": [_storage(row) for row in api.get("/storage") if not is_on(row.get("disable"))],
+    }
+
+
+def _has_sdn(machine: Machine) -> bool:
+    return machine.lstat("/etc/pve/sdn/vnets.cfg") is not None
+
+
+def _storage(row: Mapping[str, Any]) -> Data:
+    return {
+        "storage": row["storage"],
+        "type": row["type"],
+        "shared": is_on(row.get("shared")),
+        "content": sorted(generic(row.get("content"))),
+        "nodes": sorted(filter(None, str(row.get("nodes") or "").split(","))),
+    }
+
+
+def _attached(machine: Machine, rows: list[located.Row]) -> Iterator[Data]:
+    """The network devices of the guests, from the files, which also tell for a node that is off."""
+    for row in rows:
+        folder = "lxc" if row["type"] == "lxc" else "qemu-server"
+        text = machine.read(f"/etc/pve/nodes/{row['node']}/{folder}/{row['vmid']}.conf") or ""
+        for line in re.findall(r"(?m)^net\d+: *(.*)$", re.split(r"(?m)^\[", text)[0]):
+            device = parse_property_string(line, "model")
+            yield {"node": row["node"], **{key: device.get(key) for key in ("bridge", "tag", "trunks")}}
