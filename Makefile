@@ -90,7 +90,13 @@ demo: setup ## a virtual rack, a cluster with Ceph and its backup server on it: 
 	  Shell    make demo-ssh NODE=pve1
 	  Web API  make demo-net CMD='curl -k https://10.99.0.11:8006/api2/json/version' (the addresses exist in the rack only)
 	  Down     make demo-down
+	  Prove    make demo-accept (runs playbooks/accept.yml, and writes $(STATE)/acceptance.html)
 	END
+
+.PHONY: demo-accept
+demo-accept: ## test the demo by using it: [TAGS=cabling,sameness] [CONFIRM=rack, to take links down and reset a node]
+	@ansible-playbook -i inventories/rack playbooks/accept.yml --tags '$(or $(TAGS),all)' -e pve_accept_with_guests=true \
+	  -e pve_accept_files=$(STATE)/acceptance.html,$(STATE)/acceptance.json $(if $(CONFIRM),-e pve_accept_confirm=$(CONFIRM))
 
 NODE ?= pve1
 .PHONY: demo-ssh

@@ -21,6 +21,7 @@
       - {name: look for drift, playbook: plan, survey: false, job: {extra_vars: {pve_plan_fail: true}}}
       - {name: deploy, playbook: site, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true, ask_tags_on_launch: true}}
       - {name: verify, playbook: verify}
+      - {name: accept, playbook: accept, job: {ask_job_type_on_launch: true, ask_tags_on_launch: true}}
       - {name: restore guests, playbook: restore, job: {ask_job_type_on_launch: true, extra_vars: {pve_restore_site: false}}}
       - {name: restore the whole site, playbook: restore, survey: false, job: {ask_job_type_on_launch: true}}
       - {name: drill, playbook: drill}

@@ -412,6 +412,7 @@ QUESTIONS = {
     "plan": ("pve_plan_fail",),
     "verify": ("pve_verify_notifications",),
     "restore": ("pve_restore_guests", "pve_restore_before", "pve_restore_replace"),
+    "accept": ("pve_accept_confirm", "pve_accept_with_guests", "pve_accept_burn_in_minutes"),
     "drill": ("pve_drill_guests", "pve_drill_count"),
     "backup_server_recovery": ("pbs_server_recover",),
     "shutdown": ("pve_power_confirm",),

@@ -77,6 +77,31 @@ awx_surveys:
         variable: pve_restore_replace
         required: false
         type: text
+  accept:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_accept_confirm
+        question_description: The name of the cluster. It allows the stage failure, which takes links down and resets a
+          node. Without an answer, the inventory decides.
+        variable: pve_accept_confirm
+        required: false
+        type: text
+      - question_name: pve_accept_with_guests
+        question_description: Put load on networks and disks although guests are running, and reset a node although it has
+          guests. Without an answer, the inventory decides.
+        variable: pve_accept_with_guests
+        required: false
+        type: multiplechoice
+        choices:
+          - 'true'
+          - 'false'
+      - question_name: pve_accept_burn_in_minutes
+        question_description: Duration of the burn-in of memory, and of that of the empty disks. 0 leaves both out. Without
+          an answer, the inventory decides.
+        variable: pve_accept_burn_in_minutes
+        required: false
+        type: integer
   drill:
     name: ''
     description: ''

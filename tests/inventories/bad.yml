@@ -3058,3 +3058,20 @@
     - >-
       pve1: pve_backup_storages[0].pin: pbs1 renews its ACME certificate by itself, and backups would fail until the next
       run. Set pin: false, and server to a domain of the certificate
+
+# ---- accept.yml
+
+- name: a share in percent, and a finding without a reason
+  set: {pve.pve_accept_limits: {network_share: 70}, pve.pve_accept_known: {pve3/memory: ""}}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_accept_limits.network_share: expected a number above 0 and up to 1, found 70.0
+    - >-
+      pve1, pve2, pve3: pve_accept_known[pve3/memory]: expected a reason, found ''
+- name: a result in an unknown format, after no time
+  set: {pve.pve_accept_files: [rack.pdf], pve.pve_accept_seconds: 0}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_accept_seconds: expected a number from 1 to 120, found 0
+    - >-
+      pve1, pve2, pve3: pve_accept_files: expected a name that ends in .html, .md, .json, .xml, found 'rack.pdf'

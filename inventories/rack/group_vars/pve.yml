@@ -76,6 +76,9 @@ pve_preflight_overrides:
   cpu_virtualization: no VMs are started on the virtual rack
   kvm_usable: no VMs are started on the virtual rack
 
+# All machines share a few processors and one disk, so their speed says nothing
+pve_accept_limits: {network_share: 0.01, corosync_ms: 100, corosync_stop_ms: 1000, disk_noise_ms: 100, memory_share: 0.01}
+
 pve_access_roles:
   - {roleid: Operator, privs: [VM.Audit, VM.Console, VM.PowerMgmt, VM.Backup]}
   - roleid: Terraform

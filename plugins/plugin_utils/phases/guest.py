@@ -55,6 +55,19 @@ def items(host: Host) -> Stages:
     return _items(host)
 
 
+def declared(host: Host) -> list[Data]:
+    """The options for all guests that the inventory wants, templates and their clones included."""
+    if host.values.get("pve_guest_state") == "deleted":
+        return []
+    found = stages(_wanted(host), None)
+    return [
+        item
+        for kind in KINDS
+        for item in (*found.first[kind], *found.late[kind], *host.values[f"pve_guest_{kind}s"])
+        if item.get("state") != "absent"
+    ]
+
+
 def _offline(host: Host) -> dict[str, str]:
     """Only where the run ends with an error about a node that is offline."""
     run = host.run

@@ -61,11 +61,11 @@ def _cluster(host: Host, state: str, **options: object) -> Call:
     return Call({"state": state, "offline": offline, **_limits(host), **options})
 
 
-def _has_bmc(host: Host) -> bool:
+def has_bmc(host: Host) -> bool:
     return "pve_power_bmc" in host.values or bool(install.has_bmc(host))
 
 
-def _bmc(host: Host, **options: object) -> Data:
+def bmc_options(host: Host, **options: object) -> Data:
     own = {key: value for key, value in host.values.get("pve_power_bmc", {}).items() if value is not None}
     return {**own, **options} if own else install.bmc_options(host, **options)
 
@@ -119,8 +119,8 @@ def survey(_host: Host) -> Work:
 @SHUTDOWN.step("bmc", reads=True)
 def silent(host: Host) -> Work:
     """Only a BMC can tell a cluster that is off from one that is out of reach."""
-    if _is_node(host) and _expected(host) and _has_bmc(host) and not any(map(_up, _nodes(host))):
-        yield Call(_bmc(host))
+    if _is_node(host) and _expected(host) and has_bmc(host) and not any(map(_up, _nodes(host))):
+        yield Call(bmc_options(host))
 
 
 @SHUTDOWN.step(reads=True)
@@ -213,8 +213,8 @@ def gone(host: Host) -> Work:
 
 @SHUTDOWN.step("bmc", reads=True)
 def dark(host: Host) -> Work:
-    if _has_bmc(host):
-        yield Call(_bmc(host, wait_for="off", timeout=host.values["pve_power_timeout"]))
+    if has_bmc(host):
+        yield Call(bmc_options(host, wait_for="off", timeout=host.values["pve_power_timeout"]))
     elif not host.run.check_mode:
         yield Note(f"{host.name} no longer answers. Check that it is off before you cut the power.")
 
@@ -234,8 +234,8 @@ def early(host: Host) -> bool:
 def power(host: Host) -> Work:
     if _up(host) or not _goes_off(host):
         return
-    if _has_bmc(host):
-        yield Call(_bmc(host, power="on"), [Change("turn on", host.name)])
+    if has_bmc(host):
+        yield Call(bmc_options(host, power="on"), [Change("turn on", host.name)])
     else:
         yield Note(f"{host.name} has no BMC in the inventory. Press its power button.")
 

@@ -7,6 +7,8 @@
 from __future__ import annotations
 
 from . import (
+    accept,
+    accept_stages,
     alerts,
     backup,
     backup_recovery,
@@ -51,6 +53,8 @@ from .model import Phase
 from .order import ORDER
 
 _FILES = (
+    accept,
+    accept_stages,
     alerts,
     backup,
     backup_recovery,

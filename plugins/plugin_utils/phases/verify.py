@@ -214,6 +214,10 @@ def result(host: Host) -> Work:
         yield from map(Problem, found["findings"])
 
 
+def report_data(host: Host) -> dict[str, Any]:
+    return _readings(host).data(_findings(host))
+
+
 @REPORT.step("access_info", reads=True)
 def accounts(host: Host) -> Work:
     if _source(host) is host and _answering(host):

@@ -20,6 +20,7 @@ from . import placement, renamed, resources
 from .files import ambiguous, orphans
 from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
+    accept,
     access,
     addresses,
     alerts,
@@ -256,7 +257,7 @@ RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES,
     *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
-    *file_backups.RULES, *restore.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
+    *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
 )  # fmt: skip
 
 

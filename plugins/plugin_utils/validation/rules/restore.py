@@ -68,8 +68,13 @@ _READERS: dict[str, Callable[[Any], object]] = {
 
 
 def values(inventory: Inventory) -> Iterator[Finding]:
+    return read_all(inventory, _READERS)
+
+
+def read_all(inventory: Inventory, readers: Mapping[str, Callable[[Any], object]]) -> Iterator[Finding]:
+    """C(readers): by variable, a function that raises Invalid."""
     for host in inventory:
-        for name, read in _READERS.items():
+        for name, read in readers.items():
             try:
                 if host.get(name) is not None and name not in host.broken:
                     read(host.get(name))

@@ -1,0 +1,147 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The stage C(cabling): bonds, VLANs and MTUs on each cable."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Iterator
+
+from ...module_utils.accept import frames
+from . import cables, passage, segments
+from .hearing import Hearing, numbered
+from .model import Answers, Data, Finding, Outcome, Plan, Rack, answer_to, some
+from .segments import Segment
+from .wiring import Wiring
+
+_LLDP_SECONDS = 35
+
+
+def _segments(rack: Rack) -> list[Segment]:
+    return segments.distinct([*segments.of_nodes(rack), *segments.of_guests(rack)])
+
+
+def _own_mtu(wiring: Wiring, path: tuple[str, ...]) -> tuple[int, str]:
+    """The smallest on the way to the NIC, and who has it."""
+    return min(((wiring.mtu(name), name) for name in reversed(path) if name in wiring.links), default=(1500, path[-1]))
+
+
+def plan(rack: Rack) -> Plan:
+    tested, places, run = _segments(rack), numbered(rack), uuid.uuid4().hex
+    found, most = Plan(tools=["lldpd"]), 0
+    for node in rack.nodes:
+        wiring = Wiring(node)
+        ports: list[Data] = []
+        for nic, used in (one for one in wiring.used().items() if one[0] in node.seen["nics"]):
+            own = [
+                {"id": number, "vlan": port.vlan, "mtu": min(segment.mtu, wiring.mtu(nic))}
+                for number, segment in enumerate(tested)
+                for port in segment.ports.get(node.name, ())
+                if port.nic == nic
+            ]
+            ports.append({"nic": nic, "id": places.index((node.name, nic)), "bonded": used.bonded, "segments": own})
+        most = max(most, sum(len(frames.sizes(one["mtu"])) for port in ports for one in port["segments"]))
+        bare = [{**port, "segments": []} for port in ports]
+        found.call("listen", node.name, step="listen", run=run, ports=bare)
+        found.call("send", node.name, step="send", run=run, ports=ports)
+        found.call("collect", node.name, step="collect", run=run, ports=bare, lldp_seconds=_LLDP_SECONDS)
+    found.lines = [f"read link, LACP state and switch port of {len(places)} NICs"]
+    found.lines += [f"send frames of {one.mtu} bytes in {one.title} on {some(list(one.ports))}" for one in tested]
+    found.seconds = most * frames.ROUNDS * frames.PAUSE + _LLDP_SECONDS
+    return found
+
+
+def judge(rack: Rack, answers: Answers) -> Outcome:
+    tested, outcome = _segments(rack), Outcome()
+    hearing = Hearing.of(rack, tested, answers)
+    excused = set()
+    for finding, places in (*cables.faults(rack, tested, hearing), *_small_mtus(rack, tested)):
+        outcome.findings.append(finding)
+        excused.update(places)
+    outcome.findings += _unconfigured(rack)
+    losses: list[passage.Loss] = []
+    for number, segment in enumerate(tested):
+        one, mesh = passage.Passage(number, segment, hearing, excused), passage.is_mesh(rack, segment)
+        losses += one.losses()
+        outcome.findings += one.findings(mesh)
+        outcome.grids.append(one.grid(mesh))
+        outcome.checks += len(one.senders)
+    outcome.findings += passage.of_ports(losses, hearing)
+    _limits(rack, hearing, answers, outcome)
+    rows = [
+        (
+            node.name,
+            nic,
+            port.uplink if port.bonded else "",
+            _speed(node.seen["nics"].get(nic)),
+            hearing.lldp.get((node.name, nic), "unknown"),
+        )
+        for node in rack.nodes
+        for nic, port in Wiring(node).used().items()
+    ]
+    outcome.checks += len(rows)
+    outcome.table("Switch ports", ("Node", "NIC", "Bond", "Link", "Switch port"), rows)
+    return outcome
+
+
+def _speed(nic: Data | None) -> str:
+    return "none" if not (nic and nic["carrier"]) else f"{nic['speed']} Mbit/s" if nic["speed"] else "up"
+
+
+def _small_mtus(rack: Rack, tested: list[Segment]) -> Iterator[cables.Explained]:
+    """On the node, where no switch is to blame."""
+    for node in rack.nodes:
+        wiring, told = Wiring(node), set()
+        for segment in tested:
+            ports = segment.ports.get(node.name, [])
+            mtu, name = min((_own_mtu(wiring, port.path) for port in ports), default=(segment.mtu, ""))
+            if mtu < segment.mtu and name not in told:
+                told.add(name)
+                problem, cause = f"the MTU is too small for {segment.title}", "Set it in pve_network_interfaces"
+                finding = Finding(
+                    f"{node.name}/{name}/mtu", f"{node.name} {name}", problem, str(mtu), str(segment.mtu), cause
+                )
+                yield finding, [(node.name, port.nic) for port in ports]
+
+
+def _unconfigured(rack: Rack) -> Iterator[Finding]:
+    for node in rack.nodes:
+        for name in (
+            one["name"] for one in node.declared if one.get("slaves") or one.get("bridge_ports") or one.get("addresses")
+        ):
+            declared = next(one for one in node.declared if one["name"] == name)
+            expected = declared.get("autostart") is not False and not declared.get("match") and ":" not in name
+            known = {*node.seen["links"], *(other for one in node.seen["links"].values() for other in one["altnames"])}
+            if expected and declared.get("state") != "absent" and name not in known:
+                problem = "the inventory has this interface, and the node has not"
+                yield Finding(f"{node.name}/{name}/missing", f"{node.name} {name}", problem, cause="Run site.yml")
+    for segment in (one for one in segments.of_guests(rack) if not one.ports):
+        problem, cause = "a guest or VNet uses it, but no node carries it", "Add it to bridge_vids"
+        yield Finding(f"all/{segment.name}/vlan", segment.title, problem, cause=cause)
+
+
+def _limits(rack: Rack, hearing: Hearing, answers: Answers, outcome: Outcome) -> None:
+    """What the stage has not proven."""
+    for node in rack.nodes:
+        wiring = Wiring(node)
+        if node.name not in hearing.nodes:
+            steps = (("listen", "listening"), ("send", "errors"), ("collect", "heard"))
+            failed = next(one for step, key in steps if key not in (one := answer_to(answers, step, node.name)))
+            outcome.gap(f"{node.name}/frames", node.name, "no frames were tested", failed)
+        for name in (one for one in wiring.outlines if wiring.kind(one) == "OVSBond"):
+            problem = "the LACP state of Open vSwitch is not read"
+            outcome.gaps.append(Finding(f"{node.name}/{name}/lacp", f"{node.name} {name}", problem))
+    if not rack.cluster:
+        outcome.gaps.append(Finding("all/guests", "cluster", "its guests and VNets could not be read"))
+    for segment in (one for one in segments.of_guests(rack) if 0 < len(one.ports) < len(rack.nodes)):
+        outcome.notes.append(f"{segment.title} is only meant for {some(list(segment.ports))}.")
+    if len(rack.nodes) < 2:
+        outcome.notes.append("Frames need a second node.")
+    elif not _segments(rack):
+        outcome.gaps.append(
+            Finding("all/frames", "cluster", "no two nodes have a network in common, so no frames were sent")
+        )
+    if not hearing.lldp:
+        outcome.notes.append("No switch has named its ports. Turn LLDP on in the switches.")

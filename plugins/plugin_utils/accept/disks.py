@@ -1,0 +1,199 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The stage C(disks): each disk and OSD against the others of its kind, Ceph's throughput, and the burn-in."""
+
+from __future__ import annotations
+
+import statistics
+from collections import Counter
+
+from ...module_utils.accept.disk_targets import is_local
+from ...module_utils.core import units
+from .model import Answers, Data, Finding, Limits, Node, Outcome, Plan, Rack, Series, answer_to, load_refusal, some
+
+_DISK_SECONDS = 3
+# A burn-in is made of such slices, so that it shows progress, and ends soon after a kill
+_SLICE_MINUTES = 5
+_METHODS = {"raw": "Writes to", "file": "Writes to", "read": "Reads from", "osd": "Writes to OSDs of class"}
+
+
+def _shared(rack: Rack, node: Node) -> list[str]:
+    """Disks that several nodes see, as in an enclosure on SAS."""
+    seen = Counter(wwn for one in rack.nodes for wwn in {disk["wwn"] for disk in one.seen["disks"]})
+    return [disk["name"] for disk in node.seen["disks"] if disk["wwn"] and seen[disk["wwn"]] > 1]
+
+
+def _slices(minutes: int) -> list[tuple[str, int]]:
+    ends = [*range(_SLICE_MINUTES, minutes, _SLICE_MINUTES), minutes] if minutes else []
+    return [(f"{end} of {minutes} min", 60 * (end - start)) for start, end in zip([0, *ends], ends, strict=False)]
+
+
+def plan(rack: Rack) -> Plan:
+    settings, limits = rack.settings, rack.settings.limits
+    found, guarded = Plan(tools=["fio"], refusal=load_refusal(rack)), {"stop_ms": limits.corosync_stop_ms}
+    for node in rack.nodes:
+        skip = _shared(rack, node)
+        found.call("latency", node.name, seconds=_DISK_SECONDS, skip=skip, **guarded)
+        for title, seconds in _slices(settings.burn_in_minutes):
+            share = limits.memory_share
+            found.call(
+                "burn", node.name, f"memory: {title}", test="memory", seconds=seconds, memory_share=share, **guarded
+            )
+        for title, seconds in _slices(settings.burn_in_minutes):
+            found.call(
+                "burn", node.name, f"empty disks: {title}", test="burn_in", seconds=seconds, skip=skip, **guarded
+            )
+    counts = [sum(map(is_local, node.seen["disks"])) for node in rack.nodes]
+    found.lines = [
+        f"measure {sum(counts)} disks: write to empty ones and to files without a name, and only read the others"
+    ]
+    found.seconds = max(counts) * _DISK_SECONDS
+    for node in rack.ceph_nodes:
+        found.call("osds", node.name, test="osds")
+    if rack.ceph_nodes:
+        found.call("pool", rack.ceph_nodes[0].name, seconds=settings.seconds, **guarded)
+        found.lines.append(f"measure each OSD, and write and read a scratch pool for {settings.seconds} s each")
+        found.seconds += 2 * settings.seconds + 20
+    if settings.burn_in_minutes:
+        found.tools.append("stress-ng")
+        found.lines.append(f"burn memory and empty disks in, for {settings.burn_in_minutes} min each")
+        found.seconds += 120 * settings.burn_in_minutes
+    return found
+
+
+def judge(rack: Rack, answers: Answers) -> Outcome:
+    outcome = Outcome()
+    kinds: dict[tuple[str, str], list[tuple[str, Data]]] = {}
+    for node in rack.nodes:
+        for step in ("latency", "osds") if node in rack.ceph_nodes else ("latency",):
+            answer = answer_to(answers, step, node.name)
+            if "disks" not in answer:
+                _unfinished(
+                    node.name, step, f"its {'OSDs' if step == 'osds' else 'disks'} were not measured", answer, outcome
+                )
+            for disk in answer.get("disks", ()):
+                if "ms" in disk:
+                    kinds.setdefault((disk["method"], disk["kind"]), []).append((node.name, disk))
+                else:
+                    _unmeasured(node.name, disk, outcome)
+        for disk in (one for one in node.seen["disks"] if (one["smart"] or {}).get("passed") is False):
+            outcome.findings.append(_failing(node.name, disk))
+        if rack.settings.burn_in_minutes:
+            _burn_in(rack, node, answers, outcome)
+    for (method, kind), disks in sorted(kinds.items()):
+        _compare(f"{_METHODS[method]} {kind}", disks, rack.settings.limits, outcome)
+    if read := [
+        f"{node} {disk['name']}" for (method, _kind), disks in kinds.items() if method == "read" for node, disk in disks
+    ]:
+        outcome.notes.append(
+            f"Only read, because they are not proven empty and have no file system with room: {some(read)}."
+        )
+    if rack.ceph_nodes:
+        _pool(rack.ceph_nodes[0].name, answers, outcome)
+    return outcome
+
+
+def _title(node: str, disk: Data) -> str:
+    detail = disk.get("serial") or disk.get("devices")
+    return f"{node} {disk['name']}" + (f" ({detail})" if detail else "")
+
+
+def _failing(node: str, disk: Data) -> Finding:
+    return Finding(f"{node}/{disk['name']}/smart", _title(node, disk), "SMART predicts its failure", cause="Replace it")
+
+
+def _unfinished(node: str, part: str, what: str, answer: Data, outcome: Outcome) -> None:
+    if "stopped" in answer:
+        cause = "Corosync has no link of its own, or the node is overloaded"
+        outcome.findings.append(
+            Finding(f"{node}/{part}/corosync", node, f"{what}, because {answer['stopped']}", cause=cause)
+        )
+    else:
+        outcome.gap(f"{node}/{part}", node, what, answer)
+
+
+def _unmeasured(node: str, disk: Data, outcome: Outcome) -> None:
+    name = f"{node}/{disk['name']}/latency"
+    if disk.get("broken"):
+        cause = "The disk, its cable or its controller is broken. See dmesg"
+        outcome.findings.append(Finding(name, _title(node, disk), f"fails: {disk['error']}", cause=cause))
+    else:
+        outcome.gap(name, _title(node, disk), "not measured", disk)
+
+
+def _compare(title: str, disks: list[tuple[str, Data]], limits: Limits, outcome: Outcome) -> None:
+    """With the lower median, so that of two disks, the faster one is the measure."""
+    median = statistics.median_low(disk["ms"] for _node, disk in disks)
+    limit = round(max(median * limits.disk_factor, median + limits.disk_noise_ms), 3)
+    series = Series(title, "ms", limit=limit if len(disks) > 1 else None, noise=limits.disk_noise_ms)
+    outcome.series.append(series)
+    outcome.checks += len(disks) if len(disks) > 1 else 0
+    if len(disks) == 1:
+        outcome.notes.append(f"{_title(*disks[0])} is the only one of its kind, so its {median:g} ms are not judged.")
+    for node, disk in disks:
+        series.add(node, f"{node} {disk['name']}", disk["ms"], bad=disk["ms"] > limit)
+        if disk["ms"] > limit:
+            outcome.findings.append(
+                Finding(
+                    f"{node}/{disk['name']}/latency",
+                    _title(node, disk),
+                    f"{'reads' if disk['method'] == 'read' else 'synchronous writes'} are slow",
+                    f"{disk['ms']:g} ms",
+                    f"at most {limit:g} (the median of {len(disks)} of its kind is {median:g})",
+                    "The disk is failing or throttled, or its write cache or its controller is set differently",
+                )
+            )
+
+
+def _pool(node: str, answers: Answers, outcome: Outcome) -> None:
+    answer = answer_to(answers, "pool", node)
+    if "throughput" not in answer:
+        _unfinished(node, "pool", "the throughput of Ceph was not measured", answer, outcome)
+        return
+    series = Series("Throughput of a scratch pool, from one node", "MiB/s", high=True)
+    for direction, value in answer["throughput"].items():
+        series.add(direction, direction, value)
+    outcome.series.append(series)
+
+
+def _burn_in(rack: Rack, node: Node, answers: Answers, outcome: Outcome) -> None:
+    """The first finding of each part, whichever slice it is from."""
+    found: dict[str, Finding] = {}
+    written: Counter[str] = Counter()
+    failed: dict[str, Data] = {}
+    for title, _seconds in _slices(rack.settings.burn_in_minutes):
+        of_memory, of_disks = (
+            answer_to(answers, "burn", node.name, f"{part}: {title}") for part in ("memory", "empty disks")
+        )
+        if memory := of_memory.get("memory"):
+            written["memory"] = max(written["memory"], memory["bytes"])
+            if memory["corrupted"] or memory["ecc_errors"] > 0:
+                measured = "corrupted data" if memory["corrupted"] else f"{memory['ecc_errors']} errors of ECC"
+                cause = "A module is faulty or loose. The log of the BMC names it"
+                finding = Finding(
+                    f"{node.name}/memory/burn-in", f"{node.name} memory", "fails the burn-in", measured, "none", cause
+                )
+                found.setdefault("memory", finding)
+        else:
+            failed.setdefault("memory", of_memory)
+        if "disks" not in of_disks:
+            failed.setdefault("disks", of_disks)
+        for disk in of_disks.get("disks", ()):
+            written[disk["name"]] += disk["verified"]
+            if disk["error"] or (disk["smart"] or {}).get("passed") is False:
+                measured = disk["error"] or "SMART predicts its failure"
+                name = f"{node.name}/{disk['name']}/burn-in"
+                found.setdefault(
+                    name,
+                    Finding(name, _title(node.name, disk), "fails the burn-in", measured, "no error", "Replace it"),
+                )
+    for part, answer in failed.items():
+        _unfinished(node.name, f"{part}/burn-in", f"the burn-in of its {part} is incomplete", answer, outcome)
+    outcome.findings += found.values()
+    outcome.checks += len(written)
+    if written:
+        outcome.notes.append(
+            f"Burn-in of {node.name}: {', '.join(f'{name} {units.size(size)}' for name, size in written.items())}."
+        )

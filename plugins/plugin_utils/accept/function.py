@@ -1,0 +1,154 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The stage C(function): a canary starts on each node, migrates round the ring, and is backed up and restored."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from ...module_utils.core.findings import missing
+from .model import Answers, Data, Finding, Node, Outcome, Plan, Rack, Series, answer_to, error_of, some
+from .wiring import Wiring
+
+_STEP_SECONDS = 8
+# They hold no new volumes, or whole LUNs only
+_NO_DISKS = ("iscsi", "iscsidirect", "esxi")
+_CAUSES = {
+    "create": "Look at its storage",
+    "start": "Look at virtualization in the firmware, and at the storage and the bridge on this node",
+    "migrate": "Look at SSH between the two, the migration network, the firewall, and the storage on the target",
+    "backup": "Look at the backup storage",
+    "restore": "Look at the backup storage, and at the free space for guests",
+}
+
+
+@dataclass(frozen=True)
+class Action:
+    action: str
+    node: Node
+    source: Node | None = None
+
+    @property
+    def title(self) -> str:
+        return (
+            f"migrate from {self.source.name} to {self.node.name}"
+            if self.source
+            else f"{self.action} on {self.node.name}"
+        )
+
+
+def hosts(rack: Rack) -> list[Node]:
+    """The nodes that may get guests."""
+    return [node for node in rack.members if node.hostname not in rack.cluster["drained"]]
+
+
+def storages(rack: Rack, content: str, nodes: Sequence[Node]) -> list[Data]:
+    """Those that all these nodes have, the shared ones first."""
+    names = {node.hostname for node in nodes}
+    usable = (one for one in rack.cluster["storages"] if content in one["content"] and one["type"] not in _NO_DISKS)
+    found = [one for one in usable if not one["nodes"] or names <= set(one["nodes"])]
+    return sorted(found, key=lambda one: (not one["shared"], one["type"] != "rbd", one["storage"]))
+
+
+def bridge(nodes: Sequence[Node]) -> str | None:
+    """The first that all have."""
+    wirings = list(map(Wiring, nodes))
+    own = ({name for name in one.outlines if one.kind(name) in ("bridge", "OVSBridge")} for one in wirings)
+    return min(set.intersection(*own), default=None)
+
+
+def problems(rack: Rack) -> Iterator[str]:
+    for option, content in (("storage", "images"), ("backup_storage", "backup")):
+        name = getattr(rack.settings, option)
+        known = [one["storage"] for one in storages(rack, content, hosts(rack))] if rack.cluster else [name]
+        if name and name not in known:
+            yield f"pve_accept_{option}: all nodes have {missing(f'storage for {content} named', name, known)}"
+
+
+def _storage(rack: Rack) -> str | None:
+    return rack.settings.storage or next((one["storage"] for one in storages(rack, "images", hosts(rack))), None)
+
+
+def _backup_storage(rack: Rack) -> str | None:
+    """The token for a backup server usually may not remove a backup."""
+    found = (one["storage"] for one in storages(rack, "backup", hosts(rack)[:1]) if one["type"] != "pbs")
+    return rack.settings.backup_storage or next(found, None)
+
+
+def _actions(rack: Rack) -> list[Action]:
+    nodes = hosts(rack)
+    found = [Action("create", nodes[0]), Action("start", nodes[0])]
+    for source, target in zip(nodes, [*nodes[1:], nodes[0]], strict=True) if len(nodes) > 1 else ():
+        found += [Action("migrate", target, source), *([Action("start", target)] if target is not nodes[0] else [])]
+    if _storage(rack) and _backup_storage(rack):
+        found += [Action("backup", nodes[0]), Action("restore", nodes[0])]
+    return found
+
+
+def plan(rack: Rack) -> Plan:
+    if not rack.cluster or not hosts(rack):
+        return Plan(refusal="no node can take a guest")
+    nodes, found, vmid = hosts(rack), Plan(), rack.settings.spare_vmid
+    options: dict[str, Data] = {
+        "create": {"storage": _storage(rack), "bridge": bridge(nodes), "kvm": rack.settings.kvm, "spare_vmid": vmid},
+        "backup": {"storage": _backup_storage(rack), "node": None},
+        "restore": {"spare_vmid": vmid, "node": None},
+    }
+    for one in _actions(rack):
+        arguments = {"action": one.action, "node": one.node.hostname, **options.get(one.action, {})}
+        found.call("canary", nodes[0].name, one.title, **arguments)
+        found.seconds += _STEP_SECONDS
+    found.lines = [
+        f"create a canary on {_storage(rack) or 'no storage'}, and start it on {some([one.name for one in nodes])}"
+    ]
+    found.lines += ["migrate it round the ring"] if len(nodes) > 1 else []
+    found.lines += (
+        [f"back it up to {_backup_storage(rack)}, and restore it"] if _storage(rack) and _backup_storage(rack) else []
+    )
+    return found
+
+
+def judge(rack: Rack, answers: Answers) -> Outcome:
+    outcome, nodes = Outcome(), hosts(rack)
+    titles = {"start": "Stop and start", "migrate": "Migration", "backup": "Backup and restore"}
+    series = {name: Series(f"{title} of the canary", "s", noise=3) for name, title in titles.items()}
+    # what has failed, and makes the next step pointless
+    blocked = ""
+    for one in _actions(rack):
+        answer = answer_to(answers, "canary", nodes[0].name, one.title)
+        name, subject = (
+            f"{one.node.name}/{one.action}",
+            f"{one.source.name} to {one.node.name}" if one.source else one.node.name,
+        )
+        if answer.get("seconds") is not None:
+            outcome.checks += 1
+            group = one.action if one.action in ("backup", "restore") else one.node.name
+            if one.action != "create":
+                series.get(one.action, series["backup"]).add(group, one.title, answer["seconds"])
+        elif "seconds" in answer or not answer or answer.get("unreachable") or blocked:
+            why = (
+                {"msg": blocked or "an earlier step has failed"} if answer and not answer.get("unreachable") else answer
+            )
+            outcome.gap(name, subject, f"the canary's step {one.action} was not tested", why)
+        else:
+            outcome.checks += 1
+            problem = f"the canary's step {one.action} has failed: {error_of(answer)}"
+            outcome.findings.append(Finding(name, subject, problem, cause=_CAUSES[one.action]))
+            if one.action == "create":
+                break
+        needed = one.action == "backup" or (one.action == "migrate" and one.node is not nodes[0])
+        blocked = f"the step {one.action} before it has failed" if needed and "seconds" not in answer else ""
+    outcome.series = [one for one in series.values() if one.points]
+    for node in (one for one in rack.nodes if one not in nodes):
+        why = rack.cluster["drained"].get(node.hostname, "it is not online in the cluster")
+        outcome.gap(f"{node.name}/start", node.name, "the canary has left it out", {"msg": why})
+    if not (_storage(rack) and _backup_storage(rack)):
+        lacking = "backups, other than a backup server" if _storage(rack) else "the disks of VMs"
+        problem = f"no backup was tested, because the nodes have no storage in common for {lacking}"
+        outcome.gaps.append(Finding("all/backup", "cluster", problem))
+    if not rack.settings.kvm:
+        outcome.notes.append("The canary ran without KVM, as pve_preflight_overrides allows.")
+    return outcome

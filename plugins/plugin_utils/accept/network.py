@@ -1,0 +1,133 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The stage C(network): each node sends to the next, all at once, in one network after another."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from . import segments
+from .model import Answers, Data, Finding, Outcome, Plan, Rack, Series, answer_to, load_refusal
+from .segments import Segment
+from .wiring import Wiring
+
+# The last ports that Proxmox's firewall opens for migrations, and with its macro for Ceph
+_MIGRATION_PORT, _CEPH_PORT = 60050, 7300
+_RECEIVER_SECONDS = 900
+
+
+@dataclass(frozen=True)
+class Edge:
+    """C(speed): of the slower link. With a bond, that of one member."""
+
+    sender: str
+    receiver: str
+    speed: int | None
+    mbit: float
+
+
+def _ring(segment: Segment) -> list[tuple[str, str]]:
+    nodes = list(segment.addresses)
+    return list(zip(nodes, [*nodes[1:], nodes[0]], strict=True))
+
+
+def plan(rack: Rack) -> Plan:
+    settings = rack.settings
+    found = Plan(tools=["iperf3"], refusal=load_refusal(rack))
+    for segment in segments.of_nodes(rack):
+        for_ceph = rack.ceph_nodes and {"ceph_public", "ceph_cluster"} & set(segment.purposes)
+        port = settings.port or (_CEPH_PORT if for_ceph and "management" not in segment.purposes else _MIGRATION_PORT)
+        for sender, receiver in _ring(segment):
+            own = {"address": segment.addresses[sender], "port": port}
+            found.call("receive", sender, segment.name, **own, seconds=_RECEIVER_SECONDS)
+            load = {"seconds": settings.seconds, "stop_ms": settings.limits.corosync_stop_ms}
+            found.call("load", sender, segment.name, **own, peer=segment.addresses[receiver], **load)
+        found.lines.append(
+            f"fill {segment.title} for {settings.seconds} s, in a ring of {len(segment.addresses)} nodes"
+        )
+        found.seconds += settings.seconds
+    return found
+
+
+def judge(rack: Rack, answers: Answers) -> Outcome:
+    outcome = Outcome()
+    limits, wirings = rack.settings.limits, {node.name: Wiring(node) for node in rack.nodes}
+    for segment in segments.of_nodes(rack):
+        edges = []
+        latency = Series(f"Corosync under load on {segment.title}", "ms", limit=limits.corosync_ms, noise=1)
+        for sender, receiver in _ring(segment):
+            answer, name = answer_to(answers, "load", sender, segment.name), f"{sender}/{segment.name}"
+            if "mbit" in answer:
+                speeds = [wirings[node].speed(segment.ports[node]) for node in (sender, receiver)]
+                edges.append(Edge(sender, receiver, min(filter(None, speeds), default=None), answer["mbit"]))
+                _latencies(sender, segment, answer, latency, outcome)
+            elif "stopped" in answer:
+                outcome.checks += 1
+                problem = f"the load on {segment.title} was stopped, because {answer['stopped']}"
+                outcome.findings.append(Finding(f"{name}/corosync", sender, problem, cause=_SHARED))
+            else:
+                ready = answer_to(answers, "receive", receiver, segment.name)
+                what = f"{segment.title} was not measured to {receiver}"
+                outcome.gap(f"{name}/throughput", sender, what, answer if "listening" in ready else ready)
+        _throughput(segment, edges, limits.network_share, outcome)
+        outcome.series += [latency] if latency.points else []
+    if not segments.of_nodes(rack):
+        outcome.notes.append("No two nodes have a network in common.")
+    return outcome
+
+
+_SHARED = "Corosync shares a cable, a switch or the processors with this load. Give it a link of its own"
+
+
+def _latencies(node: str, segment: Segment, answer: Data, series: Series, outcome: Outcome) -> None:
+    for link, ms in answer["corosync"].items():
+        name, subject = f"{node}/{segment.name}/corosync{link}", f"{node} corosync link {link}"
+        if ms is None:
+            problem = f"its latency was not measured under load on {segment.title}"
+            outcome.gaps.append(Finding(name, subject, problem, cause="Allow pings between the nodes in the firewall"))
+            continue
+        slow = ms > (series.limit or 0)
+        outcome.checks += 1
+        series.add(node, f"{node} link {link}", ms, bad=slow)
+        if slow:
+            problem = f"slow under load on {segment.title}"
+            outcome.findings.append(Finding(name, subject, problem, f"{ms:g} ms", f"at most {series.limit:g}", _SHARED))
+
+
+def _throughput(segment: Segment, edges: list[Edge], share: float, outcome: Outcome) -> None:
+    if not edges:
+        return
+    slow = [one for one in edges if one.speed and one.mbit < share * one.speed]
+    lowest = min((one.speed for one in edges if one.speed), default=None)
+    series = Series(f"Throughput of {segment.title}", "Mbit/s", True, lowest and round(share * lowest, 1))
+    outcome.series.append(series)
+    for edge in edges:
+        series.add(edge.sender, f"{edge.sender} to {edge.receiver}", edge.mbit, bad=edge in slow)
+        outcome.checks += bool(edge.speed)
+        if not edge.speed:
+            problem = f"the link speed in {segment.title} is unknown, so {edge.mbit:g} Mbit/s are not judged"
+            outcome.gaps.append(Finding(f"{edge.sender}/{segment.name}/speed", edge.sender, problem))
+
+    def ports(node: str) -> str:
+        return f"{node} {'+'.join(port.nic for port in segment.ports[node])}"
+
+    def finding(node: str, subject: str, own: list[Edge], cause: str) -> Finding:
+        worst = min(own, key=lambda one: one.mbit)
+        expected = f"at least {share * (worst.speed or 0):g} ({share:.0%} of {worst.speed})"
+        name = f"{node}/{segment.name}/throughput"
+        return Finding(name, subject, f"{segment.title} is slow", f"{worst.mbit:g} Mbit/s", expected, cause)
+
+    if len(slow) == len(edges) > 1:
+        cause = "A switch or the link between two is the bottleneck, or the processors are"
+        outcome.findings.append(finding("all", "all nodes", slow, cause))
+        return
+    for node in segment.addresses:
+        if len(both := [one for one in slow if node in (one.sender, one.receiver)]) == 2:
+            cause = "It sends and receives slowly: look at its cable, its PCIe slot, and the errors of its switch port"
+            outcome.findings.append(finding(node, ports(node), both, cause))
+            slow = [one for one in slow if one not in both]
+    for edge in slow:
+        cause = "One of these ports loses frames, or the link between their switches is full"
+        outcome.findings.append(finding(edge.sender, f"{ports(edge.sender)} to {ports(edge.receiver)}", [edge], cause))

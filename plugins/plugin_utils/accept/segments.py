@@ -1,0 +1,143 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which NICs of which nodes have to reach each other: in the networks of the nodes, and in those of guests and VNets."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from ...module_utils.core.kinds import parse_property_string
+from ...module_utils.node.interfaces import terms
+from .model import Data, Node, Rack
+from .wiring import Port, Wiring
+
+# A trunk with more is tested at its ends only
+_TRUNK_VLANS = 64
+
+
+@dataclass
+class Segment:
+    """By node: the C(ports), and the C(addresses) in a network of the nodes. C(purposes): from C(pve_networks)."""
+
+    name: str
+    title: str
+    mtu: int = 0
+    ports: dict[str, list[Port]] = field(default_factory=dict)
+    addresses: dict[str, str] = field(default_factory=dict)
+    purposes: list[str] = field(default_factory=list)
+
+    @property
+    def wires(self) -> frozenset[tuple[str, str, int]]:
+        return frozenset((node, port.nic, port.vlan) for node, ports in self.ports.items() for port in ports)
+
+
+def _declared_mtu(node: Node, wiring: Wiring, interface: str) -> int:
+    declared = next((one.get("mtu") for one in node.declared if one.get("name") == interface), None)
+    return int(declared or wiring.mtu(interface))
+
+
+def _settle_mtu(segment: Segment, rack: Rack, wirings: dict[str, Wiring]) -> None:
+    """Unless the inventory states it, that of most nodes, and the larger one in a tie."""
+    own = (node for node in rack.nodes if segment.ports.get(node.name))
+    votes = Counter(_declared_mtu(node, wirings[node.name], segment.ports[node.name][0].path[0]) for node in own)
+    segment.mtu = segment.mtu or max(votes, key=lambda mtu: (votes[mtu], mtu), default=1500)
+
+
+def of_nodes(rack: Rack) -> list[Segment]:
+    """The subnets in which several nodes have an address."""
+    declared = {ipaddress.ip_network(one["cidr"], strict=False): (name, one) for name, one in rack.networks.items()}
+    wirings = {node.name: Wiring(node) for node in rack.nodes}
+    found: dict[object, Segment] = {}
+    for node, wiring in wirings.items():
+        for interface, text in _addresses(wiring):
+            address = ipaddress.ip_interface(text)
+            if ports := wiring.ports(interface):
+                name, given = declared.get(address.network, (str(address.network), {}))
+                new = Segment(name, f"network {name}", int(given.get("mtu") or 0))
+                new.purposes = terms.name_list(given.get("purposes"))
+                segment = found.setdefault(address.network, new)
+                segment.addresses.setdefault(node, str(address.ip))
+                known = segment.ports.setdefault(node, [])
+                known += [port for port in ports if port not in known]
+    for segment in found.values():
+        _settle_mtu(segment, rack, wirings)
+    return [one for one in found.values() if len(one.ports) > 1]
+
+
+def _addresses(wiring: Wiring) -> Iterator[tuple[str, str]]:
+    """The configured ones first: keepalived may have added others."""
+    for name, outline in wiring.outlines.items():
+        configured = {text.partition("/")[0] for text in outline["addresses"]}
+        present = wiring.links.get(name, {}).get("addresses", ())
+        yield from ((name, one) for one in sorted(present, key=lambda one: one.partition("/")[0] not in configured))
+
+
+def devices(items: list[Data]) -> Iterator[Data]:
+    """The network devices in options of the modules vm and container."""
+    for item in items:
+        table = item.get("networks")
+        for device in table.values() if isinstance(table, dict) else ():
+            parsed = parse_property_string(device, "model") if isinstance(device, str) else device or {}
+            yield {"node": item.get("node"), **{key: parsed.get(key) for key in ("bridge", "tag", "trunks")}}
+
+
+def _tags(device: Data) -> Iterator[int]:
+    yield int(device["tag"] or 0)
+    for first, last in re.findall(r"(\d+)(?:-(\d+))?", str(device["trunks"] or "")):
+        span = range(int(first), int(last or first) + 1)
+        yield from span if len(span) <= _TRUNK_VLANS else ()
+
+
+def _wanted(rack: Rack) -> Iterator[tuple[str, int, Data]]:
+    """Bridge, VLAN and zone. The inventory goes before the cluster."""
+    zones: dict[str, Data] = {}
+    for zone in (*rack.cluster.get("zones", ()), *rack.zones):
+        name = str(zone.get("zone") or zone.get("name"))
+        zones[name] = {**zones.get(name, {}), **{key: value for key, value in zone.items() if value is not None}}
+    for vnet in (*rack.cluster.get("vnets", ()), *rack.vnets):
+        zone = zones.get(str(vnet.get("zone")), {})
+        # in a zone of type qinq, the switches only see the outer tag
+        tag = {"vlan": vnet.get("tag"), "qinq": zone.get("tag")}.get(zone.get("type", ""))
+        if tag and zone.get("bridge") and "802.1ad" not in (zone.get("vlan-protocol"), zone.get("vlan_protocol")):
+            yield zone["bridge"], int(tag), zone
+    for device in (*rack.cluster.get("attached", ()), *rack.attached):
+        yield from ((device["bridge"], tag, {}) for tag in _tags(device) if device["bridge"])
+
+
+def of_guests(rack: Rack) -> list[Segment]:
+    """A guest can move to any node whose bridge carries its VLAN. The segment may be left with fewer than two."""
+    wirings = {node.name: Wiring(node) for node in rack.nodes}
+    found: dict[tuple[str, int], Segment] = {}
+    for bridge, vlan, zone in _wanted(rack):
+        if not any(bridge in one.outlines and one.ports(bridge) for one in wirings.values()):
+            # a VNet, or a bridge that stays inside of its node
+            continue
+        names = (f"{bridge}.{vlan}", f"VLAN {vlan} on {bridge}") if vlan else (bridge, f"bridge {bridge}")
+        segment = found.setdefault((bridge, vlan), Segment(*names))
+        segment.mtu = max(segment.mtu, int(zone.get("mtu") or 0))
+        only = re.split(r"[,; ]+", ",".join(terms.name_list(zone.get("nodes")))) if zone.get("nodes") else None
+        for node in (one for one in rack.nodes if only is None or one.hostname in only):
+            wiring = wirings[node.name]
+            if bridge in wiring.outlines and wiring.takes(bridge, vlan):
+                # VLAN 1 leaves a VLAN-aware bridge without a tag
+                untagged = vlan == 1 and bridge in node.seen["vids"]
+                segment.ports[node.name] = wiring.ports(bridge, 0 if untagged else vlan)
+    for segment in found.values():
+        segment.ports = {name: segment.ports[name] for name in rack.names if segment.ports.get(name)}
+        _settle_mtu(segment, rack, wirings)
+    return [found[key] for key in sorted(found)]
+
+
+def distinct(segments: list[Segment]) -> list[Segment]:
+    """Of those on the same NICs and VLAN, the first with the largest MTU."""
+    found: dict[object, Segment] = {}
+    for segment in (one for one in segments if len(one.ports) > 1):
+        if segment.mtu > found.get(segment.wires, Segment("", "")).mtu:
+            found[segment.wires] = segment
+    return list(found.values())

@@ -1,0 +1,90 @@
+---
+argument_specs:
+  main:
+    version_added: 0.3.0
+    short_description: Prove a new rack before it carries guests
+    description:
+      - Tests cabling, sameness, networks, disks, guests and failures by using the rack, and writes the result as a page.
+    options:
+      pve_accept_confirm:
+        type: str
+        description: The name of the cluster. It allows the stage C(failure), which takes links down and resets a node.
+      pve_accept_with_guests:
+        type: bool
+        default: false
+        description: Put load on networks and disks although guests are running, and reset a node although it has guests.
+      pve_accept_known:
+        type: dict
+        default: {}
+        description: Findings to accept, each with a reason. The key is its ID, in which V(*) stands for anything.
+      pve_accept_limits:
+        type: dict
+        default: {}
+        description: Limits that differ from the defaults.
+        options:
+          network_share:
+            type: float
+            description: The part of the link speed that a network has to carry, by default 0.7. Of a bond, one member counts.
+          corosync_ms:
+            type: float
+            description: Latency of each link of corosync under load, by default 5.
+          corosync_stop_ms:
+            type: float
+            description: Latency at which all load stops, by default 100.
+          disk_factor:
+            type: float
+            description: How many times slower than the median of its kind a disk may be, by default 3.
+          disk_noise_ms:
+            type: float
+            description: A disk that is this close to the median always passes, by default 0.2.
+          memory_share:
+            type: float
+            description: The part of the available memory that a burn-in uses, by default 0.75.
+          link_seconds:
+            type: float
+            description: The longest pause when a link fails, by default 10.
+          ceph_seconds:
+            type: float
+            description: The longest pause of Ceph and of the cluster's file system after the reset, by default 60.
+          ha_seconds:
+            type: float
+            description: Time until the HA canary runs again, by default 300.
+          boot_seconds:
+            type: float
+            description: Time until the node is back, by default 900.
+      pve_accept_seconds:
+        type: int
+        default: 10
+        description: Duration of the load on each network and on the scratch pool, up to 120.
+      pve_accept_burn_in_minutes:
+        type: int
+        default: 0
+        description: Duration of the burn-in of memory, and of that of the empty disks. V(0) leaves both out.
+      pve_accept_files:
+        type: list
+        elements: str
+        default: [acceptance.html, acceptance.json, acceptance.xml]
+        description: Files on the controller. The suffix selects the format, C(.html), C(.md), C(.json), or C(.xml) for JUnit.
+      pve_accept_earlier:
+        type: str
+        description: The JSON file of a run to compare with. By default, the one that this run replaces.
+      pve_accept_install:
+        type: bool
+        default: true
+        description: Install lldpd, iperf3, fio and stress-ng where a stage needs them. Their services stay off.
+      pve_accept_port:
+        type: int
+        description: TCP port for iperf3. By default 60050, and 7300 in the networks of Ceph.
+      pve_accept_storage:
+        type: str
+        description: Storage for the disk of the canary. By default, one that all nodes have, and a shared one first.
+      pve_accept_backup_storage:
+        type: str
+        description: Storage for its backup, which has to allow its removal. By default, one that is not a backup server.
+      pve_accept_reset_node:
+        type: str
+        description: The host to reset. By default, the last of those with the fewest guests.
+      pve_accept_spare_vmid:
+        type: int
+        default: 9000000
+        description: First VMID for the canary.

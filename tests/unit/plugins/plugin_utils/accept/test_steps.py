@@ -1,0 +1,70 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the tasks of accept.yml do after earlier answers."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import stages
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run, variable_of
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
+
+from .racks import rack
+
+BMC = {"address": "bmc3.example.org", "username": "root", "password": "secret"}
+CANARY = {"ha_canary": {"results": [{"seconds": 1}] * 3}}
+
+
+class HostVars(dict):
+    raw_get = dict.get
+
+
+def step(name, host, serial=None, variables=None, **answers):
+    """C(answers): by host and step."""
+    site = rack(confirm="prod")
+    plan = {"stages": json.loads(json.dumps(stages.plan(site, ["failure"], ["failure"])))}
+    hostvars = HostVars()
+    for node in site.nodes:
+        node.seen["system"]["serial"] = serial
+        given = {"plan": plan, "survey": {"node": node.seen}, **answers.get(node.name, {})}
+        hostvars[node.name] = {variable_of(f"accept.{key}"): one for key, one in given.items()}
+        hostvars[node.name] |= {"inventory_hostname": node.name, **(variables or {})}
+    shared = {"hostvars": hostvars, "ansible_play_hosts": site.names}
+    return task(Run({**hostvars[host], **shared}, DataLoader()), f"accept.{name}")
+
+
+@pytest.mark.parametrize(("gate", "count"), [({"changes": []}, 6), ({"msg": "Ceph is not healthy"}, 0), ({}, 0)])
+def test_no_link_goes_down_without_the_gate(gate, count):
+    assert len(step("link", "pve1", pve1={"enter": gate}).calls) == count
+
+
+@pytest.mark.parametrize(("name", "host"), [("enter", "pve2"), ("reset_gate", "pve3")])
+@pytest.mark.parametrize("returned", [True, False])
+def test_a_link_that_stays_down_ends_the_faults(name, host, returned):
+    found = step(name, host, pve1={"link": {"results": [{"item": "lan0", "returned": returned}]}, **CANARY})
+    assert (len(found.calls), found.problems) == ((1, []) if returned else (0, ["pve1 lan0 has not come back"]))
+
+
+def test_each_step_of_the_reset_needs_the_one_before():
+    assert not step("reset_gate", "pve3", pve1={"ha_canary": {"results": [{"seconds": 1}, {"msg": "no"}]}}).calls
+    assert not step("watch", "pve1", pve3={"reset_gate": {"msg": "no quorum"}}).calls
+    assert step("watch", "pve1", pve3={"reset_gate": {"changes": []}}).calls
+    assert not step("reset", "pve3", pve1={"watch": {"msg": "pve3 has guests"}}).calls
+    assert [bool(step("reset", host, pve1={"watch": {"watching": True}}).calls) for host in ("pve2", "pve3")] == [
+        False,
+        True,
+    ]
+
+
+@pytest.mark.parametrize(("serial", "by"), [("X7", "bmc"), (None, "reset")])
+def test_a_bmc_only_resets_a_machine_with_a_known_serial_number(serial, by):
+    given = {"variables": {"pve_power_bmc": BMC}, "pve1": {"watch": {"watching": True}}}
+    made = {
+        name: calls[0].arguments for name in ("bmc", "reset") if (calls := step(name, "pve3", serial, **given).calls)
+    }
+    assert list(made) == [by] and made[by].get("serial") == serial
