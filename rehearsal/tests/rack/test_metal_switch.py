@@ -222,3 +222,19 @@ def test_a_group_that_nobody_speaks_for_is_no_place_to_send_to(bonded):
     bonded.receive("p1", frame(BROADCAST, 1), 0)
     bonded.tick(lacp.SILENCE_SECONDS + 1)
     assert names(bonded.receive("a", frame(address(1), 9), lacp.SILENCE_SECONDS + 1)) == ["b", "p1", "p2"]
+
+
+def test_a_port_that_leaves_its_group_gets_no_answer(bonded):
+    aggregate(bonded)
+    name, port = next((name, port) for name, port in bonded.ports.items() if port.group)
+    group = port.group
+    bonded.set_group(name, None)
+    assert len(bonded.lacp.members(group)) == 1 and bonded.receive(name, speak(1), 1) == []
+    bonded.set_group(name, group)
+    assert names(bonded.receive(name, speak(1), 2)) == [name]
+
+
+def test_ports_with_a_cable_announce_their_number():
+    switch = make(Port("a", "lan", number=7), Port("b", "lan", number=8, up=False), Port("rack", "lan"))
+    ((name, announced),) = switch.announcements()
+    assert (name, announced[12:14]) == ("a", b"\x88\xcc") and b"\x04\x07\x05Eth1/7" in announced

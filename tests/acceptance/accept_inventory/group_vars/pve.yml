@@ -36,3 +36,14 @@ pve_sdn_zones:
   - {zone: lan, type: vlan, bridge: vmbr1}
 pve_sdn_vnets:
   - {vnet: office, zone: lan, tag: 30}
+
+# Emulated machines that share two cores
+pve_accept_seconds: 3
+pve_accept_limits:
+  network_share: 0.0001
+  corosync_ms: 2000
+  corosync_stop_ms: 3000
+  disk_noise_ms: 40
+  link_seconds: 30
+  ha_seconds: 900
+  ceph_seconds: 120
