@@ -10,7 +10,7 @@ from site_under_test import Run, Site
 
 # One line for each thing, in a form that stays the same on an idle node
 STATE = r"""
-ip -brief link | awk '{print "link", $1, $2}'
+ip -brief link | awk '{sub(/@.*/, "", $1); print "link", $1, $2}'
 ip -details link | grep -o 'promiscuity [0-9]*'
 ip rule
 systemctl list-units --plain --no-legend --all 'baremetal-proxmox-accept*'

@@ -47,6 +47,7 @@ def parse(text: str) -> dict[str, Any]:
         "lacp": lacp,
         "broadcast": "broadcast" in mode,
         "standby": "active-backup" in mode,
+        "active": _field(head, "Currently Active Slave"),
         "rate": _field(head, "LACP rate"),
         "members": members,
     }

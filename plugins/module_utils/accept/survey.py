@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
@@ -27,6 +28,7 @@ from .tools import TOOLS
 
 Data = dict[str, Any]
 _DRIVER = Command(("ethtool", "--driver"), ("nic",))
+_ROUTES = Command(("ip", "-json"), rest="words")
 _DISK = ("name", "size", "model", "serial", "wwn", "rotational", "transport", "removable", "smart")
 _NIC = ("driver", "carrier", "speed", "lldp")
 
@@ -45,7 +47,8 @@ def of_node(machine: Machine) -> Data:
         "links": {
             link["ifname"]: _link(link) for link in links if not re.match(r"(tap|fw|veth)\D*\d+[ip]\d", link["ifname"])
         },
-        "vids": _vids(machine),
+        **_bridges(machine),
+        "routes": _routes(machine),
         "bonds": bonds.read(machine),
         "peers": _peers(machine),
         "tools": [name for name, version in machine.packages(TOOLS).items() if version],
@@ -65,18 +68,33 @@ def _link(link: Mapping[str, Any]) -> Data:
     return {
         "mtu": link.get("mtu"),
         "vlan": vlan,
+        "service_tag": info.get("info_data", {}).get("protocol") == "802.1ad",
         "altnames": link.get("altnames", []),
         "addresses": [f"{one['local']}/{one['prefixlen']}" for one in shown],
     }
 
 
-def _vids(machine: Machine) -> dict[str, str]:
-    """The VLANs that the ports of each VLAN-aware bridge take."""
-    interfaces = file.parse("\n".join(ifupdown.files(machine).values())).interfaces
-    options = {
-        name: {key.replace("_", "-"): text for key, text in one.options().items()} for name, one in interfaces.items()
-    }
-    return {name: one["bridge-vids"] for name, one in options.items() if one.get("bridge-vids")}
+def _bridges(machine: Machine) -> Data:
+    """For each VLAN-aware bridge, the C(vids) that its ports take with a tag, and in C(pvids) the one without."""
+    found: Data = {"vids": {}, "pvids": {}}
+    for name, interface in file.parse("\n".join(ifupdown.files(machine).values())).interfaces.items():
+        options = {key.replace("_", "-"): text.strip() for key, text in interface.options().items()}
+        if options.get("bridge-vlan-aware") in ("yes", "on", "1"):
+            pvid = options.get("bridge-pvid", "1")
+            found["pvids"][name] = int(pvid) if pvid.isdecimal() else 1
+            found["vids"] |= {name: options["bridge-vids"]} if options.get("bridge-vids") else {}
+    return found
+
+
+def _routes(machine: Machine) -> dict[str, str]:
+    """The interface for each address that has a route of its own, as in a full mesh."""
+    rows = [
+        row
+        for family in ("-4", "-6")
+        for row in json.loads(sysfs.output(machine, _ROUTES, words=[family, "route"]) or "[]")
+    ]
+    direct = (row for row in rows if row.get("dev") and "gateway" not in row and "protocol" not in row)
+    return {row["dst"]: row["dev"] for row in direct if "/" not in row["dst"] and row["dst"] != "default"}
 
 
 def _firmware(machine: Machine, nic: str) -> Data:

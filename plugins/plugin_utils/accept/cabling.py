@@ -7,10 +7,9 @@
 from __future__ import annotations
 
 import uuid
-from collections.abc import Iterator
 
 from ...module_utils.accept import frames
-from . import cables, passage, segments
+from . import cables, configuration, passage, segments
 from .hearing import Hearing, numbered
 from .model import Answers, Data, Finding, Outcome, Plan, Rack, answer_to, some
 from .segments import Segment
@@ -21,11 +20,6 @@ _LLDP_SECONDS = 35
 
 def _segments(rack: Rack) -> list[Segment]:
     return segments.distinct([*segments.of_nodes(rack), *segments.of_guests(rack)])
-
-
-def _own_mtu(wiring: Wiring, path: tuple[str, ...]) -> tuple[int, str]:
-    """The smallest on the way to the NIC, and who has it."""
-    return min(((wiring.mtu(name), name) for name in reversed(path) if name in wiring.links), default=(1500, path[-1]))
 
 
 def plan(rack: Rack) -> Plan:
@@ -57,18 +51,20 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
     tested, outcome = _segments(rack), Outcome()
     hearing = Hearing.of(rack, tested, answers)
     excused = set()
-    for finding, places in (*cables.faults(rack, tested, hearing), *_small_mtus(rack, tested)):
+    for finding, places in (*cables.faults(rack, tested, hearing), *configuration.small_mtus(rack, tested)):
         outcome.findings.append(finding)
         excused.update(places)
-    outcome.findings += _unconfigured(rack)
+    outcome.findings += configuration.findings(rack)
     losses: list[passage.Loss] = []
+    barriers: list[passage.Barrier] = []
     for number, segment in enumerate(tested):
-        one, mesh = passage.Passage(number, segment, hearing, excused), passage.is_mesh(rack, segment)
+        one = passage.Passage(rack, number, segment, hearing, excused)
         losses += one.losses()
-        outcome.findings += one.findings(mesh)
-        outcome.grids.append(one.grid(mesh))
+        barriers += one.barriers()
+        outcome.findings += one.misrouted()
+        outcome.grids.append(one.grid())
         outcome.checks += len(one.senders)
-    outcome.findings += passage.of_ports(losses, hearing)
+    outcome.findings += [*passage.of_barriers(barriers, hearing), *passage.of_ports(losses, hearing)]
     _limits(rack, hearing, answers, outcome)
     rows = [
         (
@@ -90,38 +86,6 @@ def _speed(nic: Data | None) -> str:
     return "none" if not (nic and nic["carrier"]) else f"{nic['speed']} Mbit/s" if nic["speed"] else "up"
 
 
-def _small_mtus(rack: Rack, tested: list[Segment]) -> Iterator[cables.Explained]:
-    """On the node, where no switch is to blame."""
-    for node in rack.nodes:
-        wiring, told = Wiring(node), set()
-        for segment in tested:
-            ports = segment.ports.get(node.name, [])
-            mtu, name = min((_own_mtu(wiring, port.path) for port in ports), default=(segment.mtu, ""))
-            if mtu < segment.mtu and name not in told:
-                told.add(name)
-                problem, cause = f"the MTU is too small for {segment.title}", "Set it in pve_network_interfaces"
-                finding = Finding(
-                    f"{node.name}/{name}/mtu", f"{node.name} {name}", problem, str(mtu), str(segment.mtu), cause
-                )
-                yield finding, [(node.name, port.nic) for port in ports]
-
-
-def _unconfigured(rack: Rack) -> Iterator[Finding]:
-    for node in rack.nodes:
-        for name in (
-            one["name"] for one in node.declared if one.get("slaves") or one.get("bridge_ports") or one.get("addresses")
-        ):
-            declared = next(one for one in node.declared if one["name"] == name)
-            expected = declared.get("autostart") is not False and not declared.get("match") and ":" not in name
-            known = {*node.seen["links"], *(other for one in node.seen["links"].values() for other in one["altnames"])}
-            if expected and declared.get("state") != "absent" and name not in known:
-                problem = "the inventory has this interface, and the node has not"
-                yield Finding(f"{node.name}/{name}/missing", f"{node.name} {name}", problem, cause="Run site.yml")
-    for segment in (one for one in segments.of_guests(rack) if not one.ports):
-        problem, cause = "a guest or VNet uses it, but no node carries it", "Add it to bridge_vids"
-        yield Finding(f"all/{segment.name}/vlan", segment.title, problem, cause=cause)
-
-
 def _limits(rack: Rack, hearing: Hearing, answers: Answers, outcome: Outcome) -> None:
     """What the stage has not proven."""
     for node in rack.nodes:
@@ -135,8 +99,10 @@ def _limits(rack: Rack, hearing: Hearing, answers: Answers, outcome: Outcome) ->
             outcome.gaps.append(Finding(f"{node.name}/{name}/lacp", f"{node.name} {name}", problem))
     if not rack.cluster:
         outcome.gaps.append(Finding("all/guests", "cluster", "its guests and VNets could not be read"))
-    for segment in (one for one in segments.of_guests(rack) if 0 < len(one.ports) < len(rack.nodes)):
-        outcome.notes.append(f"{segment.title} is only meant for {some(list(segment.ports))}.")
+    outcome.gaps += configuration.routed(rack)
+    for segment in (*segments.of_nodes(rack), *segments.of_guests(rack)):
+        if 0 < len(segment.ports) < len(rack.nodes):
+            outcome.notes.append(f"Only {some(list(segment.ports))} have {segment.title}.")
     if len(rack.nodes) < 2:
         outcome.notes.append("Frames need a second node.")
     elif not _segments(rack):

@@ -61,7 +61,7 @@ def _traffic(rack: Rack, node: Node, bond: str, nic: str) -> Data:
     """How to see that the bond works: by pings, or else by frames in a network of guests."""
     if peers := list(_peers(rack, node, nic)):
         return {"peers": peers}
-    for segment in segments.distinct(segments.of_guests(rack)):
+    for segment in (one for one in segments.of_guests(rack) if len(one.ports) > 1):
         for port in (one for one in segment.ports.get(node.name, ()) if one.nic == nic):
             return {"echo": {"run": rack.cluster_name, "bond": bond, "vlan": port.vlan}}
     return {}
@@ -134,7 +134,7 @@ def _refusal(rack: Rack) -> str:
         return "no node is in service"
     if not rack.settings.confirm:
         return f"it needs the name of the cluster: -e pve_accept_confirm={rack.cluster_name}"
-    away = [*rack.absent, *(name for name, online in rack.cluster["nodes"].items() if not online)]
+    away = [*rack.absent, *rack.outsiders, *(name for name, online in rack.cluster["nodes"].items() if not online)]
     return f"it needs all nodes, and lacks {some(sorted(set(away)))}" if away else ""
 
 

@@ -26,13 +26,13 @@ def numbered(rack: Rack) -> list[Place]:
 class Hearing:
     """C(nodes): those that have listened and sent. C(lldp): the switch ports.
 
-    C(sizes): by number of the segment and sending port, the largest frame that each other node has got in that segment.
+    C(sizes): by number of the segment and sending port, the largest frame that each port of another node has got there.
     C(strays): for each port, the ports in other segments that have got its frames, or whose frames it has got.
     """
 
     nodes: set[str]
     lldp: dict[Place, str]
-    sizes: dict[tuple[int, Place], dict[str, int]]
+    sizes: dict[tuple[int, Place], dict[Place, int]]
     strays: dict[Place, set[Place]]
 
     @classmethod
@@ -59,7 +59,7 @@ class Hearing:
             self.strays[receiver].add(sender)
         elif sender[0] != receiver[0]:
             sizes = self.sizes[row["segment"], sender]
-            sizes[receiver[0]] = max(row["size"], sizes.get(receiver[0], 0))
+            sizes[receiver] = max(row["size"], sizes.get(receiver, 0))
 
     def title(self, place: Place) -> str:
         return " ".join(place) + (f" ({self.lldp[place]})" if place in self.lldp else "")

@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from functools import wraps
+from typing import Any, TypeVar
 
 from ...module_utils.core.findings import listed
 
 Data = Mapping[str, Any]
 # By step and host: the results of its calls, each with the C(item) of its call
 Answers = Callable[[str, str], Sequence[Data]]
+Result = TypeVar("Result")
 _SHOWN = 6
 
 
@@ -81,6 +83,8 @@ class Rack:
     attached: Sequence[Data] = ()
     zones: Sequence[Data] = ()
     vnets: Sequence[Data] = ()
+    guest_bridge: str = "vmbr0"
+    memory: dict[object, Any] = field(default_factory=dict, init=False, compare=False, repr=False)
 
     @property
     def names(self) -> list[str]:
@@ -96,8 +100,24 @@ class Rack:
         return [node for node in self.nodes if self.cluster.get("nodes", {}).get(node.hostname)]
 
     @property
+    def outsiders(self) -> list[str]:
+        """Those that answer, but have not joined, or are cut off from corosync."""
+        return [node.name for node in self.nodes if not self.cluster.get("nodes", {}).get(node.hostname)]
+
+    @property
     def ceph_nodes(self) -> list[Node]:
         return [node for node in self.members if node.seen["ceph"]]
+
+
+def cached(function: Callable[[Rack], Result]) -> Callable[[Rack], Result]:
+    @wraps(function)
+    def once(rack: Rack) -> Result:
+        if function not in rack.memory:
+            rack.memory[function] = function(rack)
+        found: Result = rack.memory[function]
+        return found
+
+    return once
 
 
 @dataclass
@@ -186,7 +206,7 @@ def load_refusal(rack: Rack) -> str:
     if rack.settings.with_guests:
         return ""
     hint = "To go on regardless, set pve_accept_with_guests: true"
-    if not rack.cluster:
-        return f"the cluster does not tell whether guests are running. {hint}"
+    if rack.outsiders:
+        return f"the cluster does not tell whether guests are running on {some(rack.outsiders)}. {hint}"
     running = [one["title"] for one in rack.cluster["guests"] if one["running"]]
     return f"guests are running: {some(running)}. {hint}" if running else ""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from . import segments
+from . import configuration, segments
 from .model import Answers, Data, Finding, Outcome, Plan, Rack, Series, answer_to, load_refusal
 from .segments import Segment
 from .wiring import Wiring
@@ -16,6 +16,7 @@ from .wiring import Wiring
 # The last ports that Proxmox's firewall opens for migrations, and with its macro for Ceph
 _MIGRATION_PORT, _CEPH_PORT = 60050, 7300
 _RECEIVER_SECONDS = 900
+_SHARED = "Corosync shares a cable, a switch or the processors with this load. Give it a link of its own"
 
 
 @dataclass(frozen=True)
@@ -28,6 +29,11 @@ class Edge:
     mbit: float
 
 
+def _networks(rack: Rack) -> list[Segment]:
+    """IPv4 and IPv6 on the same wires count once."""
+    return segments.distinct(segments.of_nodes(rack))
+
+
 def _ring(segment: Segment) -> list[tuple[str, str]]:
     nodes = list(segment.addresses)
     return list(zip(nodes, [*nodes[1:], nodes[0]], strict=True))
@@ -36,14 +42,15 @@ def _ring(segment: Segment) -> list[tuple[str, str]]:
 def plan(rack: Rack) -> Plan:
     settings = rack.settings
     found = Plan(tools=["iperf3"], refusal=load_refusal(rack))
-    for segment in segments.of_nodes(rack):
+    for segment in _networks(rack):
         for_ceph = rack.ceph_nodes and {"ceph_public", "ceph_cluster"} & set(segment.purposes)
         port = settings.port or (_CEPH_PORT if for_ceph and "management" not in segment.purposes else _MIGRATION_PORT)
         for sender, receiver in _ring(segment):
             own = {"address": segment.addresses[sender], "port": port}
             found.call("receive", sender, segment.name, **own, seconds=_RECEIVER_SECONDS)
             load = {"seconds": settings.seconds, "stop_ms": settings.limits.corosync_stop_ms}
-            found.call("load", sender, segment.name, **own, peer=segment.addresses[receiver], **load)
+            if segment.addresses[receiver] != segment.addresses[sender]:
+                found.call("load", sender, segment.name, **own, peer=segment.addresses[receiver], **load)
         found.lines.append(
             f"fill {segment.title} for {settings.seconds} s, in a ring of {len(segment.addresses)} nodes"
         )
@@ -54,12 +61,19 @@ def plan(rack: Rack) -> Plan:
 def judge(rack: Rack, answers: Answers) -> Outcome:
     outcome = Outcome()
     limits, wirings = rack.settings.limits, {node.name: Wiring(node) for node in rack.nodes}
-    for segment in segments.of_nodes(rack):
+    for segment in _networks(rack):
         edges = []
         latency = Series(f"Corosync under load on {segment.title}", "ms", limit=limits.corosync_ms, noise=1)
         for sender, receiver in _ring(segment):
             answer, name = answer_to(answers, "load", sender, segment.name), f"{sender}/{segment.name}"
-            if "mbit" in answer:
+            if segment.addresses[sender] == segment.addresses[receiver]:
+                outcome.gap(
+                    f"{name}/throughput",
+                    sender,
+                    f"{segment.title} was not measured",
+                    {"msg": f"{receiver} has the same address"},
+                )
+            elif "mbit" in answer:
                 speeds = [wirings[node].speed(segment.ports[node]) for node in (sender, receiver)]
                 edges.append(Edge(sender, receiver, min(filter(None, speeds), default=None), answer["mbit"]))
                 _latencies(sender, segment, answer, latency, outcome)
@@ -73,12 +87,10 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
                 outcome.gap(f"{name}/throughput", sender, what, answer if "listening" in ready else ready)
         _throughput(segment, edges, limits.network_share, outcome)
         outcome.series += [latency] if latency.points else []
-    if not segments.of_nodes(rack):
+    if not _networks(rack):
         outcome.notes.append("No two nodes have a network in common.")
+    outcome.gaps += configuration.routed(rack)
     return outcome
-
-
-_SHARED = "Corosync shares a cable, a switch or the processors with this load. Give it a link of its own"
 
 
 def _latencies(node: str, segment: Segment, answer: Data, series: Series, outcome: Outcome) -> None:

@@ -28,24 +28,45 @@ class Loss:
     mtu: int
 
 
+@dataclass(frozen=True)
+class Barrier:
+    """Frames of the C(senders) pass up to C(size) only. Without C(receivers), that holds for all of them."""
+
+    segment: Segment
+    senders: tuple[Place, ...]
+    receivers: tuple[Place, ...]
+    size: int
+    expected: int
+
+
 class Passage:
     """Of one segment. C(excused): ports with a known fault, which neither count as senders nor as witnesses."""
 
-    def __init__(self, number: int, segment: Segment, hearing: Hearing, excused: Collection[Place]) -> None:
-        self.number, self.segment, self.hearing = number, segment, hearing
-        self.places = [
-            (node, port.nic) for node, ports in segment.ports.items() for port in ports if node in hearing.nodes
-        ]
-        usable = [place for place in self.places if place not in excused]
+    def __init__(self, rack: Rack, number: int, segment: Segment, hearing: Hearing, excused: Collection[Place]) -> None:
+        self.segment, self.hearing = segment, hearing
+        self.seen = {node.name: node.seen for node in rack.nodes}
+        self.ports = {
+            node: [(node, one.nic) for one in own] for node, own in segment.ports.items() if node in hearing.nodes
+        }
+        places = [place for own in self.ports.values() for place in own]
+        usable = [place for place in places if place not in excused]
         self.senders = usable if len({node for node, _nic in usable}) > 1 else []
-        self.best = {place: max(self._sizes(place).values(), default=0) for place in self.senders}
+        self.sizes = {place: hearing.sizes[number, place] for place in places}
+        self.best = {place: max(self.sizes[place].values(), default=0) for place in self.senders}
+        self.largest = max(self.best.values(), default=0)
+        self.good = [place for place, size in self.best.items() if size == self.largest]
+        # cables lead from node to node
+        self.is_mesh = any(
+            len({port.uplink for port in own}) > 1 or self._bond(node).get("broadcast")
+            for node, own in segment.ports.items()
+        )
 
-    def _sizes(self, place: Place) -> dict[str, int]:
-        return self.hearing.sizes[self.number, place]
+    def _bond(self, node: str) -> Data:
+        bond: Data = self.seen[node]["bonds"].get(self.segment.ports[node][0].uplink, {})
+        return bond
 
-    @property
-    def largest(self) -> int:
-        return max(self.best.values(), default=0)
+    def _size(self, sender: Place, receivers: Collection[Place]) -> int:
+        return max((self.sizes[sender].get(one, 0) for one in receivers), default=0)
 
     def losses(self) -> Iterator[Loss]:
         """Of ports that do worse than the best one."""
@@ -54,53 +75,80 @@ class Passage:
             what = f"VLAN {vlan}" if vlan else self.segment.title
             yield Loss((node, nic), what, self.best[node, nic], self.segment.mtu)
 
-    def findings(self, is_mesh: bool) -> Iterator[Finding]:
-        name, title, mtu = self.segment.name, self.segment.title, self.segment.mtu
-        ports = some([self.hearing.title(place) for place in self.senders])
-        if self.senders and not self.largest:
-            cause = f"The switches lack it, or all of these ports but those of one node do: {ports}"
-            yield Finding(f"all/{name}/vlan", title, "does not pass between any nodes", "no frame", "all", cause)
-        elif self.senders and self.largest < mtu:
-            cause = f"The switches have a smaller MTU, or all of these ports but those of one node do: {ports}"
-            yield Finding(
-                f"all/{name}/mtu", title, "large frames do not pass", f"{self.largest} bytes", str(mtu), cause
-            )
-        elif not is_mesh:
+    def barriers(self) -> Iterator[Barrier]:
+        if self.senders and self.largest < self.segment.mtu:
+            yield Barrier(self.segment, tuple(self.senders), (), self.largest, self.segment.mtu)
+        elif self.is_mesh:
+            yield from self._islands()
+        else:
             yield from self._partitions()
 
-    def _partitions(self) -> Iterator[Finding]:
-        """Between ports that work for some nodes. A node with a faulty port may miss frames because of that one."""
-        good = [place for place, size in self.best.items() if size == self.largest]
-        faulty = {node for node, nic in self.places if (node, nic) not in good}
-        missed: dict[tuple[Place, ...], list[str]] = {}
-        for node in dict.fromkeys(node for node, _nic in good if node not in faulty):
-            if lost := tuple(one for one in good if one[0] != node and self._sizes(one).get(node, 0) < self.largest):
-                missed.setdefault(lost, []).append(node)
-        told: set[frozenset[str]] = set()
-        for lost, nodes in missed.items():
-            # the other direction is the same fault
-            if (involved := frozenset([*nodes, *(node for node, _nic in lost)])) in told:
-                continue
-            told.add(involved)
-            size = min(self._sizes(one).get(node, 0) for one in lost for node in nodes)
-            yield Finding(
-                f"{nodes[0]}/{self.segment.name}/reach",
-                some([self.hearing.title(place) for place in good if place[0] in nodes]),
-                f"{self.segment.title} does not arrive from {some([self.hearing.title(one) for one in lost])}",
-                f"{size} bytes" if size else "no frame",
-                f"{self.largest} bytes",
-                f"A link between the switches {'has a smaller MTU' if size else 'lacks the VLAN'}",
-            )
+    def _receivers(self) -> Iterator[list[Place]]:
+        """The switch picks one member of a group, but each member on standby has to get everything.
 
-    def grid(self, is_mesh: bool) -> Data:
-        """A row for each sender, with the worst of its ports. In a mesh, each port only leads to one node."""
+        A node with a faulty port may miss frames because of that one.
+        """
+        for node, own in self.ports.items():
+            if all(place in self.good for place in own):
+                yield from ([place] for place in own) if self._bond(node).get("standby") else [own]
+
+    def _partitions(self) -> Iterator[Barrier]:
+        """Between ports that work for some nodes."""
+        missed: dict[tuple[Place, ...], list[Place]] = {}
+        sizes = []
+        for own in self._receivers():
+            lost = {
+                one: size for one in self.good if one[0] != own[0][0] and (size := self._size(one, own)) < self.largest
+            }
+            if lost:
+                missed.setdefault(tuple(lost), []).extend(own)
+                sizes += lost.values()
+        told: set[frozenset[str]] = set()
+        for senders, receivers in missed.items():
+            # the other direction is the same fault
+            if (involved := frozenset(node for node, _nic in (*senders, *receivers))) not in told:
+                told.add(involved)
+                yield Barrier(self.segment, senders, tuple(receivers), min(sizes), self.largest)
+
+    def _islands(self) -> Iterator[Barrier]:
+        """Each port of a mesh leads to one node, and together they have to connect all."""
+        if len(self.good) < len(self.sizes):
+            return
+        reached = list(self.ports)[:1]
+        for node in reached:
+            peers = dict.fromkeys(peer for place in self.ports[node] for peer, _nic in self.sizes[place])
+            reached += [peer for peer in peers if peer in self.ports and peer not in reached]
+        if apart := tuple(place for place in self.good if place[0] not in reached):
+            yield Barrier(self.segment, apart, tuple(one for one in self.good if one not in apart), 0, self.largest)
+
+    def misrouted(self) -> Iterator[Finding]:
+        """Cables of a mesh that lead to another node than the routes say."""
+        owners = {address: node for node, address in self.segment.addresses.items() if node in self.ports}
+        for node in self.ports if self.is_mesh else ():
+            wrong = {}
+            for address, nic in self.seen[node]["routes"].items():
+                peers = sorted({peer for peer, _nic in self.sizes.get((node, nic), ())})
+                if address in owners and peers and owners[address] not in peers:
+                    wrong[node, nic] = (f"{nic} leads to {some(peers)}", owners[address])
+            if wrong:
+                yield Finding(
+                    f"{node}/{self.segment.name}/route",
+                    " and ".join(map(self.hearing.title, wrong)),
+                    f"the cables of {self.segment.title} do not follow its routes",
+                    ", ".join(found for found, _wanted in wrong.values()),
+                    ", ".join(wanted for _found, wanted in wrong.values()),
+                    "The cables are swapped",
+                )
+
+    def grid(self) -> Data:
+        """A row for each sender, with the worst of its ports, or in a mesh the best."""
         nodes = list(self.segment.ports)
 
         def cell(sender: str, receiver: str) -> str:
-            sizes = [self._sizes(place).get(receiver, 0) for place in self.places if place[0] == sender]
-            if sender == receiver or not sizes or receiver not in self.hearing.nodes:
+            if sender == receiver or sender not in self.ports or receiver not in self.ports:
                 return " "
-            size = max(sizes) if is_mesh else min(sizes)
+            sizes = [self._size(place, self.ports[receiver]) for place in self.ports[sender]]
+            size = max(sizes) if self.is_mesh else min(sizes)
             return PASSES if size >= self.segment.mtu else SHORT if size else LOST
 
         rows = ["".join(cell(sender, receiver) for receiver in nodes) for sender in nodes]
@@ -108,13 +156,30 @@ class Passage:
         return {"title": self.segment.title, "mtu": self.segment.mtu, "nodes": nodes, "rows": rows, "lossy": lossy}
 
 
-def is_mesh(rack: Rack, segment: Segment) -> bool:
-    """Whether cables lead from node to node."""
-    bonds = {node.name: node.seen["bonds"] for node in rack.nodes}
-    return any(
-        len({port.uplink for port in ports}) > 1 or bonds[node].get(ports[0].uplink, {}).get("broadcast")
-        for node, ports in segment.ports.items()
-    )
+def of_barriers(barriers: list[Barrier], hearing: Hearing) -> Iterator[Finding]:
+    """One finding for all VLANs with the same barrier. VLANs that pass nowhere are each a fault of their own."""
+    alike: dict[object, list[Barrier]] = {}
+    for one in barriers:
+        alone = one.segment.name if not (one.size or one.receivers) else None
+        alike.setdefault((one.senders, one.receivers, one.size, one.expected, alone), []).append(one)
+    for first, *others in alike.values():
+        titles = some([one.segment.title for one in (first, *others)])
+        name = first.segment.ports[first.senders[0][0]][0].uplink if others else first.segment.name
+        senders = some([hearing.title(place) for place in first.senders])
+        measured, expected = f"{first.size} bytes" if first.size else "no frame", f"{first.expected} bytes"
+        if first.receivers:
+            cause = f"A link between the switches {'has a smaller MTU' if first.size else 'is down, or lacks the VLAN'}"
+            subject, problem = (
+                some([hearing.title(one) for one in first.receivers]),
+                f"frames in {titles} do not arrive from {senders}",
+            )
+            yield Finding(f"{first.receivers[0][0]}/{name}/reach", subject, problem, measured, expected, cause)
+        elif first.size:
+            cause = f"The switches have a smaller MTU, or all of these ports but those of one node do: {senders}"
+            yield Finding(f"all/{name}/mtu", titles, "large frames do not pass", measured, expected, cause)
+        else:
+            cause = f"The switches lack it, or all of these ports but those of one node do: {senders}"
+            yield Finding(f"all/{name}/vlan", titles, "does not pass between any nodes", measured, "all", cause)
 
 
 def of_ports(losses: list[Loss], hearing: Hearing) -> Iterator[Finding]:

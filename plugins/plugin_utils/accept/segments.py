@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 
 from ...module_utils.core.kinds import parse_property_string
 from ...module_utils.node.interfaces import terms
-from .model import Data, Node, Rack
+from .model import Data, Node, Rack, cached
 from .wiring import Port, Wiring
 
 # A trunk with more is tested at its ends only
@@ -23,7 +23,7 @@ _TRUNK_VLANS = 64
 
 @dataclass
 class Segment:
-    """By node: the C(ports), and the C(addresses) in a network of the nodes. C(purposes): from C(pve_networks)."""
+    """By node: the C(ports), and the C(addresses) with their C(prefixes) in a network of the nodes."""
 
     name: str
     title: str
@@ -31,6 +31,9 @@ class Segment:
     ports: dict[str, list[Port]] = field(default_factory=dict)
     addresses: dict[str, str] = field(default_factory=dict)
     purposes: list[str] = field(default_factory=list)
+    prefixes: dict[str, int] = field(default_factory=dict)
+    # the nodes that lack the bridge of a guest, with its name
+    unbridged: dict[str, str] = field(default_factory=dict)
 
     @property
     def wires(self) -> frozenset[tuple[str, str, int]]:
@@ -49,22 +52,33 @@ def _settle_mtu(segment: Segment, rack: Rack, wirings: dict[str, Wiring]) -> Non
     segment.mtu = segment.mtu or max(votes, key=lambda mtu: (votes[mtu], mtu), default=1500)
 
 
+@cached
 def of_nodes(rack: Rack) -> list[Segment]:
-    """The subnets in which several nodes have an address."""
+    """The subnets in which several nodes have an address. One with a mistyped prefix belongs to that of the others."""
     declared = {ipaddress.ip_network(one["cidr"], strict=False): (name, one) for name, one in rack.networks.items()}
     wirings = {node.name: Wiring(node) for node in rack.nodes}
+    present = [
+        (node, ports, ipaddress.ip_interface(text))
+        for node, wiring in wirings.items()
+        for interface, text in _addresses(wiring)
+        if (ports := wiring.ports(interface))
+    ]
+    users = Counter(network for _node, network in dict.fromkeys((node, one.network) for node, _ports, one in present))
+    networks = sorted(users, key=lambda one: (-users[one], one not in declared))
     found: dict[object, Segment] = {}
-    for node, wiring in wirings.items():
-        for interface, text in _addresses(wiring):
-            address = ipaddress.ip_interface(text)
-            if ports := wiring.ports(interface):
-                name, given = declared.get(address.network, (str(address.network), {}))
-                new = Segment(name, f"network {name}", int(given.get("mtu") or 0))
-                new.purposes = terms.name_list(given.get("purposes"))
-                segment = found.setdefault(address.network, new)
-                segment.addresses.setdefault(node, str(address.ip))
-                known = segment.ports.setdefault(node, [])
-                known += [port for port in ports if port not in known]
+    for node, ports, address in present:
+        own = address.network
+        network = own if users[own] > 1 else next(one for one in networks if address.ip in one)
+        name, given = declared.get(network, (str(network), {}))
+        new = Segment(
+            name, f"network {name}", int(given.get("mtu") or 0), purposes=terms.name_list(given.get("purposes"))
+        )
+        segment = found.setdefault(network, new)
+        if node not in segment.addresses or own == network:
+            segment.addresses.setdefault(node, str(address.ip))
+            segment.prefixes.setdefault(node, own.prefixlen)
+            known = segment.ports.setdefault(node, [])
+            known += [port for port in ports if port not in known]
     for segment in found.values():
         _settle_mtu(segment, rack, wirings)
     return [one for one in found.values() if len(one.ports) > 1]
@@ -106,16 +120,27 @@ def _wanted(rack: Rack) -> Iterator[tuple[str, int, Data]]:
         tag = {"vlan": vnet.get("tag"), "qinq": zone.get("tag")}.get(zone.get("type", ""))
         if tag and zone.get("bridge") and "802.1ad" not in (zone.get("vlan-protocol"), zone.get("vlan_protocol")):
             yield zone["bridge"], int(tag), zone
-    for device in (*rack.cluster.get("attached", ()), *rack.attached):
-        yield from ((device["bridge"], tag, {}) for tag in _tags(device) if device["bridge"])
+    attached = (*rack.cluster.get("attached", ()), *rack.attached)
+    used = dict.fromkeys((one["bridge"], tag) for one in attached if one["bridge"] for tag in _tags(one))
+    yield from ((bridge, tag, {}) for bridge, tag in used)
+    # a new rack has no guests yet
+    tags = {tag for _bridge, tag in used} | {
+        int(one["tag"]) for one in (*rack.cluster.get("vnets", ()), *rack.vnets) if one.get("tag")
+    }
+    tags |= {vlan for one in of_nodes(rack) for _node, _nic, vlan in one.wires}
+    for network in (one for one in rack.networks.values() if "guests" in terms.name_list(one.get("purposes"))):
+        if network.get("vlan") and int(network["vlan"]) not in tags:
+            yield rack.guest_bridge, int(network["vlan"]), {}
 
 
+@cached
 def of_guests(rack: Rack) -> list[Segment]:
     """A guest can move to any node whose bridge carries its VLAN. The segment may be left with fewer than two."""
     wirings = {node.name: Wiring(node) for node in rack.nodes}
     found: dict[tuple[str, int], Segment] = {}
     for bridge, vlan, zone in _wanted(rack):
-        if not any(bridge in one.outlines and one.ports(bridge) for one in wirings.values()):
+        having = [one for one in wirings.values() if bridge in one.outlines]
+        if not any(one.ports(bridge) for one in having) and (having or not zone):
             # a VNet, or a bridge that stays inside of its node
             continue
         names = (f"{bridge}.{vlan}", f"VLAN {vlan} on {bridge}") if vlan else (bridge, f"bridge {bridge}")
@@ -124,10 +149,10 @@ def of_guests(rack: Rack) -> list[Segment]:
         only = re.split(r"[,; ]+", ",".join(terms.name_list(zone.get("nodes")))) if zone.get("nodes") else None
         for node in (one for one in rack.nodes if only is None or one.hostname in only):
             wiring = wirings[node.name]
-            if bridge in wiring.outlines and wiring.takes(bridge, vlan):
-                # VLAN 1 leaves a VLAN-aware bridge without a tag
-                untagged = vlan == 1 and bridge in node.seen["vids"]
-                segment.ports[node.name] = wiring.ports(bridge, 0 if untagged else vlan)
+            if bridge not in wiring.outlines:
+                segment.unbridged[node.name] = bridge
+            elif wiring.takes(bridge, vlan):
+                segment.ports[node.name] = wiring.ports(bridge, vlan)
     for segment in found.values():
         segment.ports = {name: segment.ports[name] for name in rack.names if segment.ports.get(name)}
         _settle_mtu(segment, rack, wirings)

@@ -41,8 +41,9 @@ class Wiring:
         return terms.type_of(self.outlines.get(name, {"name": name}))
 
     def ports(self, name: str, vlan: int = 0, above: tuple[str, ...] = ()) -> list[Port]:
-        if name in above or name == "none":
+        if name in above or name == "none" or self.links.get(name, {}).get("service_tag"):
             return []
+        vlan = 0 if vlan == self._untagged(name) else vlan
         path, outline = (*above, self._real.get(name, name)), self.outlines.get(name, {"name": name, "ports": []})
         kind = self.kind(name)
         if kind in ("eth", "OVSPort"):
@@ -59,6 +60,16 @@ class Wiring:
             inside = (other for other, one in self.outlines.items() if one.get("ovs_bridge") == name)
             lower = [one for one in dict.fromkeys([*outline["ports"], *inside]) if self.kind(one) != "OVSIntPort"]
         return [port for one in lower for port in self.ports(one, vlan, path)]
+
+    def _untagged(self, name: str) -> int | None:
+        """The VLAN that loses its tag on the way through this bridge, or this port of Open vSwitch."""
+        options = str(self.outlines.get(name, {}).get("ovs_options", ""))
+        tag = re.search(r"\btag=(\d+)", options)
+        mode = re.search(r"\bvlan_mode=(\S+)", options)
+        if tag and self.kind(name) != "OVSIntPort" and (not mode or mode[1] in ("access", "native-untagged")):
+            return int(tag[1])
+        pvid: int | None = self.node.seen["pvids"].get(name)
+        return pvid
 
     def used(self) -> dict[str, Port]:
         """By NIC: all that the interfaces which start at boot need."""
@@ -78,9 +89,13 @@ class Wiring:
     def takes(self, bridge: str, vlan: int) -> bool:
         """Whether the ports of the bridge carry this VLAN."""
         ranges = re.findall(r"(\d+)(?:-(\d+))?", self.node.seen["vids"].get(bridge, "1-4094"))
-        return vlan in (0, 1) or any(int(first) <= vlan <= int(last or first) for first, last in ranges)
+        return vlan in (0, self._untagged(bridge)) or any(
+            int(first) <= vlan <= int(last or first) for first, last in ranges
+        )
 
     def speed(self, ports: list[Port]) -> int | None:
-        """Of the slowest link that is up, in Mbit/s."""
+        """Of the slowest link that is up, in Mbit/s. A member on standby does not count."""
+        active = {name: one["active"] for name, one in self.node.seen["bonds"].items() if one["standby"]}
+        ports = [port for port in ports if active.get(port.uplink, port.nic) == port.nic]
         nics = (self.node.seen["nics"].get(port.nic, {}) for port in ports)
         return min((int(one["speed"]) for one in nics if one.get("speed") and one["carrier"]), default=None)

@@ -98,6 +98,7 @@ def _rack(host: Host) -> Rack:
         Settings(limits, kvm=kvm, **values.pick(**{name: f"pve_accept_{name}" for name in _SETTINGS})),
         absent=dict(_absent(host, cluster)),
         networks=values.get("pve_networks") or {},
+        guest_bridge=str((values.get("pve_guest_defaults") or {}).get("bridge") or "vmbr0"),
         attached=list(segments.devices(guest.declared(host))),
         zones=values.get("pve_sdn_zones") or () if values.get("pve_sdn_state") != "deleted" else (),
         vnets=values.get("pve_sdn_vnets") or () if values.get("pve_sdn_state") != "deleted" else (),

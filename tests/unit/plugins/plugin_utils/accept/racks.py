@@ -30,7 +30,14 @@ def interfaces(number):
 
 def bond(names, partner=None):
     members = {name: {"up": True, "partner": partner, "works": True} for name in names}
-    return {"lacp": bool(partner), "broadcast": False, "rate": "fast" if partner else None, "members": members}
+    return {
+        "lacp": bool(partner),
+        "broadcast": False,
+        "standby": not partner,
+        "active": names[0],
+        "rate": "fast" if partner else None,
+        "members": members,
+    }
 
 
 def disk(number, name):
@@ -73,6 +80,8 @@ def node(number, config=None, disks=2, **more):
             for name, mtu in mtus.items()
         },
         "vids": {"vmbr1": "2-4094"},
+        "pvids": {"vmbr1": 1},
+        "routes": {},
         "bonds": {"bond0": bond(NICS[1:3], f"{SWITCH} key {number}"), "bond1": bond(NICS[3:])},
         "tools": [],
         "ceph": False,

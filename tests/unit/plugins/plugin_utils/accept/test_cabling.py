@@ -197,6 +197,77 @@ def test_a_full_mesh_passes_until_a_cable_fails():
     for one in site.nodes:
         one.seen["bonds"] = {}
     cables = {f"pve{n}/san{end}": {"fabric": f"cable{(n + end) % 3}"} for n in (1, 2, 3) for end in (0, 1)}
+    site.nodes[0].seen["routes"] = {"203.0.113.3": "san0", "203.0.113.2": "san1"}
     assert found(site, ports=cables) == {}
+    assert list(found(site, ports=cables | {"pve1/san0": cables["pve1/san1"], "pve1/san1": cables["pve1/san0"]})) == [
+        "pve1/storage/route"
+    ]
     cables["pve1/san1"]["up"] = False
     assert list(found(site, ports=cables)) == ["pve1/san1/vlan", "pve2/san0/vlan"]
+
+
+def test_a_mesh_that_falls_apart():
+    site = rack(4, vlans=())
+    for one in site.nodes:
+        one.seen["bonds"]["bond1"].update(broadcast=True, standby=False)
+    cables = {f"pve{n}/san{end}": {"fabric": f"cable{n > 2}{end}"} for n in (1, 2, 3, 4) for end in (0, 1)}
+    assert list(found(site, ports=cables)) == ["pve1/storage/reach"]
+
+
+def test_members_on_two_switches_without_a_link_between_them():
+    site = rack()
+    assert list(found(site, ports={f"{name}/san1": {"fabric": "other"} for name in site.names})) == [
+        "pve1/storage/reach"
+    ]
+
+
+def test_a_small_mtu_everywhere_is_one_finding():
+    site = rack(vlans=range(10, 16))
+    ports = {f"{name}/lan{number}": {"mtu": 1500} for name in site.names for number in (0, 1)}
+    assert list(found(site, ports=ports)) == ["all/bond0/mtu"]
+
+
+@pytest.mark.parametrize(
+    ("addresses", "name"),
+    [
+        (["203.0.113.3/25"], "pve3/storage/address"),
+        (["203.0.113.2/24"], "pve3/storage/address"),
+        ([], "pve3/bond1/address"),
+    ],
+)
+def test_a_new_node_with_a_wrong_address(addresses, name):
+    site = rack()
+    site.nodes[2].seen["links"]["bond1"]["addresses"] = addresses
+    site.nodes[2].declared[3]["addresses"] = addresses or ["203.0.113.3/24"]
+    assert list(found(site)) == [name]
+
+
+def test_a_routed_network_is_not_shown_as_passed():
+    site = rack()
+    for number, one in enumerate(site.nodes, 1):
+        one.seen["links"]["bond1"]["addresses"] = [f"203.0.113.{number}/32"]
+    assert list(found(site)) == ["all/storage/routed"]
+
+
+def test_a_new_node_without_the_bridge_of_the_guests():
+    site = rack(nodes=[node(1), node(2), node(3, [interfaces(3)[0], interfaces(3)[3]])])
+    assert list(found(site)) == ["pve3/vmbr1/missing"]
+
+
+def test_a_network_for_guests_is_tested_before_it_has_one():
+    site = replace(rack(vlans=()), guest_bridge="vmbr1")
+    site.networks["office"] = {"cidr": "198.51.100.0/24", "vlan": 40, "purposes": ["guests"]}
+    assert list(found(site, ports={"pve2/lan1": {"tagged": frozenset()}})) == ["pve2/lan1/vlan"]
+
+
+def test_the_native_vlan_leaves_without_a_tag():
+    native = "tag=5 vlan_mode=native-untagged"
+    config = [
+        *interfaces(1)[1:3],
+        {"name": "vmbr1.1"},
+        {"name": "san0", "type": "OVSPort", "ovs_bridge": "vmbr2", "ovs_options": native},
+        {"name": "vmbr2", "type": "OVSBridge", "ovs_ports": ["san0", "host"]},
+        {"name": "host", "type": "OVSIntPort", "ovs_bridge": "vmbr2", "ovs_options": "tag=5"},
+    ]
+    wiring = Wiring(node(1, config))
+    assert [port.vlan for name in ("vmbr1.1", "host") for port in wiring.ports(name)] == [0, 0, 0]

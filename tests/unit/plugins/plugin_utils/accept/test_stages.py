@@ -256,3 +256,24 @@ def test_what_comes_back_late_or_never():
     found = findings(run(rack(confirm="prod"), "failure", answers=answers))
     assert list(found) == ["pve1/san0/failover", "pve1/san0/return", "pve3/reset/canary", "pve2/gate"]
     assert "traffic did not come back, the cluster's file system paused for 12 s" in found["pve1/san0/failover"]
+
+
+def test_a_node_outside_of_the_cluster_may_have_guests():
+    site = rack(4, confirm="prod")
+    del site.cluster["nodes"]["pve4"]
+    assert [one["state"] for one in stages.plan(site, ALL, ["all"]).values()] == [
+        "",
+        "",
+        "refused",
+        "refused",
+        "",
+        "refused",
+    ]
+
+
+def test_a_slow_member_on_standby_does_not_lower_the_limit():
+    site = rack()
+    for one in site.nodes:
+        one.seen["nics"]["san1"]["speed"] = 1000
+    slow = {("load", "pve1", "storage"): {"mbit": 900, "corosync": {}}}
+    assert list(findings(run(site, "network", answers=slow))) == ["pve1/storage/throughput"]
