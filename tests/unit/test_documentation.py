@@ -59,8 +59,13 @@ def _options(program: Any, words: list[str]) -> Any:
 
 def _tags(playbook: Path) -> Iterator[str]:
     for play in yaml.safe_load(playbook.read_text()):
-        for part in (play, *play.get("tasks", [])):
+        parts = [play, *play.get("tasks", [])]
+        for part in parts:
             yield from part.get("tags", [])
+            parts += part.get("block", [])
+            if role := part.get("ansible.builtin.import_role"):
+                tasks = f"roles/{role['name'].removeprefix(OURS)}/tasks/{role.get('tasks_from', 'main')}.yml"
+                parts += yaml.safe_load((ROOT / tasks).read_text())
         if imported := play.get("ansible.builtin.import_playbook"):
             yield from _tags(playbook.parent / imported)
 

@@ -116,7 +116,13 @@ def test_each_answer_has_a_task_and_a_reader():
     python = "\n".join(path.read_text() for path in ROOT.glob("plugins/plugin_utils/**/*.py"))
     read = set(re.findall(r'\.answer\("([\w.]+)"\)', python))
     assert read <= answers()
-    assert [name for name in answers() if f'"{name}"' not in python and f'"{variable_of(name)}"' not in python] == []
+    # the stages of accept.yml ask by the last word
+    asked = re.findall(r'(?:answer_to\(answers|answers\(host), "(\w+)"|for step in (.*):', python)
+    stages = {f"accept.{word}" for one, several in asked for word in (one, *re.findall(r'"(\w+)"', several))}
+    unread = [
+        name for name in answers() - stages if f'"{name}"' not in python and f'"{variable_of(name)}"' not in python
+    ]
+    assert unread == []
 
 
 def test_few_private_variables():

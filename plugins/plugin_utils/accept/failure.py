@@ -260,6 +260,7 @@ def _of_reset(rack: Rack, answers: Answers, outcome: Outcome) -> None:
         return
     observer, limits = _observer(rack, victim).name, rack.settings.limits
     steps = (
+        (answer_to(answers, "arm", observer), "changes"),
         *((answer_to(answers, "ha_canary", observer, one), "seconds") for one in ("create", "start", "protect")),
         (answer_to(answers, "reset_gate", victim.name), "changes"),
         (answer_to(answers, "watch", observer), "watching"),

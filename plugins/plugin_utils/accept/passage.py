@@ -95,7 +95,7 @@ class Passage:
     def _partitions(self) -> Iterator[Barrier]:
         """Between ports that work for some nodes."""
         missed: dict[tuple[Place, ...], list[Place]] = {}
-        sizes = []
+        sizes: list[int] = []
         for own in self._receivers():
             lost = {
                 one: size for one in self.good if one[0] != own[0][0] and (size := self._size(one, own)) < self.largest

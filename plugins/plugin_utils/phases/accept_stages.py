@@ -141,7 +141,7 @@ def linked(host: Host) -> list[str]:
     return _everywhere(host, "link")
 
 
-def _halt(host: Host) -> list[Problem]:
+def _halt(host: Host) -> list[Call | Problem]:
     """The gate does not look at bonds. A switch that disables one port would disable the next, too."""
     found = ((name, one) for name in linked(host) for one in answers(host, "link", name))
     return [Problem(f"{name} {one['item']} has not come back") for name, one in found if one.get("returned") is False]
@@ -174,7 +174,7 @@ def arm(host: Host) -> Work:
 
 @PHASE.step("accept_canary")
 def ha_canary(host: Host) -> Work:
-    return _counted(host, "ha_canary")
+    return _counted(host, "ha_canary") if "changes" in host.answer("accept.arm") else ()
 
 
 @PHASE.step("cluster_gate")

@@ -56,7 +56,6 @@
 
 - name: Wait for SSH
   baremetal.proxmox.step: {name: accept.booted}
-  register: __pve_accept_booted
   failed_when: false
 
 - name: Wait until the cluster is whole again

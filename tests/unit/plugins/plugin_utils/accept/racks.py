@@ -183,7 +183,7 @@ def run(site, *names, ports=None, answers=None, known=None, through=None, now=1_
                 usual = {"heard": heard[host]} if heard else healthy(site, step, host, call["arguments"], chance)
                 given[step, host, call["item"]] = usual
     for name in site.names:
-        given |= {(step, name, ""): {"changes": []} for step in ("enter", "leave", "reset_gate", "reset_leave")}
+        given |= {(step, name, ""): {"changes": []} for step in ("enter", "leave", "arm", "reset_gate", "reset_leave")}
     given |= answers or {}
 
     def answered(step, host):
