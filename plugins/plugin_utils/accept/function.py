@@ -33,6 +33,8 @@ class Action:
 
     @property
     def title(self) -> str:
+        if self.action in ("backup", "restore"):
+            return self.action
         return (
             f"migrate from {self.source.name} to {self.node.name}"
             if self.source
@@ -119,10 +121,11 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
     blocked = ""
     for one in _actions(rack):
         answer = answer_to(answers, "canary", nodes[0].name, one.title)
-        name, subject = (
-            f"{one.node.name}/{one.action}",
-            f"{one.source.name} to {one.node.name}" if one.source else one.node.name,
-        )
+        name, subject = f"{one.node.name}/{one.action}", one.node.name
+        if one.source:
+            subject = f"{one.source.name} to {one.node.name}"
+        elif one.action in ("backup", "restore"):
+            name, subject = f"all/{one.action}", f"storage {_backup_storage(rack)}"
         if answer.get("seconds") is not None:
             outcome.checks += 1
             group = one.action if one.action in ("backup", "restore") else one.node.name
