@@ -32,6 +32,10 @@ options:
     description: How long to send, or the time after which the receiver ends by itself.
     type: int
     default: 10
+  mbit:
+    description: The most to send, in Mbit/s. V(0) fills the network.
+    type: float
+    default: 0.0
   stop_ms:
     description: The load stops if a link of corosync is slower than this twice in a row, in milliseconds, or if one is
       lost.

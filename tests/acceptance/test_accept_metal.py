@@ -105,7 +105,7 @@ def test_a_throttled_disk(accept):
     disk = accept.site.run("pve2", ["realpath", link]).strip().removeprefix("/dev/")
     throttle(10)
     try:
-        done = accept(f"{SAFE},disks")
+        done = accept(f"{SAFE},network,disks")
     finally:
         throttle(0)
     assert only_finding(done)[0] == f"pve2/{disk}/latency"

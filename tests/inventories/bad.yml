@@ -3075,3 +3075,8 @@
       pve1, pve2, pve3: pve_accept_seconds: expected a number from 1 to 120, found 0
     - >-
       pve1, pve2, pve3: pve_accept_files: expected a name that ends in .html, .md, .json, .xml, found 'rack.pdf'
+- name: less load than a network has to carry
+  set: {pve.pve_accept_limits: {network_load: 0.5}}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_accept_limits.network_load: expected more than the network_share of 0.7, found 0.5

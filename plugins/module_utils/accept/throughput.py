@@ -41,10 +41,11 @@ def serve(machine: Machine, address: str, port: int, seconds: int) -> None:
     Deadline(30).until(f"iperf3 to listen on {_endpoint(address, port)}", listens)
 
 
-def measure(guard: Guard, source: str, address: str, port: int, seconds: int) -> dict[str, Any]:
-    """Mbit/s as the receiver has counted them."""
+def measure(guard: Guard, source: str, address: str, port: int, seconds: int, mbit: float) -> dict[str, Any]:
+    """Mbit/s as the receiver has counted them. C(mbit): the most to send, 0 for no limit."""
     ends = ["--client", address, "--bind", source, "--port", port, "--connect-timeout", 10_000]
-    output = guard.run(["iperf3", *ends, "--parallel", STREAMS, "--time", seconds, "--json"], seconds)
+    streams = ["--parallel", STREAMS, "--bitrate", round(mbit * 1e6 / STREAMS)]
+    output = guard.run(["iperf3", *ends, *streams, "--time", seconds, "--json"], seconds)
     answer = document(output, "iperf3")
     if "error" in answer:
         raise ProxmoxError(f"iperf3 to {_endpoint(address, port)}: {answer['error']}.")

@@ -23,6 +23,7 @@ class AcceptNetwork(Operation):
         "peer": {"type": "str"},
         "port": {"type": "int", "default": 60050},
         "seconds": {"type": "int", "default": 10},
+        "mbit": {"type": "float", "default": 0.0},
         **load.ARGUMENTS,
     }
 
@@ -35,15 +36,17 @@ class AcceptNetwork(Operation):
             ipaddress.ip_address(params["address"] if params["peer"] is None else params["peer"])
         except ValueError as error:
             raise InputError(f"peer: {error}.") from None
-        if params["seconds"] < 1:
-            raise InputError("seconds: expected a number above 0.")
+        if params["seconds"] < 1 or params["mbit"] < 0:
+            raise InputError("Expected seconds above 0, and mbit of at least 0.")
         if module.check_mode:
             return {"changed": False}
         if params["peer"] is None:
             throughput.serve(machine, params["address"], params["port"], params["seconds"])
             return {"changed": False, "listening": True}
         guard = load.Guard(machine, params["stop_ms"])
-        found = throughput.measure(guard, params["address"], params["peer"], params["port"], params["seconds"])
+        found = throughput.measure(
+            guard, params["address"], params["peer"], params["port"], params["seconds"], params["mbit"]
+        )
         return {"changed": False, **found}
 
     documentation = """
@@ -62,6 +65,8 @@ options:
     description: TCP port of the receiver. By default, the last one for migrations.
   seconds:
     description: How long to send, or the time after which the receiver ends by itself.
+  mbit:
+    description: The most to send, in Mbit/s. V(0) fills the network.
   stop_ms:
     description: The load stops if a link of corosync is slower than this twice in a row, in milliseconds, or if one is lost.
 """

@@ -25,6 +25,7 @@ class Limits:
     """See C(pve_accept_limits)."""
 
     network_share: float = 0.7
+    network_load: float = 1
     corosync_ms: float = 5
     corosync_stop_ms: float = 100
     disk_factor: float = 3

@@ -16,6 +16,7 @@ from .wiring import Wiring
 # The last ports that Proxmox's firewall opens for migrations, and with its macro for Ceph
 _MIGRATION_PORT, _CEPH_PORT = 60050, 7300
 _RECEIVER_SECONDS = 900
+_HEADROOM = 1.15
 _SHARED = "Corosync shares a cable, a switch or the processors with this load. Give it a link of its own"
 
 
@@ -39,6 +40,14 @@ def _ring(segment: Segment) -> list[tuple[str, str]]:
     return list(zip(nodes, [*nodes[1:], nodes[0]], strict=True))
 
 
+def _pace(rack: Rack, segment: Segment, sender: str) -> float:
+    """In Mbit/s, 0 for as much as passes. Nothing fills a network in service that only corosync uses."""
+    limits = rack.settings.limits
+    load = min(limits.network_load, limits.network_share * _HEADROOM if segment.purposes == ["cluster"] else 1)
+    speed = Wiring(next(node for node in rack.nodes if node.name == sender)).speed(segment.ports[sender])
+    return round(load * speed, 3) if load < 1 and speed else 0
+
+
 def plan(rack: Rack) -> Plan:
     settings = rack.settings
     found = Plan(tools=["iperf3"], refusal=load_refusal(rack))
@@ -49,6 +58,7 @@ def plan(rack: Rack) -> Plan:
             own = {"address": segment.addresses[sender], "port": port}
             found.call("receive", sender, segment.name, **own, seconds=_RECEIVER_SECONDS)
             load = {"seconds": settings.seconds, "stop_ms": settings.limits.corosync_stop_ms}
+            load["mbit"] = _pace(rack, segment, sender)
             if segment.addresses[receiver] != segment.addresses[sender]:
                 found.call("load", sender, segment.name, **own, peer=segment.addresses[receiver], **load)
         found.lines.append(

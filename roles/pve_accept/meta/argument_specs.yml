@@ -25,6 +25,9 @@ argument_specs:
           network_share:
             type: float
             description: The part of the link speed that a network has to carry, by default 0.7. Of a bond, one member counts.
+          network_load:
+            type: float
+            description: The most to send, as a part of the link speed. The default of 1 sends all that a bond takes.
           corosync_ms:
             type: float
             description: Latency of each link of corosync under load, by default 5.

@@ -12,10 +12,11 @@ from typing import Any
 
 from ....module_utils.core.findings import Finding, expected
 from ....module_utils.resources.new_vmids import VMIDS
+from ...accept.model import Limits
 from ..inventory import Inventory
 from .restore import read_all
 
-_HIGHEST = {"network_share": 1, "memory_share": 0.9, "link_seconds": 40}
+_HIGHEST = {"network_share": 1, "network_load": 1, "memory_share": 0.9, "link_seconds": 40}
 _SUFFIXES = (".html", ".md", ".json", ".xml")
 
 
@@ -31,6 +32,9 @@ def _limits(limits: Mapping[str, float | None]) -> None:
     for name, value in limits.items():
         if value is not None and not 0 < value <= _HIGHEST.get(name, 1e6):
             raise expected(f"a number above 0 and up to {_HIGHEST.get(name, 1e6):.7g}", value).inside(name)
+    share, load = limits.get("network_share") or Limits.network_share, limits.get("network_load") or 1
+    if load < 1 and load <= share:
+        raise expected(f"more than the network_share of {share:g}", load).inside("network_load")
 
 
 def _known(known: Mapping[Any, Any]) -> None:

@@ -41,6 +41,8 @@ pve_sdn_vnets:
 pve_accept_seconds: 3
 pve_accept_limits:
   network_share: 0.0001
+  # the switch is a program, and loses frames at a few hundredths of the speed that the NICs claim
+  network_load: 0.0005
   corosync_ms: 2000
   corosync_stop_ms: 3000
   disk_noise_ms: 40

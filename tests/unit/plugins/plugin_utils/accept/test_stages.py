@@ -277,3 +277,9 @@ def test_a_slow_member_on_standby_does_not_lower_the_limit():
         one.seen["nics"]["san1"]["speed"] = 1000
     slow = {("load", "pve1", "storage"): {"mbit": 900, "corosync": {}}}
     assert list(findings(run(site, "network", answers=slow))) == ["pve1/storage/throughput"]
+
+
+def test_the_network_of_corosync_is_not_filled():
+    site = rack()
+    site.networks["storage"]["purposes"] = ["cluster"]
+    assert [one["mbit"] for host, one in calls(network.plan(site), "load") if host == "pve1"] == [0, 8050]
