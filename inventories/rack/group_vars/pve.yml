@@ -78,6 +78,7 @@ pve_preflight_overrides:
 
 # All machines share a few processors and one disk, so their speed says nothing
 pve_accept_limits: {network_share: 0.01, corosync_ms: 100, corosync_stop_ms: 1000, disk_noise_ms: 100, memory_share: 0.01}
+pve_accept_known: {pve3/disks: it has a spare disk for a local storage}
 
 pve_access_roles:
   - {roleid: Operator, privs: [VM.Audit, VM.Console, VM.PowerMgmt, VM.Backup]}

@@ -131,8 +131,8 @@ class Plan:
     calls: dict[str, dict[str, list[Data]]] = field(default_factory=dict)
     refusal: str = ""
 
-    def call(self, step: str, host: str, item: str = "", /, **arguments: Any) -> None:
-        self.calls.setdefault(step, {}).setdefault(host, []).append({"item": item, "arguments": arguments})
+    def call(self, name: str, host: str, item: str = "", /, **arguments: Any) -> None:
+        self.calls.setdefault(name, {}).setdefault(host, []).append({"item": item, "arguments": arguments})
 
 
 @dataclass(frozen=True)

@@ -71,7 +71,7 @@ class Passage:
     def losses(self) -> Iterator[Loss]:
         """Of ports that do worse than the best one."""
         for node, nic in (place for place, size in self.best.items() if size < self.largest):
-            vlan = next(port.vlan for port in self.segment.ports[node] if port.nic == nic)
+            vlan = {port.nic: port.vlan for port in self.segment.ports[node]}[nic]
             what = f"VLAN {vlan}" if vlan else self.segment.title
             yield Loss((node, nic), what, self.best[node, nic], self.segment.mtu)
 
