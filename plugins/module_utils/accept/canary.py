@@ -87,10 +87,7 @@ class Canary:
 
     def _spare(self, node: str, first: int) -> int:
         """Nothing may belong to the VMID: Proxmox would remove it with the canary."""
-        used = {*map(int, located.guests(self.api)), *Restorer(self.api, self.machine).journal.read().restores}
-        claims = [row["path"] for row in self.api.get("/access/acl")]
-        claims += [row["sid"] for row in self.api.get("/cluster/ha/resources")]
-        used |= {int(found[1]) for one in claims if (found := re.fullmatch(r"(?:/vms/|vm:|ct:)(\d+)", one))}
+        used = Restorer(self.api, self.machine).claimed_vmids()
         stores = [
             row["storage"]
             for row in self.api.get(f"/nodes/{node}/storage", content="images")

@@ -122,13 +122,17 @@ class Restorer:
         self._isolate(entry)
         return entry
 
-    def _claim(self, node: str, backup: Backup, layout: Layout, first: int) -> Entry:
-        """Proxmox attaches all volumes with its VMID to a restored VM, so their owner would lose them with the copy."""
+    def claimed_vmids(self) -> set[int]:
         used = {*map(int, located.guests(self.api)), *self.journal.read().restores}
         # a permission would open the copy and go with it, and HA would start it before it is cut off
         claims = [row["path"] for row in self.api.get("/access/acl")]
         claims += [row["sid"] for row in self.api.get("/cluster/ha/resources")]
         used |= {int(found[1]) for one in claims if (found := re.fullmatch(r"(?:/vms/|vm:|ct:)(\d+)", one))}
+        return used
+
+    def _claim(self, node: str, backup: Backup, layout: Layout, first: int) -> Entry:
+        """Proxmox attaches all volumes with its VMID to a restored VM, so their owner would lose them with the copy."""
+        used = self.claimed_vmids()
         mark = f"{COPY_NOTE} {uuid.uuid4().hex}. It is removed by the next drill or restore."
         limits = NewVmids.read(self.api, self.machine)
         for vmid in (one for one in islice(limits.spares(first), _SPARES) if one not in used):

@@ -90,6 +90,8 @@ def _limits(rack: Rack, hearing: Hearing, answers: Answers, outcome: Outcome) ->
     """What the stage has not proven."""
     for node in rack.nodes:
         wiring = Wiring(node)
+        for nic, error in answer_to(answers, "send", node.name).get("errors", {}).items():
+            outcome.gap(f"{node.name}/{nic}/send", f"{node.name} {nic}", "not all frames were sent", {"msg": error})
         if node.name not in hearing.nodes:
             steps = (("listen", "listening"), ("send", "errors"), ("collect", "heard"))
             failed = next(one for step, key in steps if key not in (one := answer_to(answers, step, node.name)))

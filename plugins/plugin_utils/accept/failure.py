@@ -188,6 +188,8 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
         for name in ("traffic", "cluster", "ceph")
     }
     for node in rack.members:
+        if "msg" in (responder := answer_to(answers, "answer", node.name)):
+            outcome.gap(f"{node.name}/responder", node.name, "it did not answer the test frames", responder)
         gate = answer_to(answers, "enter", node.name)
         links = list(_links(rack, node))
         if links and "changes" not in gate:
@@ -299,4 +301,7 @@ def _of_reset(rack: Rack, answers: Answers, outcome: Outcome) -> None:
             f"{seconds:g} s after the reset of {victim.name}, the HA canary ran on {watched['canary_node']}{early}."
         )
     if watched["outages"]["node"] is not None:
+        if "msg" in (login := answer_to(answers, "booted", victim.name)):
+            problem = f"no SSH login after the reset: {error_of(login)}"
+            outcome.findings.append(Finding(f"{victim.name}/reset/ssh", victim.name, problem))
         _back(victim.name, answer_to(answers, "reset_leave", victim.name), outcome)

@@ -40,7 +40,7 @@ def _hosts(host: Host) -> list[Host]:
 
 
 def _answering(host: Host) -> list[Host]:
-    return [one for one in _hosts(host) if "node" in one.answer("accept.survey")]
+    return [one for one in _hosts(host) if takes_part(one)]
 
 
 def takes_part(host: Host) -> bool:

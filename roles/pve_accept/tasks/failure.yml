@@ -7,6 +7,7 @@
 
 - name: Answer frames where there is no address to ping
   baremetal.proxmox.step: {name: accept.answer}
+  register: __pve_accept_answer
   failed_when: false
 
 - name: Test the links of one node after another
@@ -56,6 +57,7 @@
 
 - name: Wait for SSH
   baremetal.proxmox.step: {name: accept.booted}
+  register: __pve_accept_booted
   failed_when: false
 
 - name: Wait until the cluster is whole again

@@ -283,3 +283,16 @@ def test_the_network_of_corosync_is_not_filled():
     site = rack()
     site.networks["storage"]["purposes"] = ["cluster"]
     assert [one["mbit"] for host, one in calls(network.plan(site), "load") if host == "pve1"] == [0, 8050]
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "answer", "expected"),
+    [
+        ("cabling", "send", {"errors": {"lan0": "boom"}}, "pve3/lan0/send"),
+        ("failure", "answer", {"msg": "boom"}, "pve3/responder"),
+        ("failure", "booted", {"msg": "boom"}, "pve3/reset/ssh"),
+    ],
+)
+def test_errors_of_supporting_steps_are_reported(name, step, answer, expected):
+    found = findings(run(rack(confirm="prod"), name, answers={(step, "pve3", ""): answer}))
+    assert list(found) == [expected] and "boom" in found[expected]
