@@ -35,11 +35,11 @@ options:
     description: The bridge for its network device, whose link is down. Without one, it has none.
     type: str
   kvm:
-    description: Whether it uses hardware virtualization.
+    description: Whether the canary uses hardware virtualization.
     type: bool
     default: true
   spare_vmid:
-    description: First VMID to try for it and its copy.
+    description: First VMID to try for the canary and its restored copy.
     type: int
     default: 9000000
   timeout:

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: accept_disks
 version_added: 0.3.0
-short_description: Measure the latency of disks, or burn disks and memory in
+short_description: Measure disk latency, or run a burn-in of disks and memory
 description:
   - Writes to a disk itself only if it has no signature, zeros at both ends, no user, and no guest or storage that names
     it. The first and last 16 MiB stay untouched, so it is still empty afterwards.
@@ -32,7 +32,7 @@ options:
     type: int
     default: 3
   skip:
-    description: Kernel names of disks to leave out, such as V(sdb).
+    description: Kernel names of disks to skip, such as V(sdb).
     type: list
     elements: str
     default: []
@@ -41,8 +41,7 @@ options:
     type: float
     default: 0.75
   stop_ms:
-    description: The load stops if a link of corosync is slower than this twice in a row, in milliseconds, or if one is
-      lost.
+    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
     type: float
     default: 100.0
 author:

@@ -33,7 +33,7 @@ options:
     description: A member of a bond.
     type: str
   link:
-    description: The number of a link of corosync.
+    description: The number of a corosync link.
     type: int
   peers:
     description: Addresses to ping meanwhile.
@@ -46,15 +46,15 @@ options:
         type: str
         required: true
       address:
-        description: That of the peer.
+        description: The address of the peer.
         type: str
         required: true
   echo:
-    description: Without O(peers), send frames to the nodes on which M(baremetal.proxmox.accept_frames) answers.
+    description: Test traffic with frames if O(peers) is empty. M(baremetal.proxmox.accept_frames) has to answer them.
     type: dict
     suboptions:
       run:
-        description: The same as on these nodes.
+        description: The same value as in M(baremetal.proxmox.accept_frames).
         type: str
         required: true
       bond:
@@ -70,7 +70,7 @@ options:
     type: int
     default: 15
   with_guests:
-    description: Reset the node although it has guests.
+    description: Reset the node even if it has guests.
     type: bool
     default: false
 author:
@@ -99,7 +99,7 @@ outages:
   returned: for a link, except in check mode
   type: dict
 unmeasured:
-  description: Those of them that did not work before the fault.
+  description: The probes that did not work before the fault.
   returned: for a link, except in check mode
   type: list
   elements: str

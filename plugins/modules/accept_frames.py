@@ -67,7 +67,7 @@ options:
             type: int
             default: 1500
   timeout:
-    description: Seconds after which listening ends by itself.
+    description: Seconds until the listener stops by itself.
     type: int
     default: 900
   lldp_seconds:
@@ -97,7 +97,7 @@ errors:
   returned: with O(step=send), except in check mode
   type: dict
 heard:
-  description: The C(ports) whose largest frame of a C(segment) had this C(size), by the C(nic) and C(vlan) that it came in on.
+  description: Received frames by C(nic), C(vlan), C(segment) and largest C(size). C(ports) has the IDs of the senders.
   returned: with O(step=collect), except in check mode
   type: list
   elements: dict

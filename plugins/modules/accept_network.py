@@ -37,8 +37,7 @@ options:
     type: float
     default: 0.0
   stop_ms:
-    description: The load stops if a link of corosync is slower than this twice in a row, in milliseconds, or if one is
-      lost.
+    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
     type: float
     default: 100.0
 author:

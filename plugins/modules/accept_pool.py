@@ -22,8 +22,7 @@ options:
     type: int
     default: 0
   stop_ms:
-    description: The load stops if a link of corosync is slower than this twice in a row, in milliseconds, or if one is
-      lost.
+    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
     type: float
     default: 100.0
 author:
@@ -46,7 +45,7 @@ changes:
   type: list
   elements: dict
 throughput:
-  description: MiB/s of one client.
+  description: Throughput of a single client, in MiB/s.
   returned: with O(seconds), except in check mode
   type: dict
   sample: {write: 812.4, read: 1504.0}

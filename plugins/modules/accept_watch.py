@@ -32,7 +32,7 @@ options:
     type: int
     default: 900
   with_guests:
-    description: Begin although O(node) has guests.
+    description: Start even if O(node) has guests.
     type: bool
     default: false
 author:
@@ -55,7 +55,7 @@ outages:
   returned: with O(step=collect), except in check mode
   type: dict
 unmeasured:
-  description: Those of them that did not work before the reset.
+  description: The probes that did not work before the reset.
   returned: with O(step=collect), except in check mode
   type: list
   elements: str

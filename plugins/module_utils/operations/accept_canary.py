@@ -110,9 +110,9 @@ options:
   bridge:
     description: The bridge for its network device, whose link is down. Without one, it has none.
   kvm:
-    description: Whether it uses hardware virtualization.
+    description: Whether the canary uses hardware virtualization.
   spare_vmid:
-    description: First VMID to try for it and its copy.
+    description: First VMID to try for the canary and its restored copy.
   timeout:
     description: Seconds for each task, and for HA.
 """

@@ -54,7 +54,7 @@ class AcceptDisks(Operation):
             return scratch_pool.osd_latencies(ceph, machine.hostname)
 
     documentation = """
-short_description: Measure the latency of disks, or burn disks and memory in
+short_description: Measure disk latency, or run a burn-in of disks and memory
 description:
   - Writes to a disk itself only if it has no signature, zeros at both ends, no user, and no guest or storage that names it. The
     first and last 16 MiB stay untouched, so it is still empty afterwards.
@@ -70,11 +70,11 @@ options:
   seconds:
     description: Duration for each disk, or of the burn-in.
   skip:
-    description: Kernel names of disks to leave out, such as V(sdb).
+    description: Kernel names of disks to skip, such as V(sdb).
   memory_share:
     description: The part of the available memory to test.
   stop_ms:
-    description: The load stops if a link of corosync is slower than this twice in a row, in milliseconds, or if one is lost.
+    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
 """
     examples = """
 - name: Measure all disks

@@ -105,19 +105,19 @@ options:
   nic:
     description: A member of a bond.
   link:
-    description: The number of a link of corosync.
+    description: The number of a corosync link.
   peers:
     description: Addresses to ping meanwhile.
     suboptions:
       source:
         description: An address of this node.
       address:
-        description: That of the peer.
+        description: The address of the peer.
   echo:
-    description: Without O(peers), send frames to the nodes on which M(baremetal.proxmox.accept_frames) answers.
+    description: Test traffic with frames if O(peers) is empty. M(baremetal.proxmox.accept_frames) has to answer them.
     suboptions:
       run:
-        description: The same as on these nodes.
+        description: The same value as in M(baremetal.proxmox.accept_frames).
       bond:
         description: The bond to send on.
       vlan:
@@ -125,7 +125,7 @@ options:
   hold:
     description: Seconds that the link stays down at most, up to 45. It comes back as soon as everything works without it.
   with_guests:
-    description: Reset the node although it has guests.
+    description: Reset the node even if it has guests.
 """
     examples = """
 - name: Take a member of the bond down
@@ -146,7 +146,7 @@ outages:
   returned: for a link, except in check mode
   type: dict
 unmeasured:
-  description: Those of them that did not work before the fault.
+  description: The probes that did not work before the fault.
   returned: for a link, except in check mode
   type: list
   elements: str

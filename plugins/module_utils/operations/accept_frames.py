@@ -104,7 +104,7 @@ options:
           mtu:
             description: The largest payload to send.
   timeout:
-    description: Seconds after which listening ends by itself.
+    description: Seconds until the listener stops by itself.
   lldp_seconds:
     description: Time that V(collect) waits for the switches to name their ports.
 """
@@ -126,7 +126,7 @@ errors:
   returned: with O(step=send), except in check mode
   type: dict
 heard:
-  description: The C(ports) whose largest frame of a C(segment) had this C(size), by the C(nic) and C(vlan) that it came in on.
+  description: Received frames by C(nic), C(vlan), C(segment) and largest C(size). C(ports) has the IDs of the senders.
   returned: with O(step=collect), except in check mode
   type: list
   elements: dict

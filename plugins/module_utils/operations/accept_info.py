@@ -54,7 +54,7 @@ node:
   returned: with O(gather=node)
   type: dict
 cluster:
-  description: Nodes, votes, links of corosync, guests with their bridges and VLANs, VNets and storages.
+  description: Nodes, votes, corosync links, guests with their bridges and VLANs, VNets and storages.
   returned: with O(gather=cluster)
   type: dict
 """

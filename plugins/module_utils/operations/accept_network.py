@@ -68,7 +68,7 @@ options:
   mbit:
     description: The most to send, in Mbit/s. V(0) fills the network.
   stop_ms:
-    description: The load stops if a link of corosync is slower than this twice in a row, in milliseconds, or if one is lost.
+    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
 """
     examples = """
 - name: Receive

@@ -53,7 +53,7 @@ options:
   seconds:
     description: How long C(rados bench) writes, and then reads. It fills at most a tenth of the free space.
   stop_ms:
-    description: The load stops if a link of corosync is slower than this twice in a row, in milliseconds, or if one is lost.
+    description: Stop the load if a corosync link is lost, or exceeds this latency in milliseconds twice in a row.
 """
     examples = """
 - name: Measure Ceph
@@ -68,7 +68,7 @@ changes:
   type: list
   elements: dict
 throughput:
-  description: MiB/s of one client.
+  description: Throughput of a single client, in MiB/s.
   returned: with O(seconds), except in check mode
   type: dict
   sample: {write: 812.4, read: 1504.0}

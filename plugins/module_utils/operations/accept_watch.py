@@ -70,7 +70,7 @@ options:
   timeout:
     description: Seconds from the reset until the watch gives up.
   with_guests:
-    description: Begin although O(node) has guests.
+    description: Start even if O(node) has guests.
 """
     examples = """
 - name: Watch the reset
@@ -87,7 +87,7 @@ outages:
   returned: with O(step=collect), except in check mode
   type: dict
 unmeasured:
-  description: Those of them that did not work before the reset.
+  description: The probes that did not work before the reset.
   returned: with O(step=collect), except in check mode
   type: list
   elements: str
