@@ -18,7 +18,6 @@ from ..core.wait import Deadline
 from ..node.machine import Machine
 from ..resources.backups.catalog import Catalog
 from ..resources.backups.saved import is_on
-from ..resources.guests import located
 from ..resources.new_vmids import NewVmids
 from ..restores.restorer import Restorer
 from ..restores.space import Layout
