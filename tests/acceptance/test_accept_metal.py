@@ -54,8 +54,29 @@ def only_finding(done):
     return next(iter(done.findings.items()))
 
 
+def test_links_fail_over_and_a_node_comes_back(accept):
+    before = accept.state()
+    done = accept("failure", confirm="rack", page=True)
+    done.assert_passed("failure")
+    pauses = {one["title"]: len(one["points"]) for one in done.stage("failure")["series"]}
+    # of three nodes: four members and two links each
+    assert list(pauses.values()) == [12, 18, 3]
+    assert accept.state() == before
+
+
+def test_a_member_comes_back_without_the_run(accept):
+    down = "ip link show ens19 | grep -q 'state DOWN'"
+    with accept.running("failure", confirm="rack") as running:
+        running.until_task("Take one link after another down")
+        kill = "pkill -KILL --full '^/usr/bin/python3( .*AnsiballZ.*)?$'"
+        accept.site.run("pve1", ["timeout", "300", "sh", "-c", f"until {down}; do sleep 0.2; done; {kill}; {down}"])
+    await_members(accept, "pve1", 2)
+    accept("sameness").assert_passed("sameness")
+
+
 @pytest.mark.parametrize("_time", range(3))
 def test_a_clean_rack_passes(accept, _time):
+    """After the failures above, so that it finds what they have left."""
     stages = ("cabling", "sameness", "network", "disks", "function")
     done = accept(",".join(stages))
     done.assert_passed(*stages)
@@ -103,32 +124,12 @@ def test_a_throttled_disk(accept):
 
     link = qemu.by_id(accept.site.rack.spec.node("pve2"), 1)
     disk = accept.site.run("pve2", ["realpath", link]).strip().removeprefix("/dev/")
-    throttle(10)
+    throttle(5)
     try:
         done = accept(f"{SAFE},network,disks")
     finally:
         throttle(0)
     assert only_finding(done)[0] == f"pve2/{disk}/latency"
-
-
-def test_links_fail_over_and_a_node_comes_back(accept):
-    before = accept.state()
-    done = accept("failure", confirm="rack", page=True)
-    done.assert_passed("failure")
-    pauses = {one["title"]: len(one["points"]) for one in done.stage("failure")["series"]}
-    # of three nodes: four members and two links each
-    assert list(pauses.values()) == [12, 18, 3]
-    assert accept.state() == before
-
-
-def test_a_member_comes_back_without_the_run(accept):
-    down = "ip link show ens19 | grep -q 'state DOWN'"
-    with accept.running("failure", confirm="rack") as running:
-        running.until_task("Take one link after another down")
-        kill = "pkill -KILL --full '^/usr/bin/python3( .*AnsiballZ.*)?$'"
-        accept.site.run("pve1", ["timeout", "300", "sh", "-c", f"until {down}; do sleep 0.2; done; {kill}; {down}"])
-    await_members(accept, "pve1", 2)
-    accept("sameness").assert_passed("sameness")
 
 
 def test_a_node_with_less_memory(accept):
