@@ -62,9 +62,9 @@ def observe(
         watch = _Watch(canary if canary.exists else None, node, victim)
         with contextlib.suppress(Timeout):
             Deadline(seconds).until("all to be back", lambda: (watch.done(working), None), interval=1)
+        lately = max(time.monotonic() - _SILENCE_SECONDS * 5, watch.silent)
         outages = {
-            name: one.outage(watch.began - 1) if one.works_since(time.monotonic() - _SILENCE_SECONDS * 5) else None
-            for name, one in working.items()
+            name: one.outage(watch.began - 1) if one.works_since(lately) else None for name, one in working.items()
         }
         return {
             "outages": outages | ({"canary": watch.seconds} if watch.canary else {}),
