@@ -32,13 +32,14 @@ def serve(machine: Machine, address: str, port: int, seconds: int) -> None:
     name = f"iperf-{re.sub(r'[^0-9a-f]', '-', address)}-port"
     units.stop(machine, name)
 
-    def listens() -> tuple[bool, None]:
-        return _endpoint(address, port) in machine.cli.run(_LISTENING).stdout.split(), None
+    def listens(*addresses: str) -> bool:
+        found = machine.cli.run(_LISTENING).stdout.split()
+        return any(_endpoint(one, port) in found for one in addresses)
 
-    if listens()[0]:
+    if listens(address, "*", "::" if ":" in address else "0.0.0.0"):
         raise ProxmoxError(f"{_endpoint(address, port)} is in use.")
     units.serve(machine, name, ["iperf3", "--server", "--one-off", "--bind", address, "--port", str(port)], seconds)
-    Deadline(30).until(f"iperf3 to listen on {_endpoint(address, port)}", listens)
+    Deadline(30).until(f"iperf3 to listen on {_endpoint(address, port)}", lambda: (listens(address), None))
 
 
 def measure(guard: Guard, source: str, address: str, port: int, seconds: int, mbit: float) -> dict[str, Any]:

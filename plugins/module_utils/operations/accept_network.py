@@ -36,8 +36,8 @@ class AcceptNetwork(Operation):
             ipaddress.ip_address(params["address"] if params["peer"] is None else params["peer"])
         except ValueError as error:
             raise InputError(f"peer: {error}.") from None
-        if params["seconds"] < 1 or params["mbit"] < 0:
-            raise InputError("Expected seconds above 0, and mbit of at least 0.")
+        if params["seconds"] < 1 or params["mbit"] < 0 or not 1 <= params["port"] <= 65535:
+            raise InputError("Expected seconds above 0, mbit of at least 0, and a port from 1 to 65535.")
         if module.check_mode:
             return {"changed": False}
         if params["peer"] is None:
