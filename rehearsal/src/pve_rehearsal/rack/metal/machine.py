@@ -11,7 +11,7 @@ from typing import Any
 from pve_rehearsal.rack import processes
 from pve_rehearsal.rack.errors import RackError
 from pve_rehearsal.rack.machine import node_dir
-from pve_rehearsal.rack.metal import accelerator, qemu, qmp, switchd
+from pve_rehearsal.rack.metal import accelerator, qemu, qmp, switchd, wire
 from pve_rehearsal.rack.model import Node, Spec
 
 # From the machine's directory, which QEMU runs in.
@@ -85,6 +85,7 @@ def qemu_process(rack_dir: Path, role: str) -> int | None:
 
 def main(arguments: list[str]) -> int:
     rack_dir, name = Path(arguments[0]), arguments[1]
+    wire.enter_namespace()
     while True:
         # Read at every boot: a rack that grew has a new spec.
         spec = Spec.from_dict(json.loads((rack_dir / "spec.json").read_text()))

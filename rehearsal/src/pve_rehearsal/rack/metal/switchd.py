@@ -17,9 +17,9 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from pve_rehearsal.rack import kernel, network, state
+from pve_rehearsal.rack import network, state
 from pve_rehearsal.rack.errors import RackError
-from pve_rehearsal.rack.metal import lldp, qemu, sockets
+from pve_rehearsal.rack.metal import lldp, qemu, sockets, wire
 from pve_rehearsal.rack.metal.switch import Port, Switch
 from pve_rehearsal.rack.model import Spec
 
@@ -128,8 +128,7 @@ class Daemon:
                 self._change(name, changed.get(name, {}))
 
     def _add_cable(self, port: Port, ours: str, theirs: str) -> None:
-        end = sockets.bind(cables(self.rack_dir) / ours, socket.SOCK_DGRAM)
-        end.setblocking(False)
+        end = wire.plug(cables(self.rack_dir) / ours)
         # The working directory is the one of the cables: an address is short.
         self._listen(port, end.fileno(), lambda: end.recv(65536), lambda frame: end.sendto(frame, theirs))
 
@@ -226,7 +225,7 @@ def _spec(rack_dir: Path) -> Spec:
 def main(arguments: list[str]) -> int:
     rack_dir = Path(arguments[0])
     spec = _spec(rack_dir)
-    kernel.unshare(kernel.CLONE_NEWNET)
+    wire.enter_namespace()
     cables(rack_dir).mkdir(exist_ok=True)
     os.chdir(cables(rack_dir))
     daemon = Daemon(rack_dir)
