@@ -142,9 +142,14 @@ def linked(host: Host) -> list[str]:
 
 
 def _halt(host: Host) -> list[Call | Problem]:
-    """The gate does not look at bonds. A switch that disables one port would disable the next, too."""
-    found = ((name, one) for name in linked(host) for one in answers(host, "link", name))
-    return [Problem(f"{name} {one['item']} has not come back") for name, one in found if one.get("returned") is False]
+    for name in linked(host):
+        # The gate does not look at bonds. A switch that disables one port would disable the next, too.
+        if down := [one["item"] for one in answers(host, "link", name) if one.get("returned") is False]:
+            return [Problem(f"{name} {item} has not come back") for item in down]
+        # Each node would wait as long for a cluster that is ill
+        if any("msg" in one and "changes" not in one for one in answers(host, "enter", name)):
+            return [Problem(f"the gate has refused {name}")]
+    return []
 
 
 @PHASE.step("cluster_gate")

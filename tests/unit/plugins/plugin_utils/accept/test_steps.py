@@ -50,6 +50,12 @@ def test_a_link_that_stays_down_ends_the_faults(name, host, returned):
     assert (len(found.calls), found.problems) == ((1, []) if returned else (0, ["pve1 lan0 has not come back"]))
 
 
+@pytest.mark.parametrize(("name", "host"), [("enter", "pve3"), ("reset_gate", "pve3")])
+def test_only_one_node_waits_for_a_cluster_that_is_ill(name, host):
+    found = step(name, host, pve1={"enter": {"msg": "Ceph is not healthy"}, **CANARY})
+    assert (found.calls, found.problems) == ([], ["the gate has refused pve1"])
+
+
 def test_each_step_of_the_reset_needs_the_one_before():
     assert not step("reset_gate", "pve3", pve1={"ha_canary": {"results": [{"seconds": 1}, {"msg": "no"}]}}).calls
     assert not step("watch", "pve1", pve3={"reset_gate": {"msg": "no quorum"}}).calls
