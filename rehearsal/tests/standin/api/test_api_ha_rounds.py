@@ -121,3 +121,8 @@ def test_maintenance_outlasts_a_reboot(rounds):
     rounds("vm:310", 1)
     ha.stop_lrm("pve2")
     assert ha.manager_status()["node_status"] == {"pve1": "online", "pve2": "maintenance"}
+
+
+def test_proxmox_ve_8_runs_its_guests_without_rules(node, rounds):
+    node.set_release("8.4")
+    assert rounds("vm:310", 2)[-1] == ("started", "started", "pve1", "pve1", True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import signal
 import sys
+import syslog
 import time
 import traceback
 from collections.abc import Callable
@@ -71,6 +72,8 @@ def start(pidfile: Path, body: Callable[[Callable[[], None]], None]) -> None:
         code = end.code if isinstance(end.code, int) else 1
     except Exception:  # os._exit would leave it unsaid
         traceback.print_exc()
+        # after ready(), nobody reads stderr
+        syslog.syslog(syslog.LOG_ERR, traceback.format_exc())
     finally:
         os._exit(code)
 

@@ -92,7 +92,9 @@ def table(name: str) -> SectionConfig:
     kinds = dict(_RULE)
     if paths.release() >= (9, 3):
         kinds["node-affinity"] = {**_RULE["node-affinity"], "affinity": OPTIONAL}
-    return SectionConfig(kinds, _properties("rules"), decode=_decode, encode=_encode)
+    # Proxmox VE 8 has no rules
+    properties = _properties("rules") if paths.release()[0] >= 9 else {}
+    return SectionConfig(kinds, properties, decode=_decode, encode=_encode)
 
 
 def read(name: str) -> Sections:
