@@ -142,14 +142,14 @@ def linked(host: Host) -> list[str]:
 
 
 def _halt(host: Host) -> list[Call | Problem]:
-    for name in linked(host):
-        # The gate does not look at bonds. A switch that disables one port would disable the next, too.
-        if down := [one["item"] for one in answers(host, "link", name) if one.get("returned") is False]:
-            return [Problem(f"{name} {item} has not come back") for item in down]
-        # Each node would wait as long for a cluster that is ill
-        if any("msg" in one and "changes" not in one for one in answers(host, "enter", name)):
-            return [Problem(f"the gate has refused {name}")]
-    return []
+    """The gate does not look at bonds. A switch that disables one port would disable the next, too."""
+    found = ((name, one) for name in linked(host) for one in answers(host, "link", name))
+    if down := [f"{name} {one['item']}" for name, one in found if one.get("returned") is False]:
+        return [Problem(f"{link} has not come back") for link in down]
+    # Each node would wait as long for a cluster that is ill
+    gates = (one for name in linked(host) for one in answers(host, "enter", name))
+    refused = any("msg" in one and "changes" not in one for one in gates)
+    return [Problem("the gate has refused an earlier step")] if refused else []
 
 
 @PHASE.step("cluster_gate")

@@ -53,7 +53,7 @@ def test_a_link_that_stays_down_ends_the_faults(name, host, returned):
 @pytest.mark.parametrize(("name", "host"), [("enter", "pve3"), ("reset_gate", "pve3")])
 def test_only_one_node_waits_for_a_cluster_that_is_ill(name, host):
     found = step(name, host, pve1={"enter": {"msg": "Ceph is not healthy"}, **CANARY})
-    assert (found.calls, found.problems) == ([], ["the gate has refused pve1"])
+    assert (found.calls, found.problems) == ([], ["the gate has refused an earlier step"])
 
 
 def test_each_step_of_the_reset_needs_the_one_before():
