@@ -6,3 +6,4 @@ minor_changes:
     containers with a plain bridge, and the summary says so. Select the backend ``metal`` to keep the bridge VLAN-aware.
 bugfixes:
   - documentation - the page about the stand-in for Proxmox is part of the collection's archive, where links to it were dead.
+  - rehearsal - on a twin of Proxmox VE 8, the HA service of a node ended as soon as it had a running HA guest.
