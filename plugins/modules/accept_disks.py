@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: accept_disks
 version_added: 0.3.0
-short_description: Measure disk latency, or run a burn-in of disks and memory
+short_description: Measure disk latency, or run a disk or memory burn-in
 description:
   - Writes to a disk itself only if it has no signature, zeros at both ends, no user, and no guest or storage that names
     it. The first and last 16 MiB stay untouched, so it is still empty afterwards.

@@ -50,11 +50,11 @@ options:
         type: str
         required: true
   echo:
-    description: Test traffic with frames if O(peers) is empty. M(baremetal.proxmox.accept_frames) has to answer them.
+    description: If O(peers) is empty, probe with Ethernet frames. M(baremetal.proxmox.accept_frames) must answer them.
     type: dict
     suboptions:
       run:
-        description: The same value as in M(baremetal.proxmox.accept_frames).
+        description: Must match the C(run) passed to M(baremetal.proxmox.accept_frames).
         type: str
         required: true
       bond:

@@ -67,7 +67,7 @@ options:
             type: int
             default: 1500
   timeout:
-    description: Seconds until the listener stops by itself.
+    description: Listener timeout in seconds.
     type: int
     default: 900
   lldp_seconds:
@@ -97,7 +97,7 @@ errors:
   returned: with O(step=send), except in check mode
   type: dict
 heard:
-  description: Received frames by C(nic), C(vlan), C(segment) and largest C(size). C(ports) has the IDs of the senders.
+  description: The frames received, grouped by C(nic), C(vlan), C(segment) and largest C(size). C(ports) lists the sender IDs.
   returned: with O(step=collect), except in check mode
   type: list
   elements: dict

@@ -114,10 +114,10 @@ options:
       address:
         description: The address of the peer.
   echo:
-    description: Test traffic with frames if O(peers) is empty. M(baremetal.proxmox.accept_frames) has to answer them.
+    description: If O(peers) is empty, probe with Ethernet frames. M(baremetal.proxmox.accept_frames) must answer them.
     suboptions:
       run:
-        description: The same value as in M(baremetal.proxmox.accept_frames).
+        description: Must match the C(run) passed to M(baremetal.proxmox.accept_frames).
       bond:
         description: The bond to send on.
       vlan:

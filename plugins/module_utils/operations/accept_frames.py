@@ -104,7 +104,7 @@ options:
           mtu:
             description: The largest payload to send.
   timeout:
-    description: Seconds until the listener stops by itself.
+    description: Listener timeout in seconds.
   lldp_seconds:
     description: Time that V(collect) waits for the switches to name their ports.
 """
@@ -126,7 +126,7 @@ errors:
   returned: with O(step=send), except in check mode
   type: dict
 heard:
-  description: Received frames by C(nic), C(vlan), C(segment) and largest C(size). C(ports) has the IDs of the senders.
+  description: The frames received, grouped by C(nic), C(vlan), C(segment) and largest C(size). C(ports) lists the sender IDs.
   returned: with O(step=collect), except in check mode
   type: list
   elements: dict

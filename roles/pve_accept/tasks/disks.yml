@@ -15,7 +15,7 @@
   register: __pve_accept_pool
   failed_when: false
 
-- name: Run the burn-in of memory and empty disks
+- name: Run the memory and disk burn-in
   baremetal.proxmox.step: {name: accept.burn, item: "{{ item }}"}
   loop: "{{ query('baremetal.proxmox.decided', 'accept.burn') }}"
   register: __pve_accept_burn
