@@ -271,10 +271,11 @@ def _of_reset(rack: Rack, answers: Answers, outcome: Outcome) -> None:
         else (answer_to(answers, "reset", victim.name), "changes"),
         (watched := answer_to(answers, "watched", observer), "outages"),
     )
-    for answer, key in steps:
-        if key not in answer:
-            outcome.gap(f"{victim.name}/reset", victim.name, "its reset was not tested", answer)
-            return
+    if lacking := [answer for answer, key in steps if key not in answer]:
+        # a step that was left out has no answer, and another one knows why
+        reason = next((one for one in lacking if "msg" in one), lacking[0])
+        outcome.gap(f"{victim.name}/reset", victim.name, "its reset was not tested", reason)
+        return
     allowed = {
         "node": limits.boot_seconds,
         "ceph": limits.ceph_seconds,

@@ -179,14 +179,18 @@ def arm(host: Host) -> Work:
 
 @PHASE.step("accept_canary")
 def ha_canary(host: Host) -> Work:
-    return _counted(host, "ha_canary") if "changes" in host.answer("accept.arm") else ()
+    return _counted(host, "ha_canary") if "changes" in host.answer("accept.arm") and not _halt(host) else ()
 
 
 @PHASE.step("cluster_gate")
 def reset_gate(host: Host) -> Work:
-    if planned(host, "reset") and _succeeded(host, "ha_canary", "seconds", _everywhere(host, "ha_canary")):
+    if not planned(host, "reset"):
+        return
+    if reasons := _halt(host):
+        yield from reasons
+    elif _succeeded(host, "ha_canary", "seconds", _everywhere(host, "ha_canary")):
         seconds = planned(host, "watch", _everywhere(host, "watch")[0])[0]["arguments"]["timeout"]
-        yield from _halt(host) or [gate.call(host, "entered", step="reboot", timeout=seconds + _FAULT_SECONDS)]
+        yield gate.call(host, "entered", step="reboot", timeout=seconds + _FAULT_SECONDS)
 
 
 @PHASE.step("accept_watch", reads=True)

@@ -258,6 +258,13 @@ def test_what_comes_back_late_or_never():
     assert "traffic did not come back, the cluster's file system paused for 12 s" in found["pve1/san0/failover"]
 
 
+def test_a_reset_that_was_left_out_has_the_reason_of_the_gate():
+    answers = {("ha_canary", "pve1", one): {} for one in ("create", "start", "protect")}
+    answers["reset_gate", "pve3", ""] = {"msg": "pve1 lan0 has not come back"}
+    found = findings(run(rack(confirm="prod"), "failure", answers=answers))
+    assert found["pve3/reset"] == "pve3: its reset was not tested: pve1 lan0 has not come back."
+
+
 def test_a_node_outside_of_the_cluster_may_have_guests():
     site = rack(4, confirm="prod")
     del site.cluster["nodes"]["pve4"]

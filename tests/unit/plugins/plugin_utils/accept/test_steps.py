@@ -56,6 +56,14 @@ def test_only_one_node_waits_for_a_cluster_that_is_ill(name, host):
     assert (found.calls, found.problems) == ([], ["the gate has refused an earlier step"])
 
 
+def test_ha_gets_no_canary_after_the_end_of_the_faults():
+    armed = {"arm": {"changes": []}}
+    assert len(step("ha_canary", "pve1", pve1=armed).calls) == 3
+    refused = {**armed, "enter": {"msg": "Ceph is not healthy"}}
+    assert step("ha_canary", "pve1", pve1=refused).calls == []
+    assert step("reset_gate", "pve3", pve1=refused).problems == ["the gate has refused an earlier step"]
+
+
 def test_each_step_of_the_reset_needs_the_one_before():
     assert not step("reset_gate", "pve3", pve1={"ha_canary": {"results": [{"seconds": 1}, {"msg": "no"}]}}).calls
     assert not step("watch", "pve1", pve3={"reset_gate": {"msg": "no quorum"}}).calls
