@@ -159,6 +159,21 @@ def test_a_kill_leaves_nothing_after_the_next_run(accept, number):
     ).get("holder")
 
 
+def test_a_warning_of_ceph_allows_no_fault_and_no_canary(accept):
+    before, writes = accept.state(), len(accept.site.writes("pve1"))
+    shell(accept, "pve1", "ceph osd set nobackfill")
+    try:
+        done = accept("failure", "-e", json.dumps({"pve_ceph_health_timeout": 10}), **CONFIRMED)
+    finally:
+        shell(accept, "pve1", "ceph osd unset nobackfill")
+    assert done.statuses == {"failure": "incomplete"} and done.run.code != 0
+    assert sorted(done.findings) == ["pve1/gate", "pve2/gate", "pve3/gate", "pve3/reset"]
+    assert sum("OSDMAP_FLAGS" in text for text in done.findings.values()) == 1, done.findings
+    assert "gate" in done.findings["pve3/reset"]
+    assert accept.site.writes("pve1")[writes:] == []
+    assert accept.state() == before
+
+
 def test_a_node_that_is_off_is_never_shown_as_passed(accept):
     accept.site.rack.cut("pve3")
     done = accept("cabling,sameness,function,failure", page=True, storage="guests", **CONFIRMED)
