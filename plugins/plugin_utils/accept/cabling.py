@@ -9,8 +9,8 @@ from __future__ import annotations
 import uuid
 
 from ...module_utils.accept import frames
-from . import cables, configuration, passage, segments
-from .hearing import Hearing, numbered
+from . import cable_faults, configuration, lost_frames, segments
+from .arrivals import Arrivals, numbered
 from .model import Answers, Data, Finding, Outcome, Plan, Rack, answer_to, some
 from .segments import Segment
 from .wiring import Wiring
@@ -49,30 +49,30 @@ def plan(rack: Rack) -> Plan:
 
 def judge(rack: Rack, answers: Answers) -> Outcome:
     tested, outcome = _segments(rack), Outcome()
-    hearing = Hearing.of(rack, tested, answers)
+    arrivals = Arrivals.of(rack, tested, answers)
     excused = set()
-    for finding, places in (*cables.faults(rack, tested, hearing), *configuration.small_mtus(rack, tested)):
+    for finding, places in (*cable_faults.find(rack, tested, arrivals), *configuration.small_mtus(rack, tested)):
         outcome.findings.append(finding)
         excused.update(places)
     outcome.findings += configuration.findings(rack)
-    losses: list[passage.Loss] = []
-    barriers: list[passage.Barrier] = []
+    losses: list[lost_frames.Loss] = []
+    barriers: list[lost_frames.Barrier] = []
     for number, segment in enumerate(tested):
-        one = passage.Passage(rack, number, segment, hearing, excused)
+        one = lost_frames.Passage(rack, number, segment, arrivals, excused)
         losses += one.losses()
         barriers += one.barriers()
         outcome.findings += one.misrouted()
         outcome.grids.append(one.grid())
         outcome.checks += len(one.senders)
-    outcome.findings += [*passage.of_barriers(barriers, hearing), *passage.of_ports(losses, hearing)]
-    _limits(rack, hearing, answers, outcome)
+    outcome.findings += [*lost_frames.of_barriers(barriers, arrivals), *lost_frames.of_ports(losses, arrivals)]
+    _limits(rack, arrivals, answers, outcome)
     rows = [
         (
             node.name,
             nic,
             port.uplink if port.bonded else "",
             _speed(node.seen["nics"].get(nic)),
-            hearing.lldp.get((node.name, nic), "unknown"),
+            arrivals.lldp.get((node.name, nic), "unknown"),
         )
         for node in rack.nodes
         for nic, port in Wiring(node).used().items()
@@ -86,13 +86,13 @@ def _speed(nic: Data | None) -> str:
     return "none" if not (nic and nic["carrier"]) else f"{nic['speed']} Mbit/s" if nic["speed"] else "up"
 
 
-def _limits(rack: Rack, hearing: Hearing, answers: Answers, outcome: Outcome) -> None:
+def _limits(rack: Rack, arrivals: Arrivals, answers: Answers, outcome: Outcome) -> None:
     """What the stage has not proven."""
     for node in rack.nodes:
         wiring = Wiring(node)
         for nic, error in answer_to(answers, "send", node.name).get("errors", {}).items():
             outcome.gap(f"{node.name}/{nic}/send", f"{node.name} {nic}", "not all frames were sent", {"msg": error})
-        if node.name not in hearing.nodes:
+        if node.name not in arrivals.nodes:
             steps = (("listen", "listening"), ("send", "errors"), ("collect", "heard"))
             failed = next(one for step, key in steps if key not in (one := answer_to(answers, step, node.name)))
             outcome.gap(f"{node.name}/frames", node.name, "no frames were tested", failed)
@@ -111,5 +111,5 @@ def _limits(rack: Rack, hearing: Hearing, answers: Answers, outcome: Outcome) ->
         outcome.gaps.append(
             Finding("all/frames", "cluster", "no two nodes have a network in common, so no frames were sent")
         )
-    if not hearing.lldp:
+    if not arrivals.lldp:
         outcome.notes.append("No switch has named its ports. Turn LLDP on in the switches.")

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from ...module_utils.node.interfaces import terms
 from . import segments
-from .cables import Explained
+from .cable_faults import Explained
 from .model import Finding, Node, Rack, some
 from .segments import Segment
 from .wiring import Wiring

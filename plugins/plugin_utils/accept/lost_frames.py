@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
-from .hearing import Hearing, Place
+from .arrivals import Arrivals, Place
 from .model import Data, Finding, Rack, some
 from .segments import Segment
 
@@ -42,16 +42,18 @@ class Barrier:
 class Passage:
     """Of one segment. C(excused): ports with a known fault, which neither count as senders nor as witnesses."""
 
-    def __init__(self, rack: Rack, number: int, segment: Segment, hearing: Hearing, excused: Collection[Place]) -> None:
-        self.segment, self.hearing = segment, hearing
+    def __init__(
+        self, rack: Rack, number: int, segment: Segment, arrivals: Arrivals, excused: Collection[Place]
+    ) -> None:
+        self.segment, self.arrivals = segment, arrivals
         self.seen = {node.name: node.seen for node in rack.nodes}
         self.ports = {
-            node: [(node, one.nic) for one in own] for node, own in segment.ports.items() if node in hearing.nodes
+            node: [(node, one.nic) for one in own] for node, own in segment.ports.items() if node in arrivals.nodes
         }
         places = [place for own in self.ports.values() for place in own]
         usable = [place for place in places if place not in excused]
         self.senders = usable if len({node for node, _nic in usable}) > 1 else []
-        self.sizes = {place: hearing.sizes[number, place] for place in places}
+        self.sizes = {place: arrivals.sizes[number, place] for place in places}
         self.best = {place: max(self.sizes[place].values(), default=0) for place in self.senders}
         self.largest = max(self.best.values(), default=0)
         self.good = [place for place, size in self.best.items() if size == self.largest]
@@ -133,7 +135,7 @@ class Passage:
             if wrong:
                 yield Finding(
                     f"{node}/{self.segment.name}/route",
-                    " and ".join(map(self.hearing.title, wrong)),
+                    " and ".join(map(self.arrivals.title, wrong)),
                     f"the cables of {self.segment.title} do not follow its routes",
                     ", ".join(found for found, _wanted in wrong.values()),
                     ", ".join(wanted for _found, wanted in wrong.values()),
@@ -156,7 +158,7 @@ class Passage:
         return {"title": self.segment.title, "mtu": self.segment.mtu, "nodes": nodes, "rows": rows, "lossy": lossy}
 
 
-def of_barriers(barriers: list[Barrier], hearing: Hearing) -> Iterator[Finding]:
+def of_barriers(barriers: list[Barrier], arrivals: Arrivals) -> Iterator[Finding]:
     """One finding for all VLANs with the same barrier. VLANs that pass nowhere are each a fault of their own."""
     alike: dict[object, list[Barrier]] = {}
     for one in barriers:
@@ -165,12 +167,12 @@ def of_barriers(barriers: list[Barrier], hearing: Hearing) -> Iterator[Finding]:
     for first, *others in alike.values():
         titles = some([one.segment.title for one in (first, *others)])
         name = first.segment.ports[first.senders[0][0]][0].uplink if others else first.segment.name
-        senders = some([hearing.title(place) for place in first.senders])
+        senders = some([arrivals.title(place) for place in first.senders])
         measured, expected = f"{first.size} bytes" if first.size else "no frame", f"{first.expected} bytes"
         if first.receivers:
             cause = f"A link between the switches {'has a smaller MTU' if first.size else 'is down, or lacks the VLAN'}"
             subject, problem = (
-                some([hearing.title(one) for one in first.receivers]),
+                some([arrivals.title(one) for one in first.receivers]),
                 f"frames in {titles} do not arrive from {senders}",
             )
             yield Finding(f"{first.receivers[0][0]}/{name}/reach", subject, problem, measured, expected, cause)
@@ -182,10 +184,10 @@ def of_barriers(barriers: list[Barrier], hearing: Hearing) -> Iterator[Finding]:
             yield Finding(f"all/{name}/vlan", titles, "does not pass between any nodes", measured, "all", cause)
 
 
-def of_ports(losses: list[Loss], hearing: Hearing) -> Iterator[Finding]:
+def of_ports(losses: list[Loss], arrivals: Arrivals) -> Iterator[Finding]:
     """One finding for all VLANs that a port lacks, and one for its MTU."""
     for place in dict.fromkeys(one.place for one in losses):
-        name, title = "/".join(place), hearing.title(place)
+        name, title = "/".join(place), arrivals.title(place)
         if lost := [one for one in losses if one.place == place and not one.size]:
             problem = f"{some([one.what for one in lost])} {'does' if len(lost) == 1 else 'do'} not pass"
             cause = "The switch port lacks the VLAN, or has it without a tag where the node sends one, or the reverse"

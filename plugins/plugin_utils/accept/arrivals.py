@@ -23,7 +23,7 @@ def numbered(rack: Rack) -> list[Place]:
 
 
 @dataclass
-class Hearing:
+class Arrivals:
     """C(nodes): those that have listened and sent. C(lldp): the switch ports.
 
     C(sizes): by number of the segment and sending port, the largest frame that each port of another node has got there.
@@ -36,7 +36,7 @@ class Hearing:
     strays: dict[Place, set[Place]]
 
     @classmethod
-    def of(cls, rack: Rack, segments: list[Segment], answers: Answers) -> Hearing:
+    def of(cls, rack: Rack, segments: list[Segment], answers: Answers) -> Arrivals:
         found, places = cls(set(), {}, defaultdict(dict), defaultdict(set)), numbered(rack)
         wires = [one.wires for one in segments]
         for node in rack.nodes:

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import combinations
 
-from .hearing import Hearing, Place
+from .arrivals import Arrivals, Place
 from .model import Data, Finding, Node, Rack
 from .segments import Segment
 from .wiring import Wiring
@@ -19,14 +19,14 @@ from .wiring import Wiring
 Explained = tuple[Finding, list[Place]]
 
 
-def faults(rack: Rack, segments: list[Segment], hearing: Hearing) -> Iterator[Explained]:
+def find(rack: Rack, segments: list[Segment], arrivals: Arrivals) -> Iterator[Explained]:
     """One finding for each port at most: the first explains the others."""
     explained: set[Place] = set()
     found = (
-        *(one for node in rack.nodes for one in _unplugged(node, hearing)),
-        *_misplugged(segments, hearing),
-        *_crossed(rack, hearing),
-        *(one for node in rack.nodes for one in _outside(node, hearing)),
+        *(one for node in rack.nodes for one in _unplugged(node, arrivals)),
+        *_misplugged(segments, arrivals),
+        *_crossed(rack, arrivals),
+        *(one for node in rack.nodes for one in _outside(node, arrivals)),
     )
     for finding, places in found:
         if explained.isdisjoint(places):
@@ -34,36 +34,36 @@ def faults(rack: Rack, segments: list[Segment], hearing: Hearing) -> Iterator[Ex
             yield finding, places
 
 
-def _finding(hearing: Hearing, places: list[Place], check: str, *texts: str) -> Explained:
-    subject = " and ".join(map(hearing.title, places))
+def _finding(arrivals: Arrivals, places: list[Place], check: str, *texts: str) -> Explained:
+    subject = " and ".join(map(arrivals.title, places))
     return Finding(f"{'/'.join(places[0])}/{check}", subject, *texts), places
 
 
-def _unplugged(node: Node, hearing: Hearing) -> Iterator[Explained]:
+def _unplugged(node: Node, arrivals: Arrivals) -> Iterator[Explained]:
     for nic, port in Wiring(node).used().items():
         place, bond = (node.name, nic), node.seen["bonds"].get(port.uplink)
         if nic not in node.seen["nics"]:
             cause = "The card is missing, or its ports have new names"
-            yield _finding(hearing, [place], "link", "the node has no such NIC", "", "", cause)
+            yield _finding(arrivals, [place], "link", "the node has no such NIC", "", "", cause)
         elif not node.seen["nics"][nic]["carrier"]:
             cause = "The cable is loose, or the NIC or the switch port is turned off"
-            yield _finding(hearing, [place], "link", "no link", "", "", cause)
+            yield _finding(arrivals, [place], "link", "no link", "", "", cause)
         elif bond and nic not in bond["members"]:
             cause = "The configuration has not been applied"
-            yield _finding(hearing, [place], "bond", f"not a member of {port.uplink}", "", "", cause)
+            yield _finding(arrivals, [place], "bond", f"not a member of {port.uplink}", "", "", cause)
 
 
-def _misplugged(segments: list[Segment], hearing: Hearing) -> Iterator[Explained]:
+def _misplugged(segments: list[Segment], arrivals: Arrivals) -> Iterator[Explained]:
     """Ports that reach nobody in their own networks, but the ports of other nodes in another one."""
     own: dict[Place, set[int]] = {}
     for number, segment in enumerate(segments):
         for node, nic, _vlan in sorted(segment.wires):
-            if node in hearing.nodes:
+            if node in arrivals.nodes:
                 own.setdefault((node, nic), set()).add(number)
-    mute = [place for place, numbers in own.items() if not any(hearing.sizes[one, place] for one in numbers)]
+    mute = [place for place, numbers in own.items() if not any(arrivals.sizes[one, place] for one in numbers)]
     landed: dict[Place, set[int]] = {}
     for place in mute:
-        others = [other for other in hearing.strays[place] if other in own and other not in mute]
+        others = [other for other in arrivals.strays[place] if other in own and other not in mute]
         if numbers := {number for other in others for number in own[other]} - own[place]:
             landed[place] = numbers
     for place, numbers in landed.items():
@@ -74,11 +74,11 @@ def _misplugged(segments: list[Segment], hearing: Hearing) -> Iterator[Explained
         if twin := next((one for one in twins if one[0] == place[0]), None) or (twins[0] if len(twins) == 1 else None):
             measured = f"{place[1]} is in {names}"
             yield _finding(
-                hearing, sorted([place, twin]), "swapped", "the cables are swapped", measured, wanted, "Exchange them"
+                arrivals, sorted([place, twin]), "swapped", "the cables are swapped", measured, wanted, "Exchange them"
             )
         else:
             cause = "The cable is in the wrong switch port, or that port has the wrong untagged VLAN"
-            yield _finding(hearing, [place], "network", "in the wrong network", names, wanted, cause)
+            yield _finding(arrivals, [place], "network", "in the wrong network", names, wanted, cause)
 
 
 def _split(rack: Rack) -> Iterator[tuple[str, Data]]:
@@ -92,7 +92,7 @@ def _partners(bond: Data) -> set[str]:
     return {one["partner"] for one in bond["members"].values() if one["partner"]}
 
 
-def _crossed(rack: Rack, hearing: Hearing) -> Iterator[Explained]:
+def _crossed(rack: Rack, arrivals: Arrivals) -> Iterator[Explained]:
     """Two bonds that each have a leg in the other's group. Nothing tells which group was meant for which."""
     for (first, one), (second, other) in combinations(_split(rack), 2):
         if _partners(one) == _partners(other):
@@ -100,11 +100,11 @@ def _crossed(rack: Rack, hearing: Hearing) -> Iterator[Explained]:
             measured = f"both reach {' and '.join(sorted(_partners(one)))}"
             cause = "Exchange one cable of each"
             yield _finding(
-                hearing, places, "swapped", "two bonds have swapped cables", measured, "one group each", cause
+                arrivals, places, "swapped", "two bonds have swapped cables", measured, "one group each", cause
             )
 
 
-def _outside(node: Node, hearing: Hearing) -> Iterator[Explained]:
+def _outside(node: Node, arrivals: Arrivals) -> Iterator[Explained]:
     for name, bond in node.seen["bonds"].items():
         members = bond["members"]
         if not bond["lacp"]:
@@ -113,7 +113,7 @@ def _outside(node: Node, hearing: Hearing) -> Iterator[Explained]:
             places = [(node.name, nic) for nic, one in members.items() if one["up"]]
             cause = "The switch ports are in no group, or in a static one"
             if places:
-                yield _finding(hearing, places, "lacp", f"{name} has no LACP partner", "no answer", "a group", cause)
+                yield _finding(arrivals, places, "lacp", f"{name} has no LACP partner", "no answer", "a group", cause)
             continue
         working = Counter(one["partner"] for one in members.values() if one["works"])
         partner = next(iter(working), None)
@@ -130,5 +130,5 @@ def _outside(node: Node, hearing: Hearing) -> Iterator[Explained]:
                 cause = "The switch has suspended the port, or its speed differs from that of the others"
             expected = f"partner {partner}" if partner else "collecting and distributing"
             yield _finding(
-                hearing, [(node.name, nic)], "lacp", f"not in the aggregator of {name}", measured, expected, cause
+                arrivals, [(node.name, nic)], "lacp", f"not in the aggregator of {name}", measured, expected, cause
             )
