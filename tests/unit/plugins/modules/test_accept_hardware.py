@@ -91,6 +91,22 @@ def test_an_empty_disk_is_written_to_between_its_ends_and_another_is_only_read(d
     assert (result["changed"], measured) == (False, [("sda", "raw", 1.236), ("sdb", "read", 0.022)])
 
 
+@pytest.mark.parametrize(("free", "method"), [(256 * MIB, "file"), (255 * MIB, "read")])
+def test_a_mounted_disk_with_room_gets_a_file_without_a_name(disks, tree, monkeypatch, free, method):
+    tree.write("/proc/self/mountinfo", "22 1 8:0 / /srv rw - ext4 /dev/sda rw")
+    tree.write("/proc/self/mounts", "/dev/sda /srv ext4 rw 0 0")
+    tree.write("/srv/data", "kept")
+    monkeypatch.setattr(os, "statvfs", lambda _path: SimpleNamespace(f_bavail=free // 4096, f_frsize=4096))
+    result, started = disks(skip=["sdb"])
+    commands = {
+        "file": f"{WRITE} --filename=/srv/NAME (deleted) --fdatasync=1 --size={16 * MIB}",
+        "read": f"{READ} --readonly --filename=/dev/sda --direct=1",
+    }
+    assert [re.sub(r"/srv/\S+", "/srv/NAME", one) for one in started] == [commands[method]]
+    assert [one["method"] for one in result["disks"]] == [method]
+    assert {file.name: file.read_text() for file in (tree.root / "srv").iterdir()} == {"data": "kept\n"}
+
+
 def test_a_disk_that_is_skipped(disks):
     assert disks(skip=["sda"])[1] == [f"{READ} --readonly --filename=/dev/sdb --direct=1"]
     assert disks(skip=["sda"], test="burn_in")[1] == []
