@@ -17,6 +17,14 @@ for kind in ("management", "storage", "cluster"):
 nodes=(pve1 pve2 pve3)
 on() { local host=$1; shift; "${ssh[@]}" "root@${management[$host]}" "$@"; }
 all() { local jobs=() host; for host in "${nodes[@]}"; do on "$host" "${@//HOST/$host}" & jobs+=($!); done; for job in "${jobs[@]}"; do wait "$job"; done; }
+# await SECONDS_BETWEEN HOST COMMAND
+await() {
+  local end=$((SECONDS + 300)) said
+  until said=$(on "$2" "$3" 2>&1); do
+    ((SECONDS < end)) || { echo "$2: '$3' still fails after five minutes: $said" >&2; exit 1; }
+    sleep "$1"
+  done
+}
 step() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
 
 install='set -e; export DEBIAN_FRONTEND=noninteractive LC_ALL=C; exec >/tmp/baseline.log 2>&1
@@ -79,14 +87,14 @@ all "$install; sed -i '/^127.0.1.1/d' /etc/hosts; echo '$names' >> /etc/hosts
 step packages
 
 on pve1 "pvecm create rack --link0 ${cluster[pve1]} --link1 ${management[pve1]}" >/dev/null
-until on pve1 "pvecm status | grep -q 'Quorate: *Yes' && touch /etc/pve/x && rm /etc/pve/x" 2>/dev/null; do sleep 0.3; done
+await 0.3 pve1 "pvecm status | grep -q 'Quorate: *Yes' && touch /etc/pve/x && rm /etc/pve/x"
 key=$(mktemp -u)
 ssh-keygen -q -t ed25519 -N '' -f "$key"
 on pve1 "cat >> /root/.ssh/authorized_keys" < "$key.pub"
 for host in pve2 pve3; do
   on "$host" "cat > /root/.ssh/id_ed25519; chmod 600 /root/.ssh/id_ed25519; ssh-keyscan ${management[pve1]} >> /root/.ssh/known_hosts 2>/dev/null" < "$key"
   on "$host" "pvecm add ${management[pve1]} --use_ssh --link0 ${cluster[$host]} --link1 ${management[$host]}" >/dev/null
-  until on "$host" "touch /etc/pve/x && rm /etc/pve/x" 2>/dev/null; do sleep 0.3; done
+  await 0.3 "$host" "touch /etc/pve/x && rm /etc/pve/x"
 done
 rm "$key" "$key.pub"
 step cluster
@@ -124,8 +132,10 @@ on pve1 "ceph config set osd osd_memory_target 1G; ceph config set global mon_wa
 all "for disk in 1 2; do pveceph osd create \$(realpath /dev/disk/by-id/scsi-0RACK_DISK_HOST-disk\$disk); done" >/dev/null
 step OSDs
 on pve1 "pveceph mds create" >/dev/null; on pve2 "pveceph mds create" >/dev/null
-on pve1 "pveceph pool create vms --add_storages 1; pveceph pool create archive --erasure-coding k=2,m=1 --add_storages 1
-  pveceph fs create --name cephfs --add-storage 1" >/dev/null
+# By default, a pool gets 128 placement groups and an autoscaler that warns about them for good
+on pve1 "pveceph pool create vms --pg_num 32 --pg_autoscale_mode on --add_storages 1
+  pveceph pool create archive --pg_num 16 --pg_autoscale_mode on --erasure-coding k=2,m=1 --add_storages 1
+  pveceph fs create --name cephfs --pg_num 16 --add-storage 1" >/dev/null
 step 'pools and file systems'
 
 wait $tables
@@ -134,5 +144,5 @@ on pve1 "pvesm add pbs pbs --server ${storage[pbs1]} --datastore store1 --userna
     --fingerprint $(on pbs1 cat /root/fingerprint) --encryption-key autogen >/dev/null
   pvesh create /cluster/backup --id nightly --storage pbs --all 1 --schedule 'mon..sat 21:00'
   pvesh create /cluster/backup --id weekly --storage pbs --all 1 --schedule 'sun 23:00' --mode stop"
-until on pve1 "ceph health | grep -q HEALTH_OK"; do sleep 0.5; done
+await 0.5 pve1 'health=$(ceph health); echo "$health"; [[ $health = HEALTH_OK* ]]'
 step HEALTH_OK

@@ -21,6 +21,7 @@ printf 'name: nas\nbios: ovmf\nargs: -cpu host,kvm=off\nscsi1: /dev/sdz,size=976
   > /etc/pve/qemu-server/300.conf
 printf 'arch: amd64\nhostname: vpn\nostype: debian\nrootfs: guests:301/vm-301-disk-0.raw,size=1G\nlxc.cap.drop:\n' \
   > /etc/pve/lxc/301.conf
+pveceph pool create plain --add_storages 1
 mkdir -p /etc/pve/firewall
 printf '[OPTIONS]\nenable: 1\n' > /etc/pve/firewall/cluster.fw
 printf '[OPTIONS]\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) -log nolog\n' > /etc/pve/firewall/300.fw
@@ -49,7 +50,7 @@ def test_page(tmp_path):
         inventory["all"]["vars"] |= {name: one for name, one in connection.items() if name.startswith("ansible_")}
         # containers have none
         inventory["all"]["vars"]["pve_ha_watchdog_check"] = False
-        # the autoscaler is still at work on the new pools
+        # the autoscaler warns about the pool that has Proxmox's defaults
         inventory["all"]["vars"]["pve_ceph_health_accept"] = ["POOL_TOO_MANY_PGS", "POOL_TOO_FEW_PGS"]
         (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
         gather, validate, plan, *change = map(shlex.split, documentation.commands(PAGE, "ansible-playbook"))
