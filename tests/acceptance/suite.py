@@ -112,10 +112,12 @@ def _row(name: str, result: str, minutes: str, commit: str, tests: str) -> str:
 def _counts(report: Path) -> dict[str, int]:
     if not report.exists():
         return {}
-    counts = {"passed": 0, "failed": 0, "skipped": 0}
+    counts = {"passed": 0, "failed": 0, "skipped": 0, "stopped": 0}
     for case in ElementTree.parse(report).iter("testcase"):
         if case.find("failure") is not None or case.find("error") is not None:
             counts["failed"] += 1
+        elif not case.get("name"):
+            counts["stopped"] += 1
         else:
             counts["passed" if case.find("skipped") is None else "skipped"] += 1
     return counts

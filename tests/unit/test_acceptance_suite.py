@@ -74,6 +74,12 @@ def test_a_file_that_hangs_is_stopped(checkout):
     assert (code, rows["one"][0]) == (1, "FAILED")
 
 
+def test_a_test_that_is_stopped_does_not_count_as_passed(checkout):
+    checkout.commit(one=COUNTED.format(True) + "def test_stopped():\n    raise KeyboardInterrupt\n")
+    code, rows = checkout.run()
+    assert (code, rows["one"][0], rows["one"][3:]) == (1, "FAILED", ["1", "passed,", "1", "stopped"])
+
+
 def test_a_failure_keeps_the_commit_of_the_last_pass(checkout):
     first = checkout.commit(one=COUNTED.format(True))
     checkout.run()
