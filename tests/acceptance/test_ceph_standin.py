@@ -137,7 +137,8 @@ def test_storages_are_used(running: Ceph):
     """RBD by its own tools, CephFS mounted: what one node writes the others read."""
     for node in running.nodes[1:]:
         running.run(node, "pveceph mds create")
-    if "cephfs" not in running.run("pve1", "cat /etc/pve/storage.cfg"):
+    # The recorded calls create it, unless they are skipped
+    if "cephfs" not in running.run("pve1", "pvesm status"):
         running.run("pve1", "pveceph fs create --add-storage 1 --pg_num 16")
     running.run("pve1", "pveceph pool create images --add_storages 1 --pg_num 16")
     for node in running.nodes:
