@@ -1,5 +1,5 @@
 ---
-# Turns three bare Debian 12 machines into a Proxmox VE 8.4 cluster, and upgrades one node to 9.
+# Turns three bare Debian 12 machines into a Proxmox VE 8.4 cluster, and updates one node.
 # The scenario default covers check mode.
 driver:
   name: default

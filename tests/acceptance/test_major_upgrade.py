@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 
+import pytest
 from site_under_test import ROOT, Rack, Site, load_spec
 from test_upgrade import guests
 from watching import assert_unchanged
@@ -17,15 +18,37 @@ UPGRADE = {
 }
 
 
-def test_the_next_release() -> None:
+@pytest.fixture(scope="module")
+def made():
     with Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "major-test", "bookworm")) as rack:
-        made = Site(rack)
-        made.converge()
-        before = guests(made)
-        run = made.play("-e", json.dumps(UPGRADE), playbook="upgrade.yml", timeout=3600)
-        assert run.code == 0, run.output
-        made.run("pve1", ["ceph", "osd", "require-osd-release", "reef"])
-        assert guests(made) == before
-        releases = {node: made.run(node, ["cat", "/etc/debian_version"]).split(".")[0] for node in made.nodes}
-        assert releases == dict.fromkeys(["pve1", "pve2", "pve3", "pbs1"], "13")
-        assert_unchanged(made.converge())
+        site = Site(rack)
+        site.converge()
+        yield site
+
+
+def upgrade(made, *arguments):
+    run = made.play("-e", json.dumps(UPGRADE), *arguments, playbook="upgrade.yml", timeout=3600)
+    assert run.code == 0, run.output
+
+
+def releases(made):
+    return {node: made.run(node, ["cat", "/etc/debian_version"]).split(".")[0] for node in made.nodes}
+
+
+def test_the_first_node_alone(made):
+    before = guests(made)
+    # verify.yml accepts no mix of Ceph's releases
+    upgrade(made, "--limit", "pve1", "--skip-tags", "verify")
+    assert guests(made) == before
+    assert releases(made) == {"pve1": "13", "pve2": "12", "pve3": "12", "pbs1": "12"}
+    for node, major in {"pve1": 9, "pve2": 8, "pve3": 8}.items():
+        assert made.run(node, ["pveversion"]).startswith(f"pve-manager/{major}.")
+
+
+def test_the_next_release(made):
+    before = guests(made)
+    upgrade(made)
+    made.run("pve1", ["ceph", "osd", "require-osd-release", "reef"])
+    assert guests(made) == before
+    assert releases(made) == dict.fromkeys(["pve1", "pve2", "pve3", "pbs1"], "13")
+    assert_unchanged(made.converge())

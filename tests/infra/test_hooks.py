@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import json
+import os
 from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.tests.infra.run import ansible
+
+pytestmark = pytest.mark.skipif(os.environ["RACK_RELEASE"] != "trixie", reason="hooks run in the scenario default")
 
 PLACES = [("after", "host"), ("before", "backup_server"), ("before", "access"), ("after", "guest_system")]
 

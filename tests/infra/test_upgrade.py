@@ -1,13 +1,12 @@
-"""Upgrades, which come last, because they move guests: of one node within its release, then of one to the next release.
+"""Upgrades, which come last, because they move guests.
 
-tests/acceptance/test_major_upgrade.py takes the whole rack there.
+tests/acceptance/test_major_upgrade.py takes the rack to the next release.
 """
 
 from __future__ import annotations
 
 import json
 import os
-import re
 from typing import Any
 
 import pytest
@@ -26,10 +25,10 @@ def guests() -> dict[int, tuple[str, str, str]]:
     return {row["vmid"]: (row["node"], row["status"], row.get("tags", "")) for row in rows}
 
 
-def upgrade(node: str, *arguments: str, **variables: Any) -> str:
+def upgrade(node: str, **variables: Any) -> str:
     """Only one, because all nodes have a reboot pending."""
     given = json.dumps({"pve_upgrade_guests": {"*": "interrupt"}, **variables})
-    words = ["playbooks/upgrade.yml", "-e", given, "--limit", node, *arguments]
+    words = ["playbooks/upgrade.yml", "-e", given, "--limit", node]
     return ansible("ansible-playbook", *words, callback="baremetal.proxmox.phases")
 
 
@@ -47,15 +46,11 @@ def test_guests_leave_and_return() -> None:
     assert guests() == before
 
 
-def test_the_first_node_goes_to_the_next_release() -> None:
+def test_the_next_release_is_refused_with_glusterfs() -> None:
     before = guests()
     raw("pve1", "pvesm add glusterfs old --server 10.99.0.1 --volume old --disable 1")
     with pytest.raises(AssertionError, match=r"glusterfs.*\bold\b"):
         upgrade("pve1", pve_upgrade_to=9)
     raw("pve1", "pvesm remove old")
-    # here, the release of Ceph changes with that of Debian, and verify.yml accepts no mix of them
-    upgrade("pve1", "--skip-tags", "verify", pve_upgrade_to=9, pve_ceph_health_accept=["OSD_UPGRADE_FINISHED"])
     assert guests() == before
-    versions = raw("pve", "echo $(hostname) $(cat /etc/debian_version) $(pveversion)")
-    found = re.findall(r"(?m)^(pve\d) (\d+)\.\d+ pve-manager/(\d+)\.", versions)
-    assert sorted(found) == [("pve1", "13", "9"), ("pve2", "12", "8"), ("pve3", "12", "8")]
+    raw("pve1", "grep '^12' /etc/debian_version && ! grep -r trixie /etc/apt/sources.list*")
