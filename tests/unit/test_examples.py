@@ -107,6 +107,16 @@ def test_a_worked_inventory(inventory: Path):
     assert (verdict.errors, verdict.warnings, len(lost)) == ([], lost, inventory.name == "homelab")
 
 
+def test_the_worked_inventories_have_a_value_for_each_secret():
+    """An omitted one is valid and keeps the present secret, which a new machine does not have."""
+    used, given = set(), set()
+    for inventory in WORKED:
+        text = re.sub(r"(?m)^ *#.*", "", "".join(file.read_text() for file in inventory.rglob("*.yml")))
+        used |= {(inventory.name, name) for name in re.findall(r"vault_\w+", text)}
+        given |= {(inventory.name, name) for name in re.findall(r"(vault_\w+)(?::| \| default\(')", text)}
+    assert used and used == given
+
+
 @pytest.mark.parametrize("file, block", COMMENTS)
 def test_a_worked_inventory_with_one_of_its_commented_blocks(file: Path, block: range, tmp_path: Path):
     name = file.relative_to(ROOT / "inventories").parts[0]

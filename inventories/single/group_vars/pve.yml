@@ -44,10 +44,10 @@ pve_guests:
 pve_backup_jobs:
   - {id: nightly, storage: nas, all: true, schedule: '22:00'}
 
-# An email after failed jobs and other problems, through the server of your mail provider. Put its password into a vault.
+# An email after failed jobs and other problems, through the server of your mail provider. Its password is in all/vault.yml.
 pve_alerts_mailto: [admin@example.org]
 pve_alerts_relay:
   server: smtp.example.org
   username: pve
-  password: "{{ vault_smtp_password | default(omit) }}"
+  password: "{{ vault_smtp_password }}"
   sender: pve@example.org
