@@ -94,7 +94,10 @@ def with_password(machine: Machine, relay: Mapping[str, Any]) -> Mapping[str, An
         return relay
     username, password = login_in_force(machine)
     if username != relay["username"] or f"\n{_next_hop(relay)} " not in (machine.read(LOGIN) or ""):
-        raise InputError("relay.password: required with a new server or user name. Nothing was changed.")
+        raise InputError(
+            "relay.password: required with a new server, port or user name. Nothing was changed.",
+            hint="In an inventory, set pve_alerts_relay.password.",
+        )
     return {**relay, "password": password}
 
 

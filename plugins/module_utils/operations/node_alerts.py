@@ -45,7 +45,7 @@ options:
       username:
         description: User name at the relay.
       password:
-        description: Its password. If omitted, the present one is kept.
+        description: Its password. If omitted, the present one is kept, but only for the same server, port and user.
       sender:
         description: Address that replaces the sender of all mail.
   root_mail:

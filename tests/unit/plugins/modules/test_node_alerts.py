@@ -39,9 +39,10 @@ def test_an_omitted_password_is_kept_but_not_sent_elsewhere(box, monkeypatch):
     box.module(monkeypatch, NodeAlerts, relay=RELAY)
     without = {**RELAY, "password": None}
     assert not box.module(monkeypatch, NodeAlerts, relay=without)["changed"]
-    assert (
-        "relay.password: required" in box.module(monkeypatch, NodeAlerts, relay={**without, "server": "other"})["msg"]
-    )
+    for other in ({"server": "other"}, {"port": 2525}, {"username": "other"}):
+        message = box.module(monkeypatch, NodeAlerts, relay={**without, **other})["msg"]
+        assert message.startswith("relay.password: required")
+        assert "pve_alerts_relay.password" in message
 
 
 def test_an_alias_for_root_no_longer_bypasses_the_notifications(box, monkeypatch):
