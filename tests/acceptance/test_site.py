@@ -18,7 +18,9 @@ NAME = "site"
 ROUNDS = 2
 # What is made anew for each token and guest, and the SSH key of the rack
 RANDOM = re.compile(
-    r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}|ctime=\d+|^sshkeys: .*", re.MULTILINE
+    r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?:[0-9A-F]{2}:){5}[0-9A-F]{2}|ctime=\d+|^sshkeys: .*"
+    r"|rtime=\d+,uid=[a-z2-7]{20}",
+    re.MULTILINE,
 )
 # A machine without power is noticed after 20 s
 SSH = "-o ControlMaster=auto -o ControlPersist=120s -o ServerAliveInterval=4 -o ServerAliveCountMax=5"
