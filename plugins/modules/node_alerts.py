@@ -41,7 +41,7 @@ options:
         description: User name at the relay.
         type: str
       password:
-        description: Its password. If omitted, the present one is kept, but only for the same server, port and user.
+        description: SMTP password. Can be omitted if it is already set and the server, port and user name are unchanged.
         type: str
       sender:
         description: Address that replaces the sender of all mail.

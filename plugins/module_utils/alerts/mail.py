@@ -96,7 +96,7 @@ def with_password(machine: Machine, relay: Mapping[str, Any]) -> Mapping[str, An
     if username != relay["username"] or f"\n{_next_hop(relay)} " not in (machine.read(LOGIN) or ""):
         raise InputError(
             "relay.password: required with a new server, port or user name. Nothing was changed.",
-            hint="In an inventory, set pve_alerts_relay.password.",
+            hint="Set pve_alerts_relay.password in the inventory.",
         )
     return {**relay, "password": password}
 

@@ -38,7 +38,7 @@ argument_specs:
           password:
             type: str
             no_log: true
-            description: Its password. If omitted, the present one is kept, but only for the same server, port and user.
+            description: SMTP password. Can be omitted if it is already set and the server, port and user name are unchanged.
           sender:
             type: str
             required: true
