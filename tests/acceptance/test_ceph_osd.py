@@ -7,7 +7,22 @@ import random
 
 import pytest
 from ceph_under_test import Ceph, wait_for
-from osd_under_test import EMPTY, KILLER, NODE, call, device, entries, gone, made, node, rows, start, twelve
+from osd_under_test import (
+    EMPTY,
+    KILLER,
+    NODE,
+    call,
+    device,
+    entries,
+    gone,
+    has_answer,
+    made,
+    node,
+    pull_the_plug,
+    rows,
+    start,
+    twelve,
+)
 from pve_rehearsal.rack import disks as names
 from site_under_test import Running
 
@@ -85,9 +100,8 @@ def test_killed_in_the_middle(ceph: Ceph, index: int):
     if how == "everything":
         ceph.site.run(NODE, ["python3", "-c", KILLER])
     elif how == "plug":
-        ceph.site.rack.cut(NODE)
-        ceph.site.rack.start(NODE)
-    wait_for(lambda: ceph.command(NODE, ["ceph", "-s", "--connect-timeout", "5"])[1] == 0, "an answer of Ceph", 120)
+        pull_the_plug(ceph)
+    wait_for(lambda: has_answer(ceph), "an answer of Ceph", 120)
     print({number: (row["state"], row["uuid"]) for number, row in rows(ceph).items()})
     result = made(ceph, config=config)
     print([one["action"] for one in result["changes"]] if "changes" in result else result)
