@@ -60,6 +60,22 @@ def test_emulation_only_lengthens_timeouts():
     assert (found["pve_network_confirm_timeout"], "pve_cluster_timeout" in found) == (900, False)
 
 
+@pytest.mark.parametrize(
+    "emulated, given, interval",
+    [
+        (True, {"pve_alerts_webhooks": [{"type": "discord", "url": "https://chat.example.org/a"}]}, 3600),
+        (True, {"pve_alerts_mailto": ["ops@example.org"], "pve_alerts_watch_interval": 30}, 3600),
+        (True, {"pve_alerts_watch": True}, 3600),
+        (True, {"pve_alerts_mailto": ["ops@example.org"], "pve_alerts_watch": False}, None),
+        (True, {}, None),
+        (False, {"pve_alerts_watch": True}, None),
+    ],
+)
+def test_emulated_nodes_watch_once_an_hour(emulated, given, interval):
+    found = run(node(**given), backend="metal", emulated=emulated).variables["pve1"]
+    assert found.get("pve_alerts_watch_interval") == interval
+
+
 @pytest.mark.parametrize("emulated", [False, True])
 def test_slow_requests_of_ceph_are_only_accepted_under_emulation(emulated):
     found = run(node(pve_ceph_mons=["pve1"]), backend="metal", emulated=emulated).variables["pve1"]

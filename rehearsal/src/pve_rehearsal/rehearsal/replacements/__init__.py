@@ -34,6 +34,7 @@ STEPS = {
         machines.kernel,
         machines.bridges,
         machines.timeouts,
+        machines.watch,
         machines.cluster,
         services.replace,
         site.replace,

@@ -93,6 +93,13 @@ def timeouts(draft: Draft) -> None:
             draft.set(variable, seconds, f"{seconds} s, because the machines are emulated")
 
 
+def watch(draft: Draft) -> None:
+    """Emulated nodes that watch every minute leave too little CPU time for the health check."""
+    has_recipients = bool(draft.get("pve_alerts_mailto") or draft.get("pve_alerts_webhooks"))
+    if draft.setting.emulated and is_on(draft.get("pve_alerts_watch", has_recipients)):
+        draft.set("pve_alerts_watch_interval", 3600, "3600 s, because the machines are emulated")
+
+
 def cluster(draft: Draft) -> None:
     if draft.get("pve_cluster_join", "ticket") != "ticket":
         draft.set("pve_cluster_join", "ticket", "ticket, because root has neither your password nor your keys")
