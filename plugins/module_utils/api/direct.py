@@ -19,12 +19,10 @@ from urllib.parse import quote, urlencode
 
 from ..core.errors import ConnectionLost
 from ..node.certificates import TrustError, der_fingerprint
-from .session import HttpSession, Identity, PveshReader, Token
+from .session import SILENT_SECONDS, HttpSession, Identity, PveshReader, Token
 
 _LOGIN = ("POST", "/access/ticket")
 _FORM = {"Content-Type": "application/x-www-form-urlencoded"}
-# The server closes a silent connection after 5 seconds, and a busy node can take longer for a ticket
-_SILENT_SECONDS = 2.0
 
 
 class DirectReader:
@@ -61,7 +59,8 @@ class DirectReader:
         connection = self._connection_for(method, path, timeout)
         began = time.monotonic()
         headers = self._identity.headers(method) if connection and self._identity else {}
-        if time.monotonic() - began > _SILENT_SECONDS:
+        if time.monotonic() - began > SILENT_SECONDS:
+            # a busy node takes its time for a ticket
             self.close()
             connection = self._connection_for(method, path, timeout)
         if connection is None:

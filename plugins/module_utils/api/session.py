@@ -13,6 +13,7 @@ import json
 import os
 import re
 import socket
+import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Protocol
 from urllib.parse import quote
@@ -25,6 +26,8 @@ from .product import VIRTUAL_ENVIRONMENT, Product
 
 PMXCFS = "/etc/pve"
 PVEPROXY_DEFAULTS = "/etc/default/pveproxy"
+# The server closes a silent connection after 5 seconds (PVE/APIServer/AnyEvent.pm)
+SILENT_SECONDS = 2.0
 
 # Both secrets in one run: most of the time goes into loading PVE::AccessControl (0.17 s measured).
 _TICKET_SCRIPT = r"""
@@ -165,6 +168,7 @@ class HttpSession:
         self._use_environment = use_environment
         self._product = product
         self._drops = False
+        self._last_request = 0.0
         self._session: Any = None
         self._timeout: tuple[float, float] = (10.0, 60.0)
 
@@ -231,6 +235,10 @@ class HttpSession:
         if self._drops and method != "GET":
             # a pveproxy that dropped a connection tends to drop reused ones again, which leaves the write in doubt
             self.close()
+        if method != "GET" and time.monotonic() - self._last_request > SILENT_SECONDS:
+            # if the server closed it while the write is on its way, that would be in doubt, too
+            self.close()
+        self._last_request = time.monotonic()
         session = self._session = self._session or self._open()
         try:
             response = session.request(

@@ -10,6 +10,7 @@ import hashlib
 import shutil
 import ssl
 import subprocess
+import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from types import SimpleNamespace
@@ -173,6 +174,22 @@ def test_a_write_has_a_new_connection_where_one_was_dropped(serve: Any, session:
     for method, connections in (("GET", 2), ("PUT", 3), ("GET", 3)):
         one.send(method, "/x", {}, 5)
         assert server.connections == connections
+
+
+@pytest.mark.parametrize(
+    ("method", "pause", "connections"),
+    [("POST", 4.9, 2), ("PUT", 4.9, 2), ("DELETE", 4.9, 2), ("POST", 0, 1), ("GET", 4.9, 1)],
+)
+def test_a_write_avoids_a_connection_that_the_server_is_about_to_close(
+    serve, session, monkeypatch, method, pause, connections
+):
+    server = serve(answer(200, {"data": 1}), answer(200, {"data": 2}))
+    one, now = session(server), time.monotonic()
+    monkeypatch.setattr(time, "monotonic", lambda: now)
+    assert one.send("GET", "/x", {}, 5) == 1
+    monkeypatch.setattr(time, "monotonic", lambda: now + pause)
+    assert one.send(method, "/x", {}, 5) == 2
+    assert server.connections == connections
 
 
 def test_nobody_listens(serve: Any, session: Any) -> None:
