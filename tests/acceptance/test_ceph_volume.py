@@ -103,7 +103,7 @@ def test_a_kill_between_two_osds_of_a_disk_is_continued(ceph):
     config = [{"device": device(ceph, DOUBLE), "osds_per_device": 2}]
     second = "until pgrep -f -- '[-]-mkfs.* -i 3 '; do sleep 0.5; done"
     with Running(start(ceph, config=config, timeout=SECONDS), SECONDS) as run:
-        ceph.site.run(NODE, ["timeout", str(SECONDS), "sh", "-c", second])
+        run.until(lambda: ceph.command(NODE, ["timeout", "30", "sh", "-c", second])[1] == 0, "a second OSD", SECONDS)
         run.interrupt()
     ceph.site.run(NODE, ["python3", "-c", KILLER])
     wait_for(lambda: running(ceph) == [0, 1, 2], "the first OSD of the disk", SECONDS)
