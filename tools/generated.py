@@ -65,11 +65,20 @@ def of_spec(option: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
+def coming_version(root: Path) -> str:
+    """That of galaxy.yml, or the next minor version if the changelog already has it."""
+    version = str(yaml.safe_load((root / "galaxy.yml").read_text())["version"])
+    if version not in yaml.safe_load((root / "changelogs/changelog.yaml").read_text())["releases"]:
+        return version
+    major, minor, _patch = version.split(".")
+    return f"{major}.{int(minor) + 1}.0"
+
+
 def version_added(name: str) -> str:
-    """A module keeps the one in its file. A new one gets that of galaxy.yml."""
+    """A module keeps the one in its file. A new one gets that of the coming release."""
     path = ROOT / f"plugins/modules/{name}.py"
     found = re.search(r"(?m)^version_added: (\S+)$", path.read_text()) if path.exists() else None
-    return found[1] if found else str(yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"])
+    return found[1] if found else coming_version(ROOT)
 
 
 def module_file(source: str, parts: Mapping[str, str], imports: Iterable[str], instance: str) -> str:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: access_info
-version_added: 0.2.0
+version_added: 0.3.0
 short_description: Gather who can do what in a cluster
 description:
   - Returns users, API tokens and ACL entries, with what a review of the access needs to know about them.

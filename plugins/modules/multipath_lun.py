@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: multipath_lun
 short_description: Manage multipath LUNs
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Manages the LUNs for which Proxmox VE configures multipath on all nodes.
 author:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_alerts
-version_added: 0.2.0
+version_added: 0.3.0
 short_description: Set up mail, log forwarding and the watch on a machine
 description:
   - Configures how a node or a backup server gets its messages out, and installs the packages for that.

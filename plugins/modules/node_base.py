@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_base
-version_added: 0.2.0
+version_added: 0.3.0
 short_description: Set the APT proxy and the CA certificates of a machine
 description:
   - Configures what a Debian machine needs before it can install a package. The module itself installs nothing.

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_security
-version_added: 0.2.0
+version_added: 0.3.0
 short_description: Manage root's SSH keys and a hardening profile that a cluster survives
 description:
   - Sets who logs in as root on a node or a backup server, and protects its logins. What an option that is not set stands

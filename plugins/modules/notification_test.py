@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: notification_test
-version_added: 0.2.0
+version_added: 0.3.0
 short_description: Send a test message to notification targets
 description:
   - Has a node send its test message. For a target of the type C(sendmail), it waits until Postfix has delivered it to the

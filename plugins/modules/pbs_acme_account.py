@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_acme_account
 short_description: Manage ACME accounts on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Registers, changes and deactivates the ACME accounts with which a backup server orders certificates.
 author:

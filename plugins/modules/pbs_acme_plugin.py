@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_acme_plugin
 short_description: Manage ACME plugins on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Creates, changes and removes the DNS plugins that prove the control of a backup server's domains.
 author:

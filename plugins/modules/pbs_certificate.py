@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pbs_certificate
-version_added: 0.2.0
+version_added: 0.3.0
 short_description: Manage the certificate of a Proxmox Backup Server
 description:
   - Uploads a custom certificate for the API and web interface of a backup server, or orders one from an ACME provider.

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_dns
 short_description: Manage DNS resolvers on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Manages the search domains and DNS servers of a backup server (C(/etc/resolv.conf)).
   - An option that is not set stays as it is, in every state. Other lines of the file, such as C(options), are kept.

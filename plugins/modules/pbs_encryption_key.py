@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_encryption_key
 short_description: Manage encryption keys of sync jobs on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Adds, archives and removes the keys with which sync jobs encrypt what they push, and decrypt what they pull.
 author:

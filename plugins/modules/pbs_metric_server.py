@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_metric_server
 short_description: Manage metric servers on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Creates, changes and removes the InfluxDB servers that a backup server sends its metrics to.
 author:

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_node_options
 short_description: Manage node options on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Manages the options of a backup server (C(/etc/proxmox-backup/node.cfg)).
 author:

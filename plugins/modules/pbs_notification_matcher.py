@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_notification_matcher
 short_description: Manage notification matchers on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Creates, changes and removes the matchers that route notifications to targets.
 author:

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_notification_target
 short_description: Manage notification targets on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - Creates, changes and removes the notification targets of a backup server. The module
     M(baremetal.proxmox.pbs_notification_matcher) routes notifications to them.

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pbs_realm
 short_description: Manage authentication realms on Proxmox Backup Server
-version_added: 0.2.0
+version_added: 0.3.0
 description:
   - 'Creates, changes and removes authentication realms: Active Directory, LDAP and OpenID Connect.'
 author:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pbs_subscription
-version_added: 0.2.0
+version_added: 0.3.0
 short_description: Set the subscription key of a Proxmox Backup Server
 description:
   - Sets the subscription key if the server has another one or none. The server then validates it with the Proxmox shop.

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: storage_pbs_fingerprint
-version_added: 0.2.0
+version_added: 0.3.0
 short_description: Make a cluster trust the new certificate of a backup server
 description:
   - Replaces a fingerprint in all storages of the type C(pbs) that have it. On a machine without Proxmox VE, it does nothing.

@@ -13,6 +13,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 PARTS = (
     "README.md",
+    "changelogs/changelog.yaml",
     "docs",
     "galaxy.yml",
     "inventories",
