@@ -25,7 +25,7 @@
           baremetal.proxmox.step: {name: compare.read}
           register: __pve_seen
           # root's SSH keys are in /etc/pve. If that hangs, so does the login.
-          timeout: 180
+          timeout: "{{ pve_read_timeout | default(180) }}"
           ignore_unreachable: true
           failed_when: false
       rescue:
@@ -53,7 +53,7 @@
           delegate_to: "{{ item }}"
           run_once: true
           register: __pve_others
-          timeout: 180
+          timeout: "{{ pve_read_timeout | default(180) }}"
           ignore_unreachable: true
       rescue:
         - name: Go on without an answer

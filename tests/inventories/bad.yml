@@ -405,6 +405,11 @@
       pve1, pve2, pve3: pve_cluster_timeout: expected 1 or more, found -1
     - >-
       pve1, pve2, pve3: pve_network_confirm_timeout: expected 1 or more, found 0
+- name: no time to read a host
+  set: {pve.pve_read_timeout: 0}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_read_timeout: expected 1 or more, found 0
 - name: names of a SAN that it does not take
   set:
     pve1.pve_host_iscsi_initiator: pve1.example.org

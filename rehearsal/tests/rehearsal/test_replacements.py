@@ -58,6 +58,7 @@ def test_preflight_keeps_own_settings_and_network_checks():
 def test_emulation_only_lengthens_timeouts():
     found = run(node(pve_cluster_timeout=5000), backend="metal", emulated=True).variables["pve1"]
     assert (found["pve_network_confirm_timeout"], "pve_cluster_timeout" in found) == (900, False)
+    assert found["pve_read_timeout"] == 600
 
 
 @pytest.mark.parametrize(

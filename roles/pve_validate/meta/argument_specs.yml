@@ -28,6 +28,11 @@ argument_specs:
         type: bool
         default: false
         description: Whether C(plan.yml) fails if there is something to do, so that C(ansible-playbook) exits with 2.
+      pve_read_timeout:
+        type: int
+        default: 180
+        version_added: 0.3.0
+        description: Seconds after which the plan, the preflight checks, the verification and the report stop waiting for a host.
       pve_task_hooks:
         type: list
         elements: dict

@@ -3,7 +3,7 @@
   baremetal.proxmox.node_facts:
     gather: [cpu, disks, network, system]
   register: __pve_verify_host
-  timeout: 180
+  timeout: "{{ pve_read_timeout | default(180) }}"
   ignore_unreachable: true
   any_errors_fatal: false
 

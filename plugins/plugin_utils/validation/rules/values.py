@@ -68,6 +68,7 @@ _FORMS: tuple[tuple[str, re.Pattern[str], str], ...] = (
 )
 # vm.swappiness: Documentation/admin-guide/sysctl/vm.rst. Times: seconds
 _RANGES: tuple[tuple[str, int, int | None], ...] = (
+    ("pve_read_timeout", 1, None),
     ("pve_power_timeout", 1, None),
     ("pve_host_swappiness", 0, 200),
     ("pve_host_reboot_timeout", 1, None),

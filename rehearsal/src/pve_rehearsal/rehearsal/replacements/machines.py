@@ -30,6 +30,7 @@ _LIMITS = {
 _CLOCKS = {"clock_warn_seconds": 2, "clock_fail_seconds": 5}
 # Without KVM, an answer that is due at once can take a minute
 _SECONDS = {
+    "pve_read_timeout": 600,
     "pve_host_reboot_timeout": 1800,
     "pve_network_confirm_timeout": 900,
     "pve_cluster_timeout": 1200,
