@@ -32,7 +32,7 @@ argument_specs:
         type: int
         default: 180
         version_added: 0.3.0
-        description: Seconds after which the plan, the preflight checks, the verification and the report stop waiting for a host.
+        description: Seconds to wait for a host to answer during plan, preflight, verify and report.
       pve_task_hooks:
         type: list
         elements: dict
