@@ -410,6 +410,21 @@
   errors:
     - >-
       pve1, pve2, pve3: pve_read_timeout: expected 1 or more, found 0
+- name: no time to read a backup server
+  inventory:
+    all:
+      children:
+        pve:
+          hosts: {pve1: {ansible_host: 192.0.2.11}}
+        pbs:
+          hosts:
+            pbs1: {ansible_host: 192.0.2.31, pve_read_timeout: 0}
+            pbs2: {ansible_host: 192.0.2.32, pve_read_timeout: 3m}
+  errors:
+    - >-
+      pbs2: pve_read_timeout: expected an integer, found '3m'
+    - >-
+      pbs1: pve_read_timeout: expected 1 or more, found 0
 - name: names of a SAN that it does not take
   set:
     pve1.pve_host_iscsi_initiator: pve1.example.org

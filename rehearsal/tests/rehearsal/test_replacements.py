@@ -61,6 +61,10 @@ def test_emulation_only_lengthens_timeouts():
     assert found["pve_read_timeout"] == 600
 
 
+def test_emulated_backup_server_has_longer_to_answer():
+    assert run(node(), Host("pbs1", "pbs"), backend="metal", emulated=True).variables["pbs1"]["pve_read_timeout"] == 600
+
+
 @pytest.mark.parametrize(
     "emulated, given, interval",
     [

@@ -18,6 +18,7 @@
       register: __pve_preflight_ceph
       # Not run_once, because a member that cannot be read would end the run
       when: inventory_hostname == ansible_play_hosts[0]
+      timeout: "{{ pve_read_timeout | default(180, true) }}"
       ignore_unreachable: true
   rescue:
     - name: Show the members that cannot be read

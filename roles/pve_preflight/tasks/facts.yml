@@ -7,7 +7,7 @@
       baremetal.proxmox.node_facts:
       register: __pve_preflight_facts
       # root's SSH keys are in /etc/pve. If that hangs, so does the login.
-      timeout: "{{ pve_read_timeout | default(180) }}"
+      timeout: "{{ pve_read_timeout | default(180, true) }}"
       ignore_unreachable: true
   rescue:
     - name: Skip hosts whose login hangs
@@ -26,5 +26,5 @@
     - name: Gather hardware information after installing Python
       baremetal.proxmox.node_facts:
       register: __pve_preflight_facts
-      timeout: "{{ pve_read_timeout | default(180) }}"
+      timeout: "{{ pve_read_timeout | default(180, true) }}"
       ignore_unreachable: true

@@ -112,7 +112,7 @@ def keyrings(inventory: Inventory) -> Iterator[Finding]:
 
 
 def ranges(inventory: Inventory) -> Iterator[Finding]:
-    for host in inventory:
+    for host in inventory.all():
         for variable, least, most in _RANGES:
             value = host.get(variable)
             if value is not None and not least <= value <= (value if most is None else most):

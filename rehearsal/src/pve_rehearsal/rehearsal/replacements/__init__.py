@@ -33,6 +33,7 @@ STEPS = {
         machines.preflight,
         machines.kernel,
         machines.bridges,
+        machines.read_timeout,
         machines.timeouts,
         machines.watch,
         machines.cluster,
@@ -47,7 +48,7 @@ STEPS = {
         storages.replace,
         references.replace,
     ),
-    "pbs": (repositories.backup_server, backups.server, site.replace),
+    "pbs": (repositories.backup_server, machines.read_timeout, backups.server, site.replace),
 }
 
 

@@ -29,8 +29,8 @@ _LIMITS = {
 # QEMU's hardware clock has whole seconds
 _CLOCKS = {"clock_warn_seconds": 2, "clock_fail_seconds": 5}
 # Without KVM, an answer that is due at once can take a minute
+_READ_SECONDS = 600
 _SECONDS = {
-    "pve_read_timeout": 600,
     "pve_host_reboot_timeout": 1800,
     "pve_network_confirm_timeout": 900,
     "pve_cluster_timeout": 1200,
@@ -88,10 +88,19 @@ def bridges(draft: Draft) -> None:
             draft.note(VARIABLE, f"{name} is not VLAN-aware, because containers have no VLANs")
 
 
+def _lengthen(draft: Draft, variable: str, seconds: int) -> None:
+    if draft.setting.emulated and draft.get(variable, 0) < seconds:
+        draft.set(variable, seconds, f"{seconds} s, because the machines are emulated")
+
+
+def read_timeout(draft: Draft) -> None:
+    _lengthen(draft, "pve_read_timeout", _READ_SECONDS)
+
+
 def timeouts(draft: Draft) -> None:
-    for variable, seconds in _SECONDS.items() if draft.setting.emulated else ():
-        if draft.get(variable, 0) < seconds and (draft.get("pve_ceph_mons") or "ceph" not in variable):
-            draft.set(variable, seconds, f"{seconds} s, because the machines are emulated")
+    for variable, seconds in _SECONDS.items():
+        if draft.get("pve_ceph_mons") or "ceph" not in variable:
+            _lengthen(draft, variable, seconds)
 
 
 def watch(draft: Draft) -> None:
