@@ -25,7 +25,7 @@
           baremetal.proxmox.step: {name: compare.read}
           register: __pve_seen
           # root's SSH keys are in /etc/pve. If that hangs, so does the login.
-          timeout: "{{ pve_read_timeout | default(180) }}"
+          timeout: "{{ pve_read_timeout | default(180, true) }}"
           ignore_unreachable: true
           failed_when: false
       rescue:
@@ -51,28 +51,21 @@
           baremetal.proxmox.step: {name: compare.others, item: "{{ item }}"}
           loop: "{{ query('baremetal.proxmox.decided', 'compare.others') }}"
           delegate_to: "{{ item }}"
-          run_once: true
           register: __pve_others
-          timeout: "{{ pve_read_timeout | default(180) }}"
+          timeout: "{{ pve_read_timeout | default(180, true) }}"
           ignore_unreachable: true
       rescue:
         - name: Go on without an answer
           ansible.builtin.debug:
             msg: Some nodes outside --limit cannot be read.
-          run_once: true
 
-    - name: Ask NetBox
-      block:
-        - name: Look for free addresses in NetBox
-          baremetal.proxmox.step: {name: compare.addresses}
-          check_mode: true
-          run_once: true
-          register: __pve_guest_reserved
-      rescue:
-        - name: Go on without an answer
-          ansible.builtin.debug:
-            msg: The addresses of guests cannot be compared.
-          run_once: true
+    - name: Look for free addresses in NetBox
+      baremetal.proxmox.step: {name: compare.addresses}
+      check_mode: true
+      run_once: true
+      register: __pve_guest_reserved
+      # The plan reports it
+      failed_when: false
 
     - name: Look for the backups of a lost cluster
       block:
@@ -80,13 +73,12 @@
           baremetal.proxmox.step: {name: compare.backups, item: "{{ item }}"}
           loop: "{{ query('baremetal.proxmox.decided', 'compare.backups') }}"
           delegate_to: "{{ item }}"
-          run_once: true
           register: __pve_survivors
+          ignore_unreachable: true
       rescue:
         - name: Go on without an answer
           ansible.builtin.debug:
             msg: The backup servers do not tell whether new guests have backups.
-          run_once: true
 
     - name: Compare
       block:

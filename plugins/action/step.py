@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
+from ansible.errors import AnsibleActionFail, AnsibleFilterError
 from ansible.executor import module_common
 from ansible.plugins.action import ActionBase
 
@@ -73,7 +73,11 @@ class ActionModule(ActionBase):
             templar=self._templar,
             shared_loader_obj=self._shared_loader_obj,
         )
-        answer = dict(action.run(task_vars=variables))
+        try:
+            answer = dict(action.run(task_vars=variables))
+        except AnsibleActionFail as error:
+            # failed_when does not apply to an exception
+            return {"failed": True, "msg": error.message}
         if not own:
             # see untrusted_results.py
             answer = {key: value for key, value in answer.items() if key not in ("ansible_facts", "ansible_stats")}

@@ -174,6 +174,20 @@ def test_a_warning_of_ceph_allows_no_fault_and_no_canary(accept):
     assert accept.state() == before
 
 
+def test_a_node_that_is_lost_in_a_stage_is_in_the_result(accept):
+    with accept.running("network", page=True, seconds=10) as running:
+        running.until(runs(accept, "pve3", "pgrep -f 'iperf3 --clien[t]'"), "load", 120)
+        accept.site.rack.cut("pve3")
+        run = running.result()
+    accept.site.rack.start("pve3")
+    done = accept.judged(run)
+    assert done.statuses["network"] != "passed" and run.code != 0
+    assert any(name.startswith("pve3/") for name in done.findings), done.findings
+    assert "Has not passed" in (accept.directory / "result.html").read_text()
+    # the lock does not hold up the next run
+    assert accept("sameness", known=KNOWN).run.code == 0
+
+
 def test_a_node_that_is_off_is_never_shown_as_passed(accept):
     accept.site.rack.cut("pve3")
     done = accept("cabling,sameness,function,failure", page=True, storage="guests", **CONFIRMED)

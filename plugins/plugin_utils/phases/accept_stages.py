@@ -143,7 +143,9 @@ def linked(host: Host) -> list[str]:
 
 def _halt(host: Host) -> list[Call | Problem]:
     """The gate does not look at bonds. A switch that disables one port would disable the next, too."""
-    found = ((name, one) for name in linked(host) for one in answers(host, "link", name))
+    found = [(name, one) for name in linked(host) for one in answers(host, "link", name)]
+    if lost := dict.fromkeys(name for name, one in found if one.get("unreachable")):
+        return [Problem(f"{name} was lost while its links were tested") for name in lost]
     if down := [f"{name} {one['item']}" for name, one in found if one.get("returned") is False]:
         return [Problem(f"{link} has not come back") for link in down]
     # Each node would wait as long for a cluster that is ill

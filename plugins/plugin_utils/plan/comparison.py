@@ -133,8 +133,8 @@ def addresses(host: Host) -> Work:
 
 @PHASE.step("pbs_backup_info", reads=True)
 def backups(host: Host) -> Work:
-    if guests(host) and (first := _first(host.run)):
-        yield from (one for one in survivors.ask(first) if isinstance(one, Call) and host.run.host(one.on).node)
+    if guests(host) and _first(host.run) is host:
+        yield from (one for one in survivors.ask(host) if isinstance(one, Call) and host.run.host(one.on).node)
 
 
 def _work(step: Step, host: Host) -> list[Call | Problem | Note | Unknown]:

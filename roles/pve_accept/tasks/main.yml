@@ -13,12 +13,14 @@
       timeout: 600
       # The plan leaves such a node out
       ignore_unreachable: true
+      any_errors_fatal: false
       failed_when: false
 
     - name: Read the cluster
       baremetal.proxmox.step: {name: accept.cluster}
       register: __pve_accept_cluster
       ignore_unreachable: true
+      any_errors_fatal: false
       failed_when: false
 
     - name: Plan the tests
@@ -32,11 +34,15 @@
 
 - name: Test the rack
   when: not ansible_check_mode
+  # The result reports a node that is lost on the way
   ignore_unreachable: true
+  any_errors_fatal: false
   block:
     - name: Lock the cluster
       baremetal.proxmox.step: {name: accept.lock}
       register: __pve_accept_lock
+      ignore_unreachable: false
+      any_errors_fatal: true
       tags: [always]
 
     - name: Clear up after interrupted runs

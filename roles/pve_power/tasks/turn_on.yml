@@ -1,5 +1,6 @@
 ---
 - name: Turn on one group of machines
+  any_errors_fatal: false
   block:
     - name: Turn on the machine
       baremetal.proxmox.step: {name: startup.power}

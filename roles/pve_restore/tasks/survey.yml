@@ -4,6 +4,7 @@
   baremetal.proxmox.step: {name: restore.read}
   register: __pve_read
   ignore_unreachable: true
+  any_errors_fatal: false
   failed_when: false
 
 - name: Check what is to be restored

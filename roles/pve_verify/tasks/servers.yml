@@ -1,10 +1,19 @@
 ---
-- name: Gather jobs and datastores of the backup servers
-  baremetal.proxmox.step: {name: verify_servers.health, item: "{{ item }}"}
-  loop: "{{ query('baremetal.proxmox.decided', 'verify_servers.health') }}"
-  delegate_to: "{{ item }}"
-  run_once: true
-  register: __pve_verify_servers_health
-  # The verdict reports these
-  ignore_unreachable: true
-  failed_when: false
+- name: Ask the backup servers about their health
+  any_errors_fatal: false
+  block:
+    - name: Gather jobs and datastores of the backup servers
+      baremetal.proxmox.step: {name: verify_servers.health, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'verify_servers.health') }}"
+      delegate_to: "{{ item }}"
+      # Not run_once, because a server that cannot be read would end the run
+      when: inventory_hostname == ansible_play_hosts[0]
+      register: __pve_verify_servers_health
+      timeout: "{{ pve_read_timeout | default(180, true) }}"
+      # The verdict reports these
+      ignore_unreachable: true
+      failed_when: false
+  rescue:
+    - name: Go on without the health of a backup server
+      ansible.builtin.debug:
+        msg: A backup server has not answered in time.

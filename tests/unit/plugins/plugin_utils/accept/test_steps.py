@@ -50,6 +50,13 @@ def test_a_link_that_stays_down_ends_the_faults(name, host, returned):
     assert (len(found.calls), found.problems) == ((1, []) if returned else (0, ["pve1 lan0 has not come back"]))
 
 
+@pytest.mark.parametrize(("name", "host"), [("enter", "pve2"), ("reset_gate", "pve3")])
+def test_a_node_that_is_lost_ends_the_faults(name, host):
+    lost = [{"item": link, "unreachable": True, "msg": "no route"} for link in ("lan0", "lan1")]
+    found = step(name, host, pve1={"link": {"results": lost}, **CANARY})
+    assert (found.calls, found.problems) == ([], ["pve1 was lost while its links were tested"])
+
+
 @pytest.mark.parametrize(("name", "host"), [("enter", "pve3"), ("reset_gate", "pve3")])
 def test_only_one_node_waits_for_a_cluster_that_is_ill(name, host):
     found = step(name, host, pve1={"enter": {"msg": "Ceph is not healthy"}, **CANARY})
