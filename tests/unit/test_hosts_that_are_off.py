@@ -56,6 +56,11 @@ def test_plan_keeps_all_hosts_if_netbox_does_not_answer(play, inventory):
     assert "Connection refused" in run.output
 
 
-def test_plan_keeps_all_hosts_if_a_node_outside_the_limit_is_off(play, inventory):
-    run = play(inventory, "--limit", "pve1,pve2", playbook="plan.yml")
+def test_plan_keeps_all_hosts_if_a_node_outside_the_limit_hangs(play, inventory, tmp_path):
+    ssh = tmp_path / "ssh"
+    ssh.write_text('#!/bin/sh\ncase "$*" in *192.0.2.13*) exec sleep 30;; esac\nexit 255\n')
+    ssh.chmod(0o755)
+    words = ["--limit", "pve1,pve2", "-e", "pve_read_timeout=5"]
+    run = play(inventory, *words, playbook="plan.yml", ANSIBLE_SSH_EXECUTABLE=str(ssh))
+    assert "Some nodes outside --limit cannot be read" in run.output
     assert reached_the_comparison(run) == {"pve1", "pve2"}, run.output
