@@ -36,7 +36,8 @@ _SCOPES = ("guests", "pool")
 
 
 def _hosts(host: Host) -> list[Host]:
-    return [host.run.host(name) for name in host.run.play]
+    """Also those that have left the play, so that the rack stays the one of the plan."""
+    return [host.run.host(str(name)) for name in host.run.variables["ansible_play_hosts_all"]]
 
 
 def _answering(host: Host) -> list[Host]:
@@ -66,9 +67,10 @@ def _source(host: Host) -> Host | None:
 
 def _absent(host: Host, cluster: Data) -> Iterator[tuple[str, str]]:
     named = {one.answer("accept.survey")["node"]["hostname"] for one in _answering(host)}
+    asked = _hosts(host)
     for name in host.run.nodes:
         other = host.run.host(name)
-        if name not in host.run.play:
+        if other not in asked:
             yield name, "it is not part of this run"
         elif not takes_part(other):
             yield name, error_of(other.answer("accept.survey") or other.answer("accept.reach"))
@@ -228,6 +230,8 @@ def tools(host: Host) -> Work:
 
 def _leftovers(host: Host) -> Iterator[str]:
     for one in _answering(host):
+        if one.name not in host.run.play:
+            yield f"{one.name}: not all is cleared up, which the next run tries again: a task has failed on it"
         for step in ("clear_node", "clear_cluster", "unlock"):
             for answer in answers(host, step, one.name):
                 if "msg" in answer:

@@ -42,6 +42,14 @@ def _succeeded(host: Host, step: str, key: str, hosts: list[str]) -> bool:
     return bool(found) and all(key in answer for answer in found)
 
 
+def _was_lost(host: Host, name: str) -> bool:
+    """Whether a node has missed a step of this run. It may be down, or have rebooted."""
+    plans = host.answer("accept.plan")["stages"].values()
+    steps = {"clear_node", "tools", "enter", "leave", *(step for one in plans for step in one["calls"])}
+    found = (answer for step in steps for answer in answers(host, step, name))
+    return name not in host.run.play or any(answer.get("unreachable") for answer in found)
+
+
 # -- cabling
 
 
@@ -92,7 +100,8 @@ def kept(host: Host) -> Work:
 
 @PHASE.step("accept_disks", reads=True)
 def latency(host: Host) -> Work:
-    return _calls(host, "latency")
+    """After a reboot, the names of the disks in the plan may be those of others."""
+    return () if _was_lost(host, host.name) else _calls(host, "latency")
 
 
 @PHASE.step("accept_disks", reads=True)
@@ -107,7 +116,7 @@ def pool(host: Host) -> Work:
 
 @PHASE.step("accept_disks", reads=True)
 def burn(host: Host) -> Work:
-    return _counted(host, "burn", named=True)
+    return () if _was_lost(host, host.name) else _counted(host, "burn", named=True)
 
 
 # -- function
@@ -143,9 +152,9 @@ def linked(host: Host) -> list[str]:
 
 def _halt(host: Host) -> list[Call | Problem]:
     """The gate does not look at bonds. A switch that disables one port would disable the next, too."""
-    found = [(name, one) for name in linked(host) for one in answers(host, "link", name)]
-    if lost := dict.fromkeys(name for name, one in found if one.get("unreachable")):
-        return [Problem(f"{name} was lost while its links were tested") for name in lost]
+    if lost := [name for name in host.run.variables["ansible_play_hosts_all"] if _was_lost(host, name)]:
+        return [Problem(f"{name} was lost during the tests") for name in lost]
+    found = ((name, one) for name in linked(host) for one in answers(host, "link", name))
     if down := [f"{name} {one['item']}" for name, one in found if one.get("returned") is False]:
         return [Problem(f"{link} has not come back") for link in down]
     # Each node would wait as long for a cluster that is ill

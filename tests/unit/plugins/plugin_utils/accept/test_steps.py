@@ -17,6 +17,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks impor
 from .racks import rack
 
 BMC = {"address": "bmc3.example.org", "username": "root", "password": "secret"}
+LOST = {"unreachable": True, "msg": "no route"}
 CANARY = {"ha_canary": {"results": [{"seconds": 1}] * 3}}
 
 
@@ -24,17 +25,19 @@ class HostVars(dict):
     raw_get = dict.get
 
 
-def step(name, host, serial=None, variables=None, **answers):
-    """C(answers): by host and step."""
-    site = rack(confirm="prod")
-    plan = {"stages": json.loads(json.dumps(stages.plan(site, ["failure"], ["failure"])))}
+def step(name, host, serial=None, variables=None, tags=("failure",), left=(), **answers):
+    """C(answers): by host and step. C(left): hosts on which a task has failed."""
+    site = rack(confirm="prod", burn_in_minutes=1)
+    plan = {"stages": json.loads(json.dumps(stages.plan(site, list(tags), list(tags))))}
     hostvars = HostVars()
     for node in site.nodes:
         node.seen["system"]["serial"] = serial
+        node.seen["peers"] = len(site.nodes)
         given = {"plan": plan, "survey": {"node": node.seen}, **answers.get(node.name, {})}
         hostvars[node.name] = {variable_of(f"accept.{key}"): one for key, one in given.items()}
-        hostvars[node.name] |= {"inventory_hostname": node.name, **(variables or {})}
-    shared = {"hostvars": hostvars, "ansible_play_hosts": site.names}
+        hostvars[node.name] |= {"inventory_hostname": node.name, "pve_host_name": node.name, **(variables or {})}
+    shared = {"hostvars": hostvars, "ansible_play_hosts_all": site.names, "groups": {"pve": site.names}}
+    shared["ansible_play_hosts"] = [name for name in site.names if name not in left]
     return task(Run({**hostvars[host], **shared}, DataLoader()), f"accept.{name}")
 
 
@@ -51,10 +54,32 @@ def test_a_link_that_stays_down_ends_the_faults(name, host, returned):
 
 
 @pytest.mark.parametrize(("name", "host"), [("enter", "pve2"), ("reset_gate", "pve3")])
-def test_a_node_that_is_lost_ends_the_faults(name, host):
-    lost = [{"item": link, "unreachable": True, "msg": "no route"} for link in ("lan0", "lan1")]
-    found = step(name, host, pve1={"link": {"results": lost}, **CANARY})
-    assert (found.calls, found.problems) == ([], ["pve1 was lost while its links were tested"])
+@pytest.mark.parametrize(
+    "given",
+    [
+        {"pve1": {"link": {"results": [{"item": "lan0", **LOST}]}, **CANARY}},
+        {"pve1": {"leave": LOST, **CANARY}},
+        {"pve1": {"latency": LOST, **CANARY}},
+        {"pve1": {"kept": {"networks": [{"receive": {}, "load": LOST}]}, **CANARY}},
+        {"pve1": CANARY, "left": ["pve1"]},
+    ],
+)
+def test_a_node_that_is_lost_ends_the_faults(name, host, given):
+    found = step(name, host, tags=["network", "disks", "failure"], **given)
+    assert (found.calls, found.problems) == ([], ["pve1 was lost during the tests"])
+
+
+@pytest.mark.parametrize("name", ["latency", "burn"])
+def test_the_disks_of_a_node_that_may_have_rebooted_are_left_alone(name):
+    assert step(name, "pve1", tags=["disks"], pve2={"tools": LOST}).calls
+    assert not step(name, "pve1", tags=["disks"], pve1={"tools": LOST}).calls
+
+
+def test_the_result_has_a_node_on_which_a_task_has_failed():
+    cluster = {"cluster": {"cluster": rack().cluster}}
+    found = step("verdict", "pve2", tags=stages.STAGES, left=["pve1"], pve1=cluster).calls[0].returns["result"]
+    assert "pve1: not all is cleared up" in " ".join(found["errors"])
+    assert {one["status"] for one in found["stages"] if one["name"] != "sameness"} == {"incomplete"}
 
 
 @pytest.mark.parametrize(("name", "host"), [("enter", "pve3"), ("reset_gate", "pve3")])
