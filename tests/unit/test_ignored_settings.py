@@ -62,6 +62,7 @@ def test_variable_that_no_backup_server_gets(inventory):
     [
         ({"group_vars/all.yml": JOBS}, {}),
         ({"group_vars/pbs.yml": "pve_upgrade_reboot: never\n"}, {}),
+        ({"group_vars/pbs.yml": "pve_task_hooks: []\n"}, {}),
         ({"group_vars/pbs.yml": "pve_host_repository: test\npbs_server_repository: '{{ pve_host_repository }}'\n"}, {}),
         ({"group_vars/web.yml": f"pve_cluster_name: other\n{JOBS}"}, {}),
         ({"group_vars/web.yml": JOBS}, {"pve_hosts": "pve1"}),
