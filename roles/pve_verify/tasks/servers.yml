@@ -1,5 +1,5 @@
 ---
-- name: Ask the backup servers about their health
+- name: Check the health of the backup servers
   any_errors_fatal: false
   block:
     - name: Gather jobs and datastores of the backup servers
@@ -14,6 +14,6 @@
       ignore_unreachable: true
       failed_when: false
   rescue:
-    - name: Go on without the health of a backup server
+    - name: Continue if a backup server times out
       ansible.builtin.debug:
         msg: A backup server has not answered in time.

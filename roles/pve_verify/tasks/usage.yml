@@ -11,7 +11,7 @@
   baremetal.proxmox.step: {name: verify.usage}
   register: __pve_verify_used
 
-- name: Ask the backup servers about their backups
+- name: Check the dates of the backups
   any_errors_fatal: false
   block:
     - name: Look for backups from the future on the backup servers
@@ -25,6 +25,6 @@
       ignore_unreachable: true
   rescue:
     # The verdict reports it
-    - name: Go on without the backups of a backup server
+    - name: Continue if a backup server cannot list its backups
       ansible.builtin.debug:
         msg: A backup server has not listed its backups.
