@@ -186,8 +186,16 @@ def test_ten_kills(site):
     assert site.checksums() == site.sums
 
 
+def assert_check_mode_shows_backups(site):
+    notes = returned(site.documented("restore.yml", "--check", without=(" -e",)), "notes")
+    assert any(re.search(r"120 dns1.* \d{4}-\d\d-\d\d", one) for one in notes), notes
+
+
 def test_whole_site_on_new_machines(site):
     guests, key = site.guests(), site.rack.directory / "backup.key"
+    for node in NODES:
+        site.rack.cut(node)
+    assert_check_mode_shows_backups(site)
     site.rack.replace(*NODES)
     # the rack would give the first node its two VMs again
     site.run("pve1", ["rm", "/etc/pve-standin-guests.json"])
@@ -202,8 +210,7 @@ def test_whole_site_on_new_machines(site):
     key.write_text(right)
     plan = site.play(playbook="plan.yml")
     assert points_to_restore(plan, "120 dns1"), plan.output
-    notes = returned(site.documented("restore.yml", "--check", without=(" -e",)), "notes")
-    assert any(re.search(r"120 dns1.* \d{4}-\d\d-\d\d", one) for one in notes), notes
+    assert_check_mode_shows_backups(site)
     site.run("pve1", ["test", "!", "-e", "/etc/pve"])
 
     site.documented("restore.yml", without=(" -e", "--check"))
