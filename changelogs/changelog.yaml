@@ -786,4 +786,4 @@ releases:
       - description: Manage the administrators' SSH keys and the hardening profile
         name: pve_security
         namespace: null
-    release_date: '2026-12-31'
+    release_date: '2027-01-01'
