@@ -20,6 +20,8 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that.
+  - When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. Later, the
+    module warns if that node has neither the guest nor a replica of it.
 options:
   config:
     description: List of replication jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

@@ -17,6 +17,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ..core.changes import Wanted
 from ..core.effects import DESTROYS
 from ..core.findings import Finding, Invalid, missing
 from ..core.kinds import (
@@ -38,6 +39,7 @@ from ..core.resource import Field, Item, Reference, Resource, Variant
 from . import cron_jobs, retention
 from .access.pools import Pool
 from .cluster import Guest, Node
+from .replicas import Replicas, guest_of
 from .storage import Storage
 
 _MANY = 2**31
@@ -227,7 +229,11 @@ class ReplicationJob(Resource):
     variable = "pve_datacenter_replication_jobs"
     state_variable = "pve_datacenter_state"
     description = ("Creates, changes and removes the jobs that replicate the disks of guests to another node.",)
-    notes = ("Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that.",)
+    notes = (
+        "Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that.",
+        "When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. Later, the"
+        " module warns if that node has neither the guest nor a replica of it.",
+    )
     examples = """
 - name: Replicate the disks of a database every five minutes
   baremetal.proxmox.replication_job:
@@ -257,7 +263,31 @@ class ReplicationJob(Resource):
     recreatable = False
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
-        return [row for row in api.get(self.path) if not row.get("remove_job")]
+        return list(Replicas.read(api).jobs.values())
+
+    def ignored(self, api: Any, items: Sequence[Wanted]) -> Iterable[Finding]:
+        """A new target in the inventory looks the same as a guest that has moved to its target, and on to a third node."""
+        replicas = Replicas.read(api)
+        for item in items:
+            guest, target = guest_of(item.key), item.values.get("target")
+            if not target or item.key not in replicas.jobs or target in replicas.holders(guest):
+                continue
+            nodes = Node().names(api)
+            if target not in nodes:
+                yield item.finding("target", missing("node", target, nodes))
+                continue
+            current = replicas.jobs[item.key].get("target")
+            problem = (
+                f"{target} has no replica of guest {guest}: the job leads to {current}, and cannot change its target"
+            )
+            hint = f"Add a job for {target} with a new ID, or remove this one with state deleted and run again"
+            yield item.finding("target", problem, hint, warning=True)
+
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        """Proxmox chooses the target of an existing job, see replicas.py."""
+        if present and values.get("target"):
+            del values["target"]
+        return super().prepare(values, present)
 
     def references(self, item: Item) -> Iterator[Reference]:
         yield from super().references(item)
@@ -283,7 +313,8 @@ class ReplicationJob(Resource):
             if guest not in guests:
                 yield change.finding("id", missing("guest", guest, ()), pending=True, absent=f"guest {guest}")
             elif guests[guest] == target:
-                yield change.finding("target", f"guest {guest} runs on {target}", pending=True)
+                hint = "Name another node, or migrate the guest first"
+                yield change.finding("target", f"guest {guest} runs on {target}", hint, pending=True)
             if target not in nodes:
                 yield change.finding("target", missing("node", target, nodes), pending=True, absent=f"node {target}")
 

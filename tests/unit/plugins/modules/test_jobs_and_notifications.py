@@ -173,7 +173,9 @@ def test_replication_that_is_still_being_removed() -> None:
 def test_a_target_is_fixed(api: StandIn) -> None:
     good(api, ReplicationJob, [{"id": "100-0", "type": "local", "target": "pve2"}])
     result = api.module(ReplicationJob, config=[{"id": "100-0", "target": "pve3"}])
-    assert "config[100-0]: cannot change target from 'pve2' to 'pve3': fixed at creation" in result["msg"]
+    (warning,) = result["warnings"]
+    assert "config[100-0].target: pve3 has no replica of guest 100: the job leads to pve2" in warning
+    assert api.writes == []
 
 
 # Metric servers

@@ -10,6 +10,7 @@ import time
 from typing import Any
 
 from . import containers, devices, guests, identities, paths, pvefiles
+from .api import replication
 from .devices import Config
 from .errors import Failure
 from .guests import Guest
@@ -158,9 +159,7 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     paths.pve(guests.file(node, vmid, of)).rename(new)
     if of == "lxc":
         containers.locate(vmid, target, str(guest.current.get("rootfs", "")))
-    if job:
-        # the replication changes its direction
-        pvefiles.write("replication.cfg", job.string[: job.start(1)] + node + job.string[job.end(1) :])
+    replication.follow(vmid, node, target)
     if running:
         start(of, target, vmid)
     _log("migration finished successfully")

@@ -1,6 +1,7 @@
 """/cluster/replication (PVE/API2/ReplicationConfig.pm, PVE/ReplicationConfig.pm of pve-guest-common).
 
-The scheduler, which removes what is marked, has its turn here right after the list was read.
+The scheduler has its turn here right after the list was read. It removes what is marked, and turns the jobs of a guest around
+that has changed its node without a migration, as in a failover (job_status in PVE/ReplicationState.pm).
 """
 
 from __future__ import annotations
@@ -71,7 +72,25 @@ def index(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     ]
     if any(job.get("remove_job") for job in sections.ids.values()):
         _scheduler()
+    known = pvefiles.guests()
+    for guest, source in {str(row["guest"]): row.get("source") for row in rows}.items():
+        if source and guest in known and known[guest]["node"] != source:
+            follow(guest, source, known[guest]["node"])
     return rows
+
+
+def follow(vmid: str, old: str, new: str) -> None:
+    """All jobs of a guest start at its new node. The one that led there now leads back."""
+    if not jobs_of(vmid):
+        return
+    with pvefiles.lock_file(_FILE):
+        sections = _read()
+        for name in jobs_of(vmid):
+            job = sections.ids[name]
+            job["source"] = new
+            if job["target"] == new:
+                job["target"] = old
+        _write(sections)
 
 
 def _scheduler() -> None:
