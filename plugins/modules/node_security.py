@@ -18,6 +18,8 @@ description:
     a reboot, and the task fails.
 notes:
   - The module leaves C(/root/.ssh/authorized_keys) alone, with which the nodes of a cluster log in to each other.
+  - It lets root in nowhere that sshd's own configuration keeps root out, and warns of C(Match) blocks that win over its
+    settings.
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 extends_documentation_fragment:
   - baremetal.proxmox.node

@@ -26,7 +26,7 @@ _UNITS = ("", "K", "M", "G", "T", "P")
 _SIZE = re.compile(r"(\d{1,20}(?:\.\d+)?|\.\d+)\s*(?:([KMGTP])(?:i?B?|[a-z]{3}bytes?)|(B|bytes?))?", re.IGNORECASE)
 _INTEGER = re.compile(r"([-+]?\d{1,30}(?:_\d{3}){0,9})(?:\.0)?")
 _MAC = re.compile(r"XX([:-])(?:XX\1){4}XX|XXXX([.-])XXXX\2XXXX|X{12}".replace("X", "[0-9A-F]"))
-_KEY = r"(?:ssh|ecdsa|sk)-\S+ +AAAA"
+_KEY = r"(?:ssh|ecdsa|sk)-\S+\s+AAAA"
 
 
 def read_bool(value: object) -> bool:

@@ -21,7 +21,7 @@ class NodeSecurity(Operation):
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        return converge(Machine(), module.params, check=module.check_mode)
+        return converge(Machine(), module.params, check=module.check_mode, warn=module.warn)
 
     documentation = """
 short_description: Manage root's SSH keys and a hardening profile that a cluster survives
@@ -32,6 +32,7 @@ description:
     reboot, and the task fails.
 notes:
   - The module leaves C(/root/.ssh/authorized_keys) alone, with which the nodes of a cluster log in to each other.
+  - It lets root in nowhere that sshd's own configuration keeps root out, and warns of C(Match) blocks that win over its settings.
 extends_documentation_fragment:
   - baremetal.proxmox.node
 options:

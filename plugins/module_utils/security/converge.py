@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from ..core import wording
@@ -21,11 +21,14 @@ from . import options, profile, rollback
 from .ssh import Logins
 
 
-def converge(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
+def converge(machine: Machine, given: Mapping[str, Any], *, check: bool, warn: Callable[[str], None]) -> dict[str, Any]:
     refuse(list(options.check(given)))
     if given["confirm"]:
         return {"changed": False, "state": "unchanged" if check else _confirm(machine, given)}
-    Logins(machine, given).require_safe()
+    wanted = Logins(machine, given)
+    wanted.require_safe()
+    for warning in wanted.warnings():
+        warn(f"{machine.hostname}: {warning}")
     installed, others = _profile(machine, given, check=check)
     unconfirmed = rollback.is_armed(machine)
     logins = _logins(machine, given, check=check)

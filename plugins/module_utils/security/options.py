@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-import base64
-import binascii
 import ipaddress
 import re
 import ssl
@@ -15,11 +13,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..core.findings import Finding, expected
+from .keys import login_problem, public_key, revocation_problem
 
 # Proxmox's default without the ciphers in CBC mode (pve-docs, pveproxy.adoc)
 CIPHERS = "ECDHE+AESGCM:ECDHE+CHACHA20"
-# sshd(8), AUTHORIZED_KEYS FILE FORMAT: options, type, key, comment
-_KEY = re.compile(r'(?:(?:[^\s"]|"[^"]*")+ +)??((?:ssh|ecdsa|sk)-[\w@.-]+) +([A-Za-z0-9+/]+=*)(?: .*)?')
 
 ARGUMENTS: dict[str, Any] = {
     "ssh_keys": {"type": "list", "elements": "str", "no_log": False},
@@ -33,27 +30,11 @@ ARGUMENTS: dict[str, Any] = {
 }
 
 
-def public_key(line: str) -> str | None:
-    """Its type and data, if the line is one whole public key."""
-    found = _KEY.fullmatch(line.strip()) if line.strip().isprintable() else None
-    try:
-        data = base64.b64decode(found[2], validate=True) if found else b""
-    except binascii.Error:
-        return None
-    fields = []
-    while len(data) >= 4 and (end := 4 + int.from_bytes(data[:4], "big")) <= len(data):
-        fields.append(data[4:end])
-        data = data[end:]
-    whole = found and not data and len(fields) > 1 and fields[0] == found[1].encode()
-    return f"{found[1]} {found[2]}" if found and whole else None
-
-
 def check(given: Mapping[str, Any]) -> Iterator[Finding]:
-    for option in ("ssh_keys", "revoked_ssh_keys"):
+    for option, problem_of in (("ssh_keys", login_problem), ("revoked_ssh_keys", revocation_problem)):
         for index, line in enumerate(given.get(option) or ()):
-            if not public_key(str(line)):
-                # it may be a private key
-                yield Finding(f"{option}[{index}]", "expected one public key such as 'ssh-ed25519 AAAA… admin'")
+            if problem := problem_of(str(line)):
+                yield Finding(f"{option}[{index}]", problem)
     revoked = {public_key(str(line)) for line in given.get("revoked_ssh_keys") or ()} - {None}
     for index, line in enumerate(given.get("ssh_keys") or ()):
         if public_key(str(line)) in revoked:

@@ -13,6 +13,7 @@ from typing import Any
 from ..node.commands import Command
 from ..node.configuration import HEADER, Refresh, Setting
 from ..node.machine import Machine
+from . import sshd
 
 PACKAGES = ("fail2ban", "python3-systemd")
 JAILS = "/etc/fail2ban/jail.d/baremetal-proxmox.local"
@@ -58,6 +59,10 @@ def fail2ban(machine: Machine, given: Mapping[str, Any]) -> Setting:
     ssh, web = (
         _JAIL.format(name=name, trusted=" ".join(given["trusted"]), known=_KNOWN) for name in ("sshd", "proxmox")
     )
+    ports = sshd.ports(machine)
+    # 22 is the default of the jail
+    if set(ports) - {22}:
+        ssh += f"port = {','.join(map(str, ports))}\n"
     files = {FILTER: HEADER + _FILTER, JAILS: f"{HEADER}{ssh}{web}filter = baremetal-proxmox\nport = 8006,8007\n"}
     return Setting("fail2ban", files, refresh=[_CHECK, _ENABLE, _RESTART], stale=state != "active")
 

@@ -86,6 +86,10 @@ def test_an_sshd_that_ignores_the_file_is_an_error(box, monkeypatch):
         ({"ssh_keys": [key(1)[:40]]}, "ssh_keys[0]"),
         ({"ssh_keys": [f"{key(1)}\n{key(2)}"]}, "ssh_keys[0]"),
         ({"ssh_keys": [key(1)], "revoked_ssh_keys": [key(1)]}, "ssh_keys[0]"),
+        ({"ssh_keys": [f"{key(1)} {key(2)}"]}, "ssh_keys[0]"),
+        ({"revoked_ssh_keys": [key(3), f"{key(1)} {key(2)}"]}, "revoked_ssh_keys[1]"),
+        ({"revoked_ssh_keys": [f"{key(1)};{key(2)[:40]}"]}, "revoked_ssh_keys[0]"),
+        ({"revoked_ssh_keys": [f'"{key(1)}" {key(2)}']}, "revoked_ssh_keys[0]"),
         ({"revoked_ssh_keys": [key(9)]}, "revoked_ssh_keys"),
         ({"revoked_ssh_keys": [key(8)]}, "revoked_ssh_keys"),
         ({"hardening": True, "trusted": ["office"]}, "trusted"),
@@ -114,3 +118,128 @@ def test_a_user_name_cannot_get_somebody_else_banned(box, monkeypatch, line, add
     box.module(monkeypatch, NodeSecurity, hardening=True)
     pattern = re.search(r"failregex = (.*)", box.read(profile.FILTER))[1].replace("<ADDR>", r"([\d.]+)")
     assert (re.search(pattern, line) or [None, None])[1] == address
+
+
+# As OpenSSH 9.2 and 10.0 treat a login with them
+TAKEN = [
+    'from="127.0.0.0/8,!*.example.org"',
+    "Restrict,pty",
+    r'command="echo \"a, b\""',
+    'permitopen="[::1]:8006"',
+    'expiry-time="20991231Z",no-X11-forwarding',
+    'environment="A=b c",permitlisten="80",tunnel="1"',
+]
+REFUSED = [
+    "from=127.0.0.1",
+    "from='127.0.0.1'",
+    'from="127.0.0.1/8"',
+    'from="*",from="*"',
+    "backup:",
+    "-",
+    "no-restrict",
+    'pty="yes"',
+    'expiry-time="2099-12-31"',
+    'permitopen="localhost"',
+    'environment="A"',
+    'principals="root"',
+]
+
+
+@pytest.mark.parametrize("options", TAKEN)
+def test_keys_may_have_options_and_tabs(box, monkeypatch, options):
+    line = "\t".join([options, *key(1).split()])
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[line])
+    assert ssh.lines(box, ssh.KEYS) == [line]
+
+
+@pytest.mark.parametrize("options", REFUSED)
+def test_a_key_with_bad_options_can_only_be_revoked(box, monkeypatch, options):
+    line = f"{options} {key(1)}"
+    assert box.module(monkeypatch, NodeSecurity, ssh_keys=[line])["msg"].startswith("ssh_keys[0]: sshd ")
+    box.converge(monkeypatch, NodeSecurity, revoked_ssh_keys=[line])
+    assert ssh.lines(box, ssh.REVOKED) == [key(1).removesuffix(" admin1")]
+
+
+INCLUDE = "Include /etc/ssh/sshd_config.d/*.conf\n"
+KEY_ONLY = ["Match User root", "PermitRootLogin prohibit-password"]
+NO_PASSWORDS = ["Match User root", "PasswordAuthentication no", "KbdInteractiveAuthentication no"]
+
+
+@pytest.mark.parametrize(
+    ("text", "written"),
+    [
+        ("PermitRootLogin no\nMatch Address 10.1.0.0/16\n\tPermitRootLogin yes", NO_PASSWORDS),
+        ("PermitRootLogin no\nMatch Address 127.0.0.1,10.1.0.0/16\nPermitRootLogin yes", NO_PASSWORDS),
+        ('match LocalPort 2200\npermitrootlogin="No" # outside', NO_PASSWORDS),
+        ("Match Group admins Host *.example.org\nInclude closed.conf", NO_PASSWORDS),
+        ("Match User *,!root\nInclude closed.conf", KEY_ONLY),
+        ("PermitRootLogin yes\nPermitRootLogin no\nMatch Address 10.1.0.0/16\nPermitRootLogin yes", KEY_ONLY),
+    ],
+)
+def test_hardening_lets_root_in_nowhere_new(box, monkeypatch, text, written):
+    box.put("/etc/group", "root:x:0:\nadmins:x:900:root,other\n")
+    box.put("/etc/ssh/closed.conf", "PermitRootLogin forced-commands-only\n")
+    box.put("/etc/ssh/sshd_config", INCLUDE + text)
+    box.converge(monkeypatch, NodeSecurity, hardening=True)
+    assert ssh.lines(box, ssh.CONF) == written
+    again = box.module(monkeypatch, NodeSecurity)
+    assert (again["changed"], again["warnings"]) == (False, [])
+
+
+def test_the_profile_gives_way_when_root_is_closed_later(box, monkeypatch):
+    box.converge(monkeypatch, NodeSecurity, hardening=True)
+    box.put("/etc/ssh/sshd_config", INCLUDE + "PermitRootLogin no\n")
+    (diff,) = box.module(monkeypatch, NodeSecurity, hardening=True, _ansible_check_mode=True)["diff"]
+    assert "PermitRootLogin" in diff["before"] and "PermitRootLogin" not in diff["after"]
+
+
+def test_blocks_keep_their_key_files(box, monkeypatch):
+    blocks = {"Group sftp": "/srv/%u", "Address 127.0.0.1": "/etc/local", "LocalPort 2200": "none"}
+    text = "".join(f"Match {condition}\nAuthorizedKeysFile {files}\n" for condition, files in blocks.items())
+    box.put("/etc/ssh/sshd_config", f"{INCLUDE}AuthorizedKeysFile /etc/usual\n{text}")
+    box.converge(monkeypatch, NodeSecurity, ssh_keys=[key(1)])
+    assert ssh.lines(box, ssh.CONF) == [
+        "Match User root Address 127.0.0.1",
+        f"AuthorizedKeysFile {ssh.KEYS} /etc/local",
+        "Match User root LocalPort 2200",
+        "AuthorizedKeysFile none",
+        "Match User root",
+        f"AuthorizedKeysFile {ssh.KEYS} /etc/usual",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("main", "earlier", "said"),
+    [
+        (INCLUDE, "PermitRootLogin yes\nPasswordAuthentication yes", "may still work under 'Match Host a' in"),
+        (INCLUDE, "AuthorizedKeysFile /etc/other", "cannot log in under 'Match Host a'"),
+        (INCLUDE + "Match User b\nRevokedKeys none", "", "still log in under 'Match User b'"),
+        (INCLUDE + "RevokedKeys /etc/other", "", "ignores RevokedKeys in /etc/ssh/sshd_config"),
+        ("Match Host localhost\n" + INCLUDE, "", "only for 'Match Host localhost'"),
+        ("Port 22", "", "does not read"),
+    ],
+)
+def test_configuration_that_defeats_ours_is_named(box, monkeypatch, main, earlier, said):
+    box.put("/etc/ssh/sshd_config", main)
+    box.put("/etc/ssh/sshd_config.d/00-access.conf", f"Match Host a\n{earlier}")
+    wishes = {"hardening": True, "ssh_keys": [key(1)], "revoked_ssh_keys": [key(2)]}
+    (warning,) = box.module(monkeypatch, NodeSecurity, **wishes, _ansible_check_mode=True)["warnings"]
+    assert said in warning
+
+
+@pytest.mark.parametrize(
+    ("listening", "socket", "ports"),
+    [
+        ("port 22\nlistenaddress [::]:22", "inactive", []),
+        ("port 22\nport 4422", "inactive", ["22,4422"]),
+        ("port 22\nlistenaddress [2001:db8::1]:830", "inactive", ["22,830"]),
+        ("port 22", "active", ["22,922"]),
+    ],
+)
+def test_a_ban_closes_all_ports_of_sshd(box, monkeypatch, listening, socket, ports):
+    box.cli.answers["sshd -T"] = f"{listening}\npermitrootlogin without-password\n"
+    box.cli.answers["systemctl show --property=ActiveState,Listen"] = (
+        f"Listen=[::]:922 (Stream)\nActiveState={socket}\n"
+    )
+    box.converge(monkeypatch, NodeSecurity, hardening=True)
+    assert re.findall(r"(?m)^port = (.*)", box.read(profile.JAILS)) == [*ports, "8006,8007"]
