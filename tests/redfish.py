@@ -33,6 +33,7 @@ class Machine:
         self.serial = serial
         self.manufacturer = manufacturer
         self.uuid = str(uuid.uuid5(uuid.NAMESPACE_DNS, serial))
+        self.macs: list[str] = []
         self.running = False
         self.next_boot: str | None = None
         self.image: str | None = None
@@ -75,6 +76,9 @@ class Driver(AbstractSystemsDriver):
             machine.running = True
             machine.boot(device, machine.image)
 
+    def get_nics(self, identity: str) -> list[dict[str, str]]:
+        return [{"id": str(number), "mac": mac} for number, mac in enumerate(self.machines[identity].macs)]
+
     def get_boot_device(self, identity: str) -> str:
         return self.machines[identity].next_boot or "None"
 
@@ -107,6 +111,8 @@ class Bmc:
         # Model and FirmwareVersion, if it is an iDRAC
         self.idrac: dict[str, str] = {}
         self.pending_job = False
+        # Properties that replace those in the answers, by the end of their path
+        self.shown: dict[str, dict[str, Any]] = {}
 
     @property
     def login(self) -> dict[str, Any]:
@@ -170,6 +176,9 @@ def serve(directory: Path, machines: Sequence[Machine], host: str = "127.0.0.1")
                 "HttpBootUri": None,
             }
             response.set_data(json.dumps(system))
+        for end, properties in bmc.shown.items():
+            if request.method == "GET" and request.path.endswith(end):
+                response.set_data(json.dumps(json.loads(response.get_data()) | properties))
         return response
 
     app.after_request_funcs = {None: [complete]}

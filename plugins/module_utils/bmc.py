@@ -19,9 +19,12 @@ from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from .core.errors import InputError, NotInstalled, ProxmoxError
+from .core.findings import Invalid
 from .core.masking import Module
+from .core.parsers import read_mac
 from .core.wait import Deadline
 from .idrac import Idrac
+from .node.hardware.serials import is_distinctive
 
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "address": {"type": "str", "required": True},
@@ -30,6 +33,8 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "validate_certs": {"type": "bool", "default": True},
     "ca_path": {"type": "path"},
     "serial": {"type": "str"},
+    "mac": {"type": "str"},
+    "require_identity": {"type": "bool", "default": False},
     "wait_for": {"type": "str", "choices": ["on", "off"]},
     "power": {"type": "str", "choices": ["on", "off"]},
     "reset": {"type": "bool", "default": False},
@@ -51,6 +56,7 @@ _TARGETS = {"cd": "Cd", "disk": "Hdd", "pxe": "Pxe", "http": "UefiHttp"}
 _BOOTS = {target: name for name, target in _TARGETS.items()} | {"UsbCd": "cd"}
 # They forget the boot mode, or refuse the request, unless it has everything
 _ALL_AT_ONCE = ("supermicro", "american megatrends", "ami", "asrockrack")
+_NO_DRIVE = "it has no virtual CD drive that takes a URL. Some vendors require a license"
 
 
 @dataclass(frozen=True)
@@ -65,6 +71,11 @@ class State:
         """With the file name of the image only, because its URL may hold a secret."""
         name = self.media and self.media.partition("?")[0].rpartition("/")[2]
         return {**asdict(self), "media": name}
+
+
+def _numbers(system: Any) -> list[str]:
+    """Some BMCs pad them with spaces."""
+    return [number.strip() for number in (system.sku, system.serial_number) if number and number.strip()]
 
 
 class Bmc:
@@ -102,10 +113,14 @@ class Bmc:
         """That with the serial number. Dell's service tag is the SKU."""
         if serial is None and len(systems) == 1:
             return systems[0]
-        found = {number: one for one in systems for number in (one.sku, one.serial_number) if number}
-        if serial in found:
-            return found[serial]
-        numbers = ", ".join(found) or "none"
+        found = [one for one in systems if (serial or "").strip() in _numbers(one)]
+        if len(found) == 1:
+            return found[0]
+        if found:
+            raise InputError(
+                f"{self.name} manages {len(found)} machines with the number {serial}. Nothing was changed."
+            )
+        numbers = ", ".join(dict.fromkeys(number for one in systems for number in _numbers(one))) or "none"
         if serial is None:
             raise InputError(f"{self.name} manages {len(systems)} machines.", hint=f"Set serial to one of: {numbers}.")
         raise InputError(
@@ -155,6 +170,38 @@ class Bmc:
         types = self.sushy.VirtualMediaType
         return [one for one in found if {types.CD, types.DVD} & set(one.media_types or ())]
 
+    def _usable_drives(self) -> Iterator[Any]:
+        for drive in self._drives():
+            if self.idrac and not self.idrac.can_use(drive.identity):
+                continue
+            # Some drives are only for the remote console. sushy has no public way to ask without inserting.
+            if "#VirtualMedia.InsertMedia" in (drive.json.get("Actions") or {}) or drive._allow_patch():
+                yield drive
+
+    def require_drive(self) -> None:
+        with self._in_words():
+            if not list(self._usable_drives()):
+                raise ProxmoxError(f"{self.name} cannot insert the image: {_NO_DRIVE}.", hint="Nothing was changed.")
+
+    def require_boot_device(self, target: str) -> None:
+        with self._in_words():
+            if self.idrac and target == "cd":
+                self.idrac.require_boot_action()
+            elif self.sushy.BootSource(_TARGETS[target]) not in self.system.get_allowed_system_boot_source_values():
+                raise ProxmoxError(f"{self.name} does not offer the boot device {target}. Nothing was changed.")
+
+    def shows_mac(self, mac: str) -> bool:
+        """Many BMCs list only the NICs on the board, or none, so False does not prove another machine."""
+        errors = self.sushy.exceptions
+        with self._in_words(), contextlib.suppress(errors.MissingAttributeError, errors.HTTPError):
+            for nic in self.system.ethernet_interfaces.get_members():
+                # iLO 4 has a spelling of its own
+                for shown in (nic.mac_address, nic.permanent_mac_address, nic.json.get("MacAddress")):
+                    with contextlib.suppress(Invalid):
+                        if read_mac(shown) == mac:
+                            return True
+        return False
+
     def wait_for_power(self, wanted: str) -> None:
         def probe() -> tuple[bool, str]:
             with self._in_words():
@@ -189,19 +236,14 @@ class Bmc:
 
     def _try_to_insert(self, url: str) -> tuple[bool, str]:
         errors = self.sushy.exceptions
-        problem = "it has no virtual CD drive that takes a URL. Some vendors require a license"
+        problem = _NO_DRIVE
         with self._in_words():
-            for drive in self._drives():
-                if self.idrac and not self.idrac.can_use(drive.identity):
-                    continue
+            for drive in self._usable_drives():
                 try:
                     drive.insert_media(url)
                     return True, ""
                 except errors.ServerSideError as error:
                     return False, str(error)
-                # some drives are only for the remote console
-                except errors.MissingActionError:
-                    continue
                 except errors.BadRequestError as error:
                     problem = str(error)
         raise ProxmoxError(f"{self.name} cannot insert the image: {problem}.")
@@ -224,6 +266,7 @@ class Bmc:
 
 def converge(module: Module) -> dict[str, Any]:
     params = module.params
+    mac = _mac(params["mac"])
     bmc = Bmc(params)
     if params["wait_for"] and not module.check_mode:
         bmc.wait_for_power(params["wait_for"])
@@ -234,6 +277,17 @@ def converge(module: Module) -> dict[str, Any]:
         media=None if params["eject"] else params["media"] or before.media,
         boot=params["boot"] or before.boot,
     )
+    identified = is_distinctive(params["serial"]) or bool(mac and bmc.shows_mac(mac))
+    if params["require_identity"] and before.power != "off" and not identified:
+        raise InputError(
+            f"{bmc.name} may belong to another machine, which is on: it shows neither a distinctive serial number nor a MAC"
+            " address that was given.",
+            hint="Check the address of the BMC. Nothing was changed.",
+        )
+    if after.media and after.media != before.media:
+        bmc.require_drive()
+    if after.boot and after.boot != before.boot:
+        bmc.require_boot_device(after.boot)
     if not module.check_mode:
         _apply(bmc, before, after, params["boot_url"])
         if params["reset"]:
@@ -241,6 +295,7 @@ def converge(module: Module) -> dict[str, Any]:
     return {
         "changed": before != after or params["reset"],
         "already_inserted": bool(params["media"]) and params["media"] == before.media,
+        "identified": identified,
         "machine": {
             "serial": bmc.system.serial_number,
             "manufacturer": bmc.system.manufacturer,
@@ -249,6 +304,13 @@ def converge(module: Module) -> dict[str, Any]:
         },
         "diff": {"before": before.shown(), "after": after.shown()},
     }
+
+
+def _mac(given: str | None) -> str | None:
+    try:
+        return read_mac(given) if given else None
+    except Invalid as error:
+        raise InputError(f"{error.finding.inside('mac')}.") from None
 
 
 def _apply(bmc: Bmc, before: State, after: State, boot_url: str | None) -> None:

@@ -46,12 +46,15 @@ class Idrac:
         generation = str(self.manager.model)[:2]
         return drive == "1" or not generation.isdecimal() or int(generation) < _FIRST_GENERATION_OF_IDRAC_10
 
+    def require_boot_action(self) -> None:
+        extension = self.manager.get_oem_extension("Dell")
+        if not getattr(extension, "import_system_configuration_uri", None):
+            raise ProxmoxError(f"{self.name} cannot boot from its virtual CD drive.", hint="Update its firmware.")
+
     def boot_virtual_cd_once(self) -> None:
         import sushy
 
         extension = self.manager.get_oem_extension("Dell")
-        if not getattr(extension, "import_system_configuration_uri", None):
-            raise ProxmoxError(f"{self.name} cannot boot from its virtual CD drive.", hint="Update its firmware.")
         extension.set_virtual_boot_device(sushy.VirtualMediaType.CD, persistent=False, system=_NoReboot(self.name))
 
 

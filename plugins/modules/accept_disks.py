@@ -16,6 +16,7 @@ description:
     it. The first and last 16 MiB stay untouched, so it is still empty afterwards.
   - On a mounted file system or ZFS pool, it writes to a file without a name. Other disks are only read.
   - Disks on USB, iSCSI, Fibre Channel and NVMe over Fabrics are left out.
+  - A node cannot tell a LUN of a SAS array from a disk of its own. List those that other hosts see in O(skip).
 extends_documentation_fragment:
   - baremetal.proxmox.node
 options:

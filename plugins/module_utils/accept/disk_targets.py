@@ -9,11 +9,12 @@ from __future__ import annotations
 import contextlib
 import os
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from ..core.errors import ProxmoxError
+from ..disks import luns
 from ..node.hardware import contents, disks, sysfs
 from ..node.hardware.devices import Devices
 from ..node.machine import Machine
@@ -40,17 +41,24 @@ class Target:
 
 
 def is_local(disk: Disk) -> bool:
-    transport = disk["transport"] or ""
-    remote = transport in ("iscsi", "fc", "usb") or transport.startswith("nvme-")
+    remote = disks.is_on_san(disk) or disk["transport"] == "usb"
     return bool(disk["size"]) and not (remote or disk["removable"])
 
 
-def _claimed(machine: Machine) -> set[str]:
-    """Devices that a guest or a storage names. One that was never used looks empty."""
-    folders = [f"/etc/pve/nodes/{machine.hostname}/{kind}" for kind in ("qemu-server", "lxc")]
-    files = [f"{folder}/{name}" for folder in folders for name in sysfs.names(machine, folder)]
-    texts = (machine.read(path) or "" for path in (*files, "/etc/pve/storage.cfg", "/etc/crypttab", "/etc/fstab"))
-    return {sysfs.real(machine, path) for text in texts for path in re.findall(r"/dev/[^\s,]+", text)}
+def _claimed(machine: Machine, present: Sequence[Disk]) -> set[str]:
+    """Devices that a storage or a guest of any node names. One that was never used looks empty."""
+    files = ["/etc/pve/storage.cfg", "/etc/crypttab", "/etc/fstab"]
+    for node in sysfs.names(machine, "/etc/pve/nodes"):
+        for folder in (f"/etc/pve/nodes/{node}/qemu-server", f"/etc/pve/nodes/{node}/lxc"):
+            files += [f"{folder}/{name}" for name in sysfs.names(machine, folder)]
+    text = "\n".join(machine.read(path) or "" for path in files)
+    claimed = {sysfs.real(machine, path) for path in re.findall(r"/dev/[^\s,]+", text)}
+    for disk in present:
+        # a link leads to only one path of a LUN, and that of another node's multipath device to none
+        digits = luns.wwn(disk.get("wwn") or "")
+        if digits and digits in text:
+            claimed.add(disk["device"])
+    return claimed
 
 
 def _writable(disk: Disk, claimed: Collection[str]) -> bool:
@@ -85,9 +93,10 @@ def _model(disk: Disk) -> str:
 def find(machine: Machine, skip: Collection[str]) -> list[Target]:
     """Without the disks of OSDs, which Ceph tests."""
     machine.require_pmxcfs()
-    claimed, mounts = _claimed(machine), list(_mounts(machine))
+    present = disks.disks(machine, Devices(machine), smart=False)
+    claimed, mounts = _claimed(machine, present), list(_mounts(machine))
     found: dict[str, Target] = {}
-    for disk in disks.disks(machine, Devices(machine), smart=False):
+    for disk in present:
         if is_local(disk) and disk["name"] not in skip and not _is_osd(disk):
             for target in _of_disk(machine, disk, claimed, mounts):
                 found.setdefault(target.name, target)

@@ -21,6 +21,7 @@ from ..core.errors import CliError, NotInstalled
 from ..core.findings import Finding, listed
 from ..node.commands import SYSTEMCTL, Command
 from ..node.files import write
+from ..node.hardware.disks import is_on_san
 from ..node.machine import Machine
 from . import zpool_import
 from .file_systems import MOUNTS, FileSystem
@@ -38,8 +39,6 @@ PEEK = ("-f", "-N", "-o", "readonly=on", "-o", "cachefile=none", "-t")
 DATASETS = Command(("zfs", "list", "-H", "-r", "-t", "filesystem", "-o", "name,mountpoint"), ("pool",))
 # 1: it is not imported
 EXPORT = Command(("zpool", "export"), ("pool",), ok=(0, 1))
-# Another host may have such a disk mounted
-_SHARED = ("iscsi", "fc", "tcp", "rdma")
 _NEVER_WIPES = "This module never wipes a disk"
 _UNIT = """[Unit]
 Description=Mount datastore '{name}' under '{path}'
@@ -105,7 +104,7 @@ def plan(disks: Disks, one: FileSystem) -> Iterator[Mount | Import | Finding]:
     found = [disk for disk in map(disks.find, one.devices) if disk]
     place = disks.machine.path(one.path)
     resumed = one.kind != "zfs" and one.on(found[0])
-    if shared := [disk.name for disk in found if disk.facts.get("transport") in _SHARED]:
+    if shared := [disk.name for disk in found if is_on_san(disk.facts)]:
         problem = f"{listed(shared)} is not empty, and another host may use this LUN"
         yield one.finding("devices", problem, "If none does, move it to pbs_server_mounts and set reuse_datastore")
     elif not resumed and place.is_dir() and (place.is_mount() or any(place.iterdir())):

@@ -25,6 +25,7 @@ from ..disks.zpool import SECTIONS
 from ..node import zfs
 from ..node.hardware import san, sysfs
 from ..node.hardware.devices import Devices
+from ..node.hardware.disks import is_on_san
 from ..node.machine import Machine
 from .resources import Found
 
@@ -33,7 +34,6 @@ Row = Mapping[str, Any]
 _API = "/nodes/{node}/disks"
 _DRAID = re.compile(r"draid\d:(\d+)d:\d+c:(\d+)s")
 _BTRFS = {"raid10": "raid10", "raid1": "mirror", "single": "single"}
-_ON_SAN = re.compile(r"iscsi|fc|nvme-.+")
 
 
 class _Node:
@@ -146,9 +146,7 @@ def whole(disk: Disk) -> str:
     partitions = [one for one in disk.contents if one["what"] == "partition" and one["type"] != "ZFS reserved"]
     if disk.facts["boot"]:
         raise Invalid("it is on a disk that the node boots from")
-    if _ON_SAN.fullmatch(disk.facts.get("transport") or "") or any(
-        one.get("kind") == "multipath device" for one in disk.contents
-    ):
+    if is_on_san(disk.facts) or any(one.get("kind") == "multipath device" for one in disk.contents):
         raise Invalid("it is on a LUN, which other nodes may see")
     if len(partitions) > 1:
         raise Invalid(f"{disk.name} has other partitions, too")

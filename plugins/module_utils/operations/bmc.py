@@ -26,6 +26,7 @@ description:
   - Uses the Redfish API of the machine's BMC, such as iDRAC, iLO or XClarity. Run it on the controller.
   - Waits for O(wait_for), turns the machine off, changes the medium, sets the boot device, and turns the machine on, in this
     order and as far as requested.
+  - If the BMC lacks the virtual drive or the boot device, the module fails before its first change, also in check mode.
 options:
   address:
     description: Host name or IP address of the BMC, optionally with a port.
@@ -41,6 +42,12 @@ options:
     description:
       - Expected serial number, or Dell service tag, of the machine. The module fails without changing anything if it differs.
       - Required if the BMC manages several machines.
+  mac:
+    description: MAC address of one of the machine's NICs, for RV(identified).
+    version_added: 0.4.0
+  require_identity:
+    description: Fail without changing anything unless the machine is off or RV(identified).
+    version_added: 0.4.0
   wait_for:
     description: >-
       Wait until the machine is on or off before any other step, for example for an installer that turns it off at the end.
@@ -104,6 +111,11 @@ already_inserted:
   description: Whether the drive had the image with exactly the URL O(media) before.
   returned: success
   type: bool
+identified:
+  description: Whether the BMC shows O(serial) or O(mac). A factory default such as V(0123456789) does not count.
+  returned: success
+  type: bool
+  version_added: 0.4.0
 machine:
   description:
     - The machine with its C(serial), C(manufacturer), C(model), C(power) state, the file name of the inserted C(media), and the

@@ -11,18 +11,40 @@ from collections import Counter
 
 from ...module_utils.accept.disk_targets import is_local
 from ...module_utils.core import units
+from ...module_utils.disks import luns
 from .model import Answers, Data, Finding, Limits, Node, Outcome, Plan, Rack, Series, answer_to, load_refusal, some
 
 _DISK_SECONDS = 3
 # A burn-in is made of such slices, so that it shows progress, and ends soon after a kill
 _SLICE_MINUTES = 5
 _METHODS = {"raw": "Writes to", "file": "Writes to", "read": "Reads from", "osd": "Writes to OSDs of class"}
+# A LUN of an array looks like any disk on SAS or on a RAID controller, but like none of these
+_INTERNAL = ("sata", "nvme", "mmc", "loop")
+
+
+def _identity(disk: Data) -> str | None:
+    """udev and sysfs spell a WWN differently."""
+    if disk["wwn"]:
+        return luns.wwn(disk["wwn"]) or str(disk["wwn"])
+    return None if disk["transport"] in _INTERNAL else disk.get("serial")
 
 
 def _shared(rack: Rack, node: Node) -> list[str]:
     """Disks that several nodes see, as in an enclosure on SAS."""
-    seen = Counter(wwn for one in rack.nodes for wwn in {disk["wwn"] for disk in one.seen["disks"]})
-    return [disk["name"] for disk in node.seen["disks"] if disk["wwn"] and seen[disk["wwn"]] > 1]
+    seen = Counter(identity for one in rack.nodes for identity in set(map(_identity, one.seen["disks"])) if identity)
+    return [disk["name"] for disk in node.seen["disks"] if seen[_identity(disk) or ""] > 1]
+
+
+def _perhaps_shared(rack: Rack, node: Node) -> list[str]:
+    """Disks that a node outside of this run might see, too."""
+    members = max(len(rack.cluster.get("nodes", ())), node.seen.get("peers", 0))
+    if not rack.absent and members <= len(rack.nodes):
+        return []
+    return [disk["name"] for disk in node.seen["disks"] if is_local(disk) and disk["transport"] not in _INTERNAL]
+
+
+def _spared(rack: Rack) -> list[str]:
+    return [f"{node.name} {name}" for node in rack.nodes for name in _perhaps_shared(rack, node)]
 
 
 def _slices(minutes: int) -> list[tuple[str, int]]:
@@ -33,8 +55,10 @@ def _slices(minutes: int) -> list[tuple[str, int]]:
 def plan(rack: Rack) -> Plan:
     settings, limits = rack.settings, rack.settings.limits
     found, guarded = Plan(tools=["fio"], refusal=load_refusal(rack)), {"stop_ms": limits.corosync_stop_ms}
+    counts = []
     for node in rack.nodes:
-        skip = _shared(rack, node)
+        skip = sorted({*_shared(rack, node), *_perhaps_shared(rack, node)})
+        counts.append(sum(is_local(disk) and disk["name"] not in skip for disk in node.seen["disks"]))
         found.call("latency", node.name, seconds=_DISK_SECONDS, skip=skip, **guarded)
         for title, seconds in _slices(settings.burn_in_minutes):
             share = limits.memory_share
@@ -45,10 +69,11 @@ def plan(rack: Rack) -> Plan:
             found.call(
                 "burn", node.name, f"empty disks: {title}", test="burn_in", seconds=seconds, skip=skip, **guarded
             )
-    counts = [sum(map(is_local, node.seen["disks"])) for node in rack.nodes]
     found.lines = [
         f"measure {sum(counts)} disks: write to empty ones and to files without a name, and only read the others"
     ]
+    if spared := _spared(rack):
+        found.lines.append(f"leave out {some(spared)}, which an absent node may share")
     found.seconds = max(counts) * _DISK_SECONDS
     for node in rack.ceph_nodes:
         found.call("osds", node.name, test="osds")
@@ -90,6 +115,8 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
         outcome.notes.append(
             f"Only read, because they are not proven empty and have no file system with room: {some(read)}."
         )
+    if spared := _spared(rack):
+        outcome.notes.append(f"Not tested, because an absent node may share them: {some(spared)}.")
     if rack.ceph_nodes:
         _pool(rack.ceph_nodes[0].name, answers, outcome)
     return outcome

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ...module_utils.core.findings import Invalid, listed
+from ...module_utils.node.hardware.serials import is_distinctive
 from ..accept import earlier, junit, segments, stages
 from ..accept.model import Limits, Node, Rack, Settings, error_of
 from ..report import page
@@ -48,11 +49,29 @@ def takes_part(host: Host) -> bool:
     return "node" in host.answer("accept.survey")
 
 
+def _serial(host: Host) -> str:
+    return str(host.answer("accept.survey")["node"]["system"]["serial"] or "")
+
+
+def _doubt_about_bmc(host: Host) -> str:
+    """Say why the BMC may be that of another machine. The inventory is no proof: its entries may be swapped."""
+    serial = _serial(host)
+    if not is_distinctive(serial):
+        return "it has no serial number of its own"
+    for other in _answering(host):
+        if other.name != host.name and _serial(other).lower() == serial.lower():
+            return f"{other.name} has the same serial number"
+    answer = host.answer("accept.identity")
+    if "msg" in answer and "machine" not in answer:
+        return error_of(answer)
+    return ""
+
+
 def bmc_options(host: Host) -> Data:
-    """Empty unless a serial number can tell that the BMC is that of this machine. Their addresses may be swapped, too."""
-    options = power.bmc_options(host) if power.has_bmc(host) else {}
-    serial = options.get("serial") or host.answer("accept.survey")["node"]["system"]["serial"]
-    return {**options, "serial": serial} if options and serial else {}
+    """Empty unless the node's own serial number can tell that the BMC is that of this machine."""
+    if not power.has_bmc(host) or _doubt_about_bmc(host):
+        return {}
+    return power.bmc_options(host, serial=_serial(host))
 
 
 def _selected(host: Host) -> list[str]:
@@ -145,6 +164,13 @@ def cluster(host: Host) -> Work:
         yield Call({"gather": "cluster"})
 
 
+@PHASE.step("bmc", reads=True)
+def identity(host: Host) -> Work:
+    may_reset = "failure" in _selected(host) and host.values.get("pve_accept_confirm")
+    if may_reset and takes_part(host) and (options := bmc_options(host)):
+        yield Call(options)
+
+
 def _problems(host: Host) -> Iterator[str]:
     if not _selected(host):
         yield f"--tags selects no stage. The stages are {listed(stages.STAGES)}"
@@ -172,8 +198,11 @@ def plan(host: Host) -> Work:
     names = sorted({name for some in lacking.values() for name in some})
     lines = [f"install {listed(names)} where missing"] if names else []
     lines += [*(f"{name} is left out: {why}" for name, why in rack.absent.items()), *stages.describe(plans)]
-    # a node that is reset may not come back
     calls = plans["failure"]["calls"]
+    for victim in map(host.run.host, calls.get("reset", ())):
+        if power.has_bmc(victim) and (doubt := _doubt_about_bmc(victim)):
+            lines.append(f"{victim.name} resets itself, without its BMC: {doubt}")
+    # a node that is reset may not come back
     able = [node.name for node in (*rack.ceph_nodes, *rack.members) if node.name not in calls.get("reset", ())]
     yield Call(returns={"stages": plans, "tools": lacking, "keeper": next(iter(able), None), "lines": lines})
 

@@ -17,6 +17,8 @@ from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("install")
 _FOUND = "__pve_install_found"
+# For check mode, until the image is prepared
+_ANY_IMAGE = "https://controller.invalid/unprepared.iso"
 
 
 def _path(host: Host, name: str) -> Path:
@@ -103,9 +105,9 @@ def spared(host: Host) -> Work:
 
 @PHASE.step("bmc", reads=True)
 def machine(host: Host) -> Work:
-    """In check mode. Reports a wrong address, password or serial number before anything is changed."""
-    image = _image(host)
-    yield Call(bmc_options(host, media=image) if image else bmc_options(host))
+    """In check mode. Reports a wrong address, password or serial number, or a missing drive, before anything is changed."""
+    mac = host.values.pick(mac="pve_install_mac")
+    yield Call(bmc_options(host, media=_image(host) or _ANY_IMAGE, boot="cd", **mac))
 
 
 @PHASE.step(reads=True)
@@ -116,6 +118,12 @@ def check(host: Host) -> Work:
         yield Problem(
             f"{host.name} is on, but does not answer on SSH, so it may have an operating system."
             " If it has none, turn it off and run the playbook again."
+        )
+    elif found["machine"]["power"] != "off" and not found.get("identified"):
+        yield Problem(
+            f"{host.name}: pve_install_bmc_address: this BMC may belong to another machine, which is on: it shows neither"
+            " pve_install_mac nor a pve_install_serial that is more than a factory default."
+            " Correct the address, set the serial number, or turn the machine off yourself."
         )
     elif not (host.values.get(product.iso) or _image(host)):
         yield Problem(f"{host.name}: {product.iso}: required: the ISO image of {product.title} on the controller.")
@@ -134,7 +142,10 @@ def offer(host: Host) -> Work:
 
 @PHASE.step("bmc")
 def boot(host: Host) -> Work:
-    yield Call(bmc_options(host, power="off"), [Change("turn off", host.name)])
+    """Only an insertion shows that the BMC has the license and reaches the image, so it comes before the power is cut."""
+    guarded = bmc_options(host, require_identity=True, **host.values.pick(mac="pve_install_mac"))
+    yield Call({**guarded, "media": _image(host)}, [Change("insert", "the installer's image")])
+    yield Call({**guarded, "power": "off"}, [Change("turn off", host.name)])
     yield Call(bmc_options(host, media=_image(host), boot="cd", power="on"), [Change("boot", "the installer")])
 
 

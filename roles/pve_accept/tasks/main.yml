@@ -23,6 +23,14 @@
       any_errors_fatal: false
       failed_when: false
 
+    - name: Check that each BMC belongs to its node
+      baremetal.proxmox.step: {name: accept.identity}
+      register: __pve_accept_identity
+      delegate_to: localhost
+      become: false
+      # The node then resets itself
+      failed_when: false
+
     - name: Plan the tests
       baremetal.proxmox.step: {name: accept.plan}
       register: __pve_accept_plan

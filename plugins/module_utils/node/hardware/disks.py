@@ -125,12 +125,20 @@ def _wwid(machine: Machine, base: str) -> str | None:
 
 
 def _transport(machine: Machine, base: str) -> str | None:
-    fabric = sysfs.text(machine, f"{base}/device/transport")  # of an NVMe controller: pcie, tcp, rdma, fc
-    if fabric and fabric != "pcie":
-        return f"nvme-{fabric}"
+    # with native multipath, the device of an NVMe disk is the subsystem, which links to its controllers
+    controllers = [name for name in sysfs.names(machine, f"{base}/device") if re.fullmatch(r"nvme\d+", name)]
+    for controller in (".", *controllers):
+        fabric = sysfs.text(machine, f"{base}/device/{controller}/transport")  # pcie, tcp, rdma, fc
+        if fabric and fabric != "pcie":
+            return f"nvme-{fabric}"
     found = next((name for pattern, name in TRANSPORTS if re.search(pattern, base)), None)
     # a SATA disk behind a SAS controller
     return "sata" if found == "sas" and sysfs.text(machine, f"{base}/device/vendor") == "ATA" else found
+
+
+def is_on_san(disk: Mapping[str, Any]) -> bool:
+    transport = disk.get("transport") or ""
+    return transport in ("iscsi", "fc") or transport.startswith("nvme-")
 
 
 def _udev(machine: Machine, number: str) -> dict[str, str]:

@@ -205,6 +205,14 @@ def test_only_a_disk_that_is_proven_empty_is_written_to(tmp_path, monkeypatch, c
     assert [one.method for one in targets(tmp_path, monkeypatch, **changes)] == methods
 
 
+@pytest.mark.parametrize("prefix", ["disk/by-id/wwn-0x", "disk/by-id/dm-uuid-mpath-3", "mapper/3"])
+def test_a_lun_of_a_guest_on_another_node_is_only_read(tmp_path, monkeypatch, prefix):
+    folder, digits = tmp_path / "etc/pve/nodes/far/qemu-server", "600c0ff000aabbcc000000000000000"
+    folder.mkdir(parents=True)
+    (folder / "300.conf").write_text(f"scsi1: /dev/{prefix}{digits}7,size=1T\n")
+    assert [targets(tmp_path, monkeypatch, wwn=f"0x{digits}{lun}")[0].method for lun in (7, 8)] == ["read", "raw"]
+
+
 def test_an_empty_disk_of_a_guest_is_only_read(tmp_path, monkeypatch):
     for name in ("etc/pve/nodes/pve1/qemu-server", "dev/disk/by-id"):
         (tmp_path / name).mkdir(parents=True)

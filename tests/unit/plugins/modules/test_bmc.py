@@ -14,7 +14,9 @@ from typing import Any
 import pytest
 import redfish
 from ansible_collections.baremetal.proxmox.plugins.modules import bmc as module
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import task
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_install_steps import run as play
 from fileserver import FileServer
 
 Run = Callable[..., dict[str, Any]]
@@ -200,3 +202,82 @@ def test_a_reset(run, bmc, machine):
     assert run(reset=True, serial="another")["failed"] and bmc.writes == []
     assert run(reset=True, serial="X7")["changed"]
     assert bmc.writes == [("POST", f"X7/{RESET}", {"ResetType": "ForceRestart"})]
+
+
+MAC = "02:00:00:aa:bb:0c"
+REINSTALL = {"pve_install_reinstall": True, "pve_allow_reinstall": True, "pve_install_iso": "pve.iso"}
+
+
+@pytest.fixture
+def reinstall(run, bmc, machine, tmp_path):
+    """Runs a step of install.yml on a machine that is on. Returns the refusal, if any, and the paths written to."""
+    machine.running = True
+
+    def step(name, **variables):
+        given, paths = {**REINSTALL, "pve_install_directory": str(tmp_path), **variables}, []
+        for call in task(play(**given), f"install.{name}").calls:
+            result = run(check=name == "machine", **call.arguments)
+            paths += [path.partition("/")[2] for _method, path, _content in bmc.writes]
+            if result["failed"]:
+                return result["msg"], paths
+        if name == "machine":
+            return " ".join(task(play(**given, __pve_install_machine=result), "install.check").problems), paths
+        return "", paths
+
+    return step
+
+
+@pytest.mark.parametrize("step", ["machine", "boot"])
+@pytest.mark.parametrize(
+    ("macs", "known"),
+    [
+        (["02:00:00:aa:bb:0d"], {"pve_install_mac": MAC}),
+        ([], {"pve_install_mac": MAC}),
+        ([], {"pve_install_serial": "0123456789"}),
+    ],
+)
+def test_an_unidentified_machine_keeps_its_power(reinstall, machine, step, macs, known):
+    machine.serial, machine.macs = "0123456789", macs
+    refusal, written = reinstall(step, **known)
+    assert "may belong to another machine" in refusal
+    assert (written, machine.running) == ([], True)
+
+
+def test_a_mac_address_identifies_a_machine(reinstall, machine, image):
+    machine.macs = ["", "02-00-00-AA-BB-0C"]
+    assert reinstall("machine", pve_install_mac=MAC) == ("", [])
+    assert reinstall("boot", pve_install_mac=MAC, pve_install_media=image) == ("", [INSERT, RESET, "", RESET])
+
+
+def test_a_machine_that_is_off_needs_no_proof(reinstall, machine, image):
+    machine.running = False
+    assert reinstall("boot", pve_install_mac=MAC, pve_install_media=image) == ("", [INSERT, "", RESET])
+
+
+@pytest.mark.parametrize("shown", [{"VirtualMedia": {"Members": []}}, {"VirtualMedia/Cd": {"Actions": {}}}])
+def test_a_missing_drive_is_found_before_the_first_change(reinstall, run, bmc, shown):
+    bmc.shown = shown
+    assert "no virtual CD drive" in reinstall("machine", pve_install_serial="X7")[0]
+    assert run(power="off", media="https://images.invalid/a.iso")["failed"] and bmc.writes == []
+
+
+def test_a_missing_boot_device_is_found_before_the_first_change(reinstall, bmc, machine):
+    bmc.shown = {machine.uuid: {"Boot": {"BootSourceOverrideTarget@Redfish.AllowableValues": ["Pxe"]}}}
+    assert "does not offer the boot device cd" in reinstall("machine", pve_install_serial="X7")[0]
+
+
+def test_a_failed_insertion_leaves_the_machine_on(reinstall, machine, image):
+    refusal, written = reinstall("boot", pve_install_serial="X7", pve_install_media=f"{image}.missing")
+    assert "cannot insert the image" in refusal
+    assert (written, machine.running) == ([INSERT], True)
+
+
+def test_blades_with_one_serial_number_are_refused(tmp_path, monkeypatch):
+    blades = [redfish.Machine("B4"), redfish.Machine("B4  ")]
+    with redfish.serve(tmp_path, blades) as bmc:
+        result = run_module(monkeypatch, lambda _connect: module.main(), {**bmc.login, "reset": True, "serial": "B4"})
+    assert "manages 2 machines with the number B4" in result["msg"] and bmc.writes == []
+
+
+def test_a_malformed_mac_address_is_refused(run):
+    assert run(mac="eno1")["msg"].startswith("mac: expected a MAC address")

@@ -84,6 +84,7 @@ def test_only_an_own_mount_is_completed(disks, tmp_path):
         (lambda disks: disks.put("A", EXT4, {**EXT4, "uuid": "5"}), "is not empty"),
         (lambda disks: disks.put("A", EXT4, {"what": "raid", "text": "RAID member"}), "is not empty"),
         (lambda disks: disks.put("A", EXT4, transport="iscsi"), "another host may use this LUN"),
+        (lambda disks: disks.put("A", EXT4, transport="nvme-rdma"), "another host may use this LUN"),
         (lambda disks: disks.put("B", EXT4), "not unique"),
         (lambda disks: disks.machine.path(f"{PLACE}/vm").mkdir(parents=True), "would hide its contents"),
     ],

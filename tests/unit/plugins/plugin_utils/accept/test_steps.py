@@ -17,6 +17,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks impor
 from .racks import rack
 
 BMC = {"address": "bmc3.example.org", "username": "root", "password": "secret"}
+CONFIRMED = {"pve_accept_confirm": "prod", "ansible_run_tags": ["failure"], "ansible_skip_tags": []}
 LOST = {"unreachable": True, "msg": "no route"}
 CANARY = {"ha_canary": {"results": [{"seconds": 1}] * 3}}
 
@@ -31,7 +32,7 @@ def step(name, host, serial=None, variables=None, tags=("failure",), left=(), **
     plan = {"stages": json.loads(json.dumps(stages.plan(site, list(tags), list(tags))))}
     hostvars = HostVars()
     for node in site.nodes:
-        node.seen["system"]["serial"] = serial
+        node.seen["system"]["serial"] = serial if node.name == host else f"SN-{node.name}"
         node.seen["peers"] = len(site.nodes)
         given = {"plan": plan, "survey": {"node": node.seen}, **answers.get(node.name, {})}
         hostvars[node.name] = {variable_of(f"accept.{key}"): one for key, one in given.items()}
@@ -114,3 +115,32 @@ def test_a_bmc_only_resets_a_machine_with_a_known_serial_number(serial, by):
         name: calls[0].arguments for name in ("bmc", "reset") if (calls := step(name, "pve3", serial, **given).calls)
     }
     assert list(made) == [by] and made[by].get("serial") == serial
+
+
+@pytest.mark.parametrize(
+    ("serial", "identity", "reason"),
+    [
+        *(
+            (one, {}, "it has no serial number of its own")
+            for one in ("0123456789", "123456", "9876543210", "1111", "N/A")
+        ),
+        ("SN-pve1", {}, "pve1 has the same serial number"),
+        ("X7", {"msg": "BMC bmc3 belongs to another machine"}, "BMC bmc3 belongs to another machine"),
+    ],
+)
+def test_a_node_resets_itself_if_its_bmc_is_in_doubt(serial, identity, reason):
+    given = {
+        "variables": {"pve_install_bmc_address": "bmc3", "pve_install_serial": "Y8", **CONFIRMED},
+        "pve1": {"watch": {"watching": True}, "cluster": {"cluster": rack().cluster}},
+        "pve3": {"identity": identity},
+    }
+    assert [len(step(name, "pve3", serial, **given).calls) for name in ("bmc", "reset")] == [0, 1]
+    lines = step("plan", "pve3", serial, **given).calls[0].returns["lines"]
+    assert f"pve3 resets itself, without its BMC: {reason}" in lines
+
+
+def test_the_bmc_is_asked_for_the_number_that_the_node_reports():
+    variables = {"pve_install_bmc_address": "bmc3", "pve_install_serial": "Y8", **CONFIRMED}
+    (call,) = step("identity", "pve3", "X7", variables).calls
+    assert call.arguments == {"address": "bmc3", "serial": "X7", "validate_certs": True}
+    assert not step("identity", "pve3", "X7", {**variables, "ansible_run_tags": ["disks"]}).calls

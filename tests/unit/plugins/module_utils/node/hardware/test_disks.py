@@ -97,6 +97,12 @@ def test_nvme_over_tcp_is_not_local(tree: Tree) -> None:
     assert disks.disks(tree.machine, tree.devices)[0]["transport"] == "nvme-tcp"
 
 
+@pytest.mark.parametrize(("fabric", "expected"), [("rdma", "nvme-rdma"), ("fc", "nvme-fc"), ("pcie", "nvme")])
+def test_native_multipath_has_the_transport_of_its_controllers(tree: Tree, fabric: str, expected: str) -> None:
+    tree.disk("nvme2n1", "259:0", "virtual/nvme-subsystem/nvme-subsys2", device__nvme11__transport=fabric)
+    assert disks.disks(tree.machine, tree.devices)[0]["transport"] == expected
+
+
 def test_what_is_no_disk_is_not_listed(tree: Tree) -> None:
     for index, name in enumerate(("loop0", "sr0", "zram0", "dm-0", "md0", "nbd0", "rbd0", "zd0", "ram0")):
         tree.disk(name, f"7:{index}", "virtual")

@@ -1,0 +1,8 @@
+minor_changes:
+  - bmc - With ``require_identity``, a machine that is on is left alone unless its BMC shows ``serial`` or the new option ``mac``.
+bugfixes:
+  - install.yml - A wrong BMC address could cut the power of another machine. One that is on is now only turned off after its BMC has shown
+    the serial number or the MAC address, and has inserted the image. If a BMC shows neither, turn the machine off yourself.
+  - bmc - A missing virtual drive or boot device is reported before the first change, also in check mode. Spaces around a serial number are
+    ignored, and a number that several machines of one BMC have is refused.
+  - accept.yml - A node resets itself if its serial number is a factory default, is that of another node, or is not the one in its BMC.
