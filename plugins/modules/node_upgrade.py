@@ -41,7 +41,8 @@ options:
   accept:
     description:
       - Findings of Proxmox's check that do not matter. Each entry is a part of their text.
-      - Besides failures, warnings about the boot loader, free space and LVM autoactivation end the module.
+      - Besides failures, those warnings end the module after which the machine may not boot, or a guest may not start or
+        have no network.
     type: list
     elements: str
     default: []

@@ -42,8 +42,27 @@ _KNOWN = re.compile(
     r"running guest\(s\) detected|'noout' flag not set|^updates for the following packages"
     r"|^could not match the 'proxmox-backup' package version"
 )
-# Only warnings to Proxmox, which expects a reader. The node may not boot, or its guests may not start.
-_SERIOUS = re.compile(r"boot ?loader|systemd-boot|grub|free space|autoactivation", re.IGNORECASE)
+# Only warnings to Proxmox, which expects a reader
+_HARMFUL = (
+    # the node may not boot, or not mount /etc/pve
+    r"boot ?loader|systemd-boot|grub|free space|resolve hostname",
+    # forwarding ends, or NICs get other names
+    r"sysctl\.conf|persistent-net|NIC-pinning",
+    # a driver may be missing in the new kernel
+    r"\bdkms\b|NVIDIA vGPU",
+    # volumes may not be found. Those of snapshots are not needed for a start.
+    r"autoactivation|but not active|^activating '|content type checks",
+    r"^(?!.*in snapshot).*storage does not (exist|have content)",
+    # Ceph's daemons or clients may not start
+    r"keyring'? option|ms_bind_ipv6|empty ceph config",
+    # QEMU drops old machine versions
+    r"^(?!.*snapshots).*old machine version",
+    # a container has settings for cgroup v1, or could not be checked for v2
+    r"lxc\.cgroup|'ostype'|^failed to .*\bCTs?\b",
+)
+_SERIOUS = re.compile("|".join(_HARMFUL), re.IGNORECASE)
+# The only notice about something that changes for guests
+_MTU = re.compile(r"NOTICE: (.*\bmtu\b.*)")
 _ACCEPT = "Repair it, or put a part of this text in accept (pve_upgrade_accept, pbs_server_upgrade_accept)"
 # A message ends with its color, or else before the next message or heading
 _MESSAGE = re.compile(
@@ -110,6 +129,8 @@ class Switch:
                 continue
             if "SUMMARY" not in output:
                 raise ProxmoxError(f"{command.words[0]} has not finished.", stderr=output[-4000:])
+            for notice in _MTU.findall(output):
+                yield Finding(command.words[0], notice, "Set mtu=1500 on it to keep its MTU", warning=True)
             for level, text in messages(output):
                 accepted = any(" ".join(part.split()) in " ".join(text.split()) for part in accept)
                 if not _KNOWN.search(text):

@@ -47,7 +47,8 @@ options:
   accept:
     description:
       - Findings of Proxmox's check that do not matter. Each entry is a part of their text.
-      - Besides failures, warnings about the boot loader, free space and LVM autoactivation end the module.
+      - Besides failures, those warnings end the module after which the machine may not boot, or a guest may not start or have
+        no network.
   kernel:
     description:
       - The kernel that has to be pinned, or V(latest) for none. Otherwise, the module fails before it changes anything.

@@ -197,6 +197,21 @@ class TestNextRelease:
             ("no grub-efi-amd64\ninstall it", "grub-efi-amd64", "install it"),
             ("little free space\nclean up", "free space", "clean up"),
             ("autoactivation is on. Run:\n\n\t/usr/share/repair\n", "autoactivation", "/usr/share/repair"),
+            *(
+                (f"{text}\nrepair it", text, "repair it")
+                for text in (
+                    "settings in '/etc/sysctl.conf'",
+                    "70-persistent-net.rules names NICs",
+                    "dkms has modules",
+                    "NVIDIA vGPU runs",
+                    "'nas' is on but not active",
+                    "VM 7 (in config) - storage does not exist",
+                    "a 'keyring' option in [global]",
+                    "VM 7 has an old machine version",
+                    "Failed to mount CT 8",
+                    "cannot resolve hostname",
+                )
+            ),
         ],
     )
     def test_serious_warnings_stop_it_until_accepted(self, old, monkeypatch, color, text, name, line):
@@ -213,6 +228,20 @@ class TestNextRelease:
             Call(f"{APT} dist-upgrade"),
         ]
         assert run(old, monkeypatch, *self.calls(check, *rest), release="trixie", accept=[name])["changed"]
+
+    @pytest.mark.parametrize(
+        "line",
+        [
+            "WARN: VM 7 has snapshots with an old machine version",
+            "WARN: VM 7 (in snapshot 'a') - storage does not exist",
+            "NOTICE: net0 of vm 7 gets the mtu 9000",
+        ],
+    )
+    def test_what_lets_guests_start_is_only_shown(self, old, monkeypatch, line):
+        check = Call("pve8to9 --full", stdout=f"{line}\n= SUMMARY =\n")
+        calls = self.calls(check, Call(UPDATE + self.TRY), Call(SIMULATE + self.TRY, stdout=PLAN))[1:]
+        result = run(old, monkeypatch, *calls, release="trixie", _ansible_check_mode=True)
+        assert not result["failed"] and line.partition(": ")[2] in result["warnings"][0]
 
     def test_a_backup_server_needs_no_kernel_of_proxmox(self, old: Machine, monkeypatch: Any) -> None:
         """Like all that the role pbs_server installs."""
