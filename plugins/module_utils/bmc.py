@@ -144,6 +144,10 @@ class Bmc:
                 raise ProxmoxError(f"{self.name} has a certificate that is not trusted.", hint=hint) from error
             hint = "Check its address, its network cable, and whether Redfish is enabled."
             raise ProxmoxError(f"{self.name} does not answer.", hint=hint) from error
+        except UnicodeEncodeError:
+            raise InputError(
+                f"{self.name}: its login takes only Latin-1 characters in username and password."
+            ) from None
         except errors.SushyError as error:
             raise ProxmoxError(f"{self.name}: {error}") from error
 

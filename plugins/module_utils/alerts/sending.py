@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import http.client
 import json
 import re
 import urllib.request
@@ -61,3 +62,5 @@ def heartbeat(machine: Machine, url: str) -> None:
         urllib.request.build_opener(handler).open(url, timeout=10).close()
     except OSError as error:
         raise ProxmoxError(f"heartbeat: {error}") from None
+    except (ValueError, http.client.HTTPException) as error:
+        raise ProxmoxError(f"heartbeat: malformed URL, proxy or answer ({type(error).__name__})") from None

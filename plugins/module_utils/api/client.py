@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from urllib.parse import quote, unquote
 
 from ..core.errors import ApiError, AuthError, ConnectionLost, InputError, ProxmoxError, TaskError, Timeout
+from ..core.http_secrets import header_value
 from ..core.identifiers import has_dot_segment
 from ..core.kinds import Repeated
 from ..node.certificates import TrustError
@@ -273,6 +274,7 @@ def _remote_session(params: Mapping[str, Any], product: Product) -> HttpSession:
     user, password = params["api_user"], params["api_password"]
     token, secret = params["api_token_id"], params["api_token_secret"]
     if token and secret:
+        token, secret = header_value(token, "api_token_id"), header_value(secret, "api_token_secret")
         if "!" not in token and not user:
             raise InputError("api_token_id: expected USER@REALM!NAME, or NAME with api_user.")
         return connect(Token(token if "!" in token else f"{user}!{token}", secret, product))

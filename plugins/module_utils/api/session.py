@@ -19,6 +19,7 @@ from typing import Any, Protocol
 from urllib.parse import quote
 
 from ..core.errors import ApiError, AuthError, CliError, ConnectionLost, NotInstalled, ProxmoxError, Timeout
+from ..core.http_secrets import fits_header
 from ..node import commands
 from ..node.certificates import TrustError, file_fingerprint, served_file
 from ..node.machine import Machine
@@ -58,6 +59,8 @@ class Token:
         self._header = {"Authorization": product.token.format(id=token_id, secret=secret)}
 
     def headers(self, _method: str) -> dict[str, str]:
+        if not fits_header(self._header["Authorization"]):
+            raise AuthError("the API token contains a character that HTTP does not allow.")
         return self._header
 
     def renew(self) -> bool:

@@ -21,6 +21,7 @@ import json
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
+from urllib.parse import quote
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -54,7 +55,8 @@ class Module(AnsibleModule):
         """Adjust C(params), which are still as the user wrote them."""
         self.params.update(tidied({"options": self.argument_spec}, self.params))
         self.params["_ansible_no_log"] = True
-        self.no_log_values.update(secrets(self.masked_spec, self.params))
+        for secret in secrets(self.masked_spec, self.params):
+            self.no_log_values.update([secret, *_spellings(secret)])
 
     def exit_json(self, **result: Any) -> None:
         super().exit_json(**self._masked(result))
@@ -73,6 +75,13 @@ class Module(AnsibleModule):
     def warn(self, warning: str, **options: Any) -> None:
         """Ansible adds warnings to the result after it is masked."""
         super().warn(masked(warning, self.no_log_values, HIDDEN), **options)
+
+
+def _spellings(secret: str) -> set[str]:
+    """Return the forms in which an exception or a server may quote the secret."""
+    raw = secret.encode(errors="replace")
+    forms = {secret.strip(), repr(secret)[1:-1], repr(raw)[2:-1], json.dumps(secret)[1:-1], quote(raw, safe="")}
+    return {form for form in forms if len(form) >= _LEAST}
 
 
 def _replaced(value: Any, secrets: Collection[str]) -> Any:

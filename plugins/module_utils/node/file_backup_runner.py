@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import http.client
 import json
 import os
 import re
@@ -314,7 +315,11 @@ def _to_proxmox(_job: Job, data: dict[str, str]) -> None:
 
 def _to_webhook(job: Job, data: dict[str, str]) -> None:
     request = urllib.request.Request(job["webhook"], json.dumps(data).encode(), {"Content-Type": "application/json"})
-    urllib.request.build_opener().open(request, timeout=30).close()
+    try:
+        urllib.request.build_opener().open(request, timeout=30).close()
+    except (ValueError, http.client.HTTPException) as error:
+        # its text may quote the URL, which is a secret
+        raise Failed(f"malformed URL or answer ({type(error).__name__})") from None
 
 
 def _to_mail(job: Job, data: dict[str, str]) -> None:

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 from ..core import identifiers, wording
 from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
+from ..core.http_secrets import MALFORMED_URL, shown_url
 from . import apt_sources, base
 from .files import write
 from .machine import Machine
@@ -129,11 +130,15 @@ def _download(item: Mapping[str, Any]) -> bytes:
     try:
         with base.proxied(Machine(), url):
             content: bytes = open_url(url, timeout=60).read()
-    except (OSError, ValueError, UrlError, http.client.HTTPException) as error:
-        raise ProxmoxError(f"keyring_url: {url} cannot be downloaded: {error}.") from error
+    except (ValueError, http.client.InvalidURL):
+        raise ProxmoxError(f"keyring_url: {shown_url(url)} cannot be downloaded: {MALFORMED_URL}.") from None
+    except (OSError, UrlError, http.client.HTTPException) as error:
+        raise ProxmoxError(f"keyring_url: {shown_url(url)} cannot be downloaded: {error}.") from error
     if not _matches(content, checksum):
         found = hashlib.new(checksum.partition(":")[0], content).hexdigest()
-        raise ProxmoxError(f"keyring_url: {url} has the checksum {found} instead of {checksum.partition(':')[2]}.")
+        raise ProxmoxError(
+            f"keyring_url: {shown_url(url)} has the checksum {found} instead of {checksum.partition(':')[2]}."
+        )
     return content
 
 

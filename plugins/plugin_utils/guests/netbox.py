@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import json
-from http.client import HTTPException
+from http.client import HTTPException, InvalidURL
 from typing import Any
 from urllib.error import HTTPError
 from urllib.parse import urlencode
@@ -16,6 +16,7 @@ from ansible.module_utils.urls import ConnectionError as NoConnection
 from ansible.module_utils.urls import Request
 
 from ...module_utils.core.errors import ApiError, ConnectionLost, InputError
+from ...module_utils.core.http_secrets import MALFORMED_URL, header_value, shown_url
 
 Row = dict[str, Any]
 
@@ -24,8 +25,11 @@ class NetBox:
     """Paths are relative to C(/api/). Raises C(ProxmoxError)."""
 
     def __init__(self, url: str, token: str, *, validate_certs: bool = True, ca_path: str | None = None) -> None:
+        url, token = url.strip(), header_value(token, "pve_guest_netbox.token")
         if not url.startswith(("https://", "http://")):
-            raise InputError(f"pve_guest_netbox.url: expected a URL such as https://netbox.example.org, found '{url}'.")
+            raise InputError(
+                f"pve_guest_netbox.url: expected a URL such as https://netbox.example.org, found '{shown_url(url)}'."
+            )
         self._url = f"{url.rstrip('/')}/api/"
         # NetBox 4.5 has introduced tokens with a key, which begin with nbt_
         scheme = "Bearer" if token.startswith("nbt_") else "Token"
@@ -67,9 +71,9 @@ class NetBox:
                 raise
 
     def _call(self, method: str, path: str, data: str | None = None, query: str = "") -> Any:
-        url = self._url + path
+        url = shown_url(self._url) + path
         try:
-            with self._http.open(method, url + query, data=data) as response:
+            with self._http.open(method, self._url + path + query, data=data) as response:
                 text = response.read()
         except HTTPError as error:
             refusal = ApiError(error.code, method, url, _reason(error))
@@ -78,6 +82,8 @@ class NetBox:
             elif 300 <= error.code < 400:
                 refusal.hint = "Set pve_guest_netbox.url to the address that NetBox redirects to."
             raise refusal from None
+        except (InvalidURL, ValueError):
+            raise InputError(f"pve_guest_netbox.url: {MALFORMED_URL}.") from None
         except (OSError, HTTPException, NoConnection) as error:
             cause = getattr(error, "reason", None) or error
             raise ConnectionLost(method, url, str(cause) or repr(cause), maybe_done=method != "GET") from None

@@ -239,3 +239,22 @@ def test_absent_guest_gives_up_its_address_and_gets_no_new_one(netbox: NetBox) -
     result = run(netbox, {**DNS, "state": "absent"}, {**WEB, "state": "absent"}, allow_remove=["30003 dns"])
     assert result["addresses"] == {"dns": "192.168.30.3", "web": None}
     assert (result["changed"], result["unused"]) == (False, [{"vmid": "30003", "name": "dns"}])
+
+
+@pytest.mark.parametrize("end", ["\n", "\r\n", " "])
+def test_a_token_from_a_file_works(netbox: NetBox, end: str) -> None:
+    netbox.add_address("192.168.30.2/24", "pve1")
+    assert run(netbox, DNS, connection={"token": TOKEN + end})["changed"]
+
+
+@pytest.mark.parametrize("token", [f"{TOKEN}\n# old", f"\ufeff{TOKEN}", f"{TOKEN}\0"])
+def test_a_malformed_token_is_not_shown(netbox: NetBox, token: str) -> None:
+    message = refused(netbox, DNS, connection={"token": token})
+    assert message.startswith("pve_guest_netbox.token: contains") and TOKEN not in message
+    assert netbox.calls == []
+
+
+@pytest.mark.parametrize("start", ["http://me:canary@", "http://me:canary/1@", "me:canary@"])
+def test_a_login_in_the_url_is_not_shown(netbox: NetBox, start: str) -> None:
+    connection = {"url": netbox.url.replace("http://", start), "token": "wrong"}
+    assert "canary" not in refused(netbox, DNS, connection=connection)

@@ -281,3 +281,9 @@ def test_blades_with_one_serial_number_are_refused(tmp_path, monkeypatch):
 
 def test_a_malformed_mac_address_is_refused(run):
     assert run(mac="eno1")["msg"].startswith("mac: expected a MAC address")
+
+
+@pytest.mark.parametrize("password", ["canary-4711\n", "canary-4711€"])
+def test_an_odd_password_is_not_shown(run, password):
+    result = run(password=password)
+    assert "login" in result["msg"] and "canary" not in str(result)
