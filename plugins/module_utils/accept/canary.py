@@ -21,7 +21,7 @@ from ..resources.backups.saved import is_on
 from ..resources.new_vmids import NewVmids
 from ..restores.restorer import Restorer
 from ..restores.space import Layout
-from . import own_guests
+from . import own_guests, qm_cleanup
 from .own_guests import Record
 
 NAME = "accept-canary"
@@ -110,7 +110,8 @@ class Canary:
 
     def stop(self) -> None:
         if self.status()["status"] == "running":
-            self.api.post(f"{self.path}/status/stop")
+            with qm_cleanup.awaited(self.api, self.node, self.record.vmid):
+                self.api.post(f"{self.path}/status/stop")
 
     def migrate(self, target: str) -> None:
         running = self.status()["status"] == "running"

@@ -6,11 +6,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection, Mapping
 from typing import Any, Protocol
 
 from ..core.errors import NotInstalled, ProxmoxError, TaskError
 from .client import Client
+from .vm_lock import repeat_while_locked
 
 
 class Monitors(Protocol):
@@ -59,13 +60,17 @@ class Api:
         return self.client.get(self._at(path), **params)
 
     def post(self, path: str, /, **params: Any) -> Any:
-        return self._ended(self.client.post(self._at(path), **params))
+        return self._write(self.client.post, path, params, self.patience)
+
+    def post_within(self, seconds: float, path: str, /, **params: Any) -> Any:
+        """Post with a time limit for the task other than C(patience)."""
+        return self._write(self.client.post, path, params, seconds)
 
     def put(self, path: str, /, **params: Any) -> Any:
-        return self._ended(self.client.put(self._at(path), **params))
+        return self._write(self.client.put, path, params, self.patience)
 
     def delete(self, path: str, /, **params: Any) -> Any:
-        return self._ended(self.client.delete(self._at(path), **params))
+        return self._write(self.client.delete, path, params, self.patience)
 
     def command(self, prefix: str, /, **arguments: Any) -> Any:
         """A command of Ceph's monitors, its answer parsed. Raises CephError."""
@@ -100,9 +105,14 @@ class Api:
     def _at(self, path: str) -> str:
         return path.replace("{node}", self.client.node) if "{node}" in path else path
 
-    def _ended(self, answer: Any) -> Any:
-        if isinstance(answer, str) and answer.startswith("UPID:"):
-            self.client.task(answer, self.patience)
+    def _write(self, send: Callable[..., Any], path: str, params: Mapping[str, Any], seconds: float) -> Any:
+        def attempt() -> Any:
+            answer = send(self._at(path), **params)
+            if isinstance(answer, str) and answer.startswith("UPID:"):
+                self.client.task(answer, seconds)
+            return answer
+
+        answer = repeat_while_locked(attempt)
         self.writes += 1
         return answer
 

@@ -89,7 +89,7 @@ class Guests:
             Move(guest, step.options).carry_out(self.api, seconds)
         else:
             limit = guest.startup.down or min(round(seconds), SHUTDOWN)
-            self.api.client.task(self.api.client.post(f"{guest.path}/status/shutdown", timeout=limit), limit + 10)
+            self.api.post_within(limit + 10, f"{guest.path}/status/shutdown", timeout=limit)
 
     # -- after the maintenance
 
@@ -164,7 +164,7 @@ class Guests:
             Move(guest, step.options).carry_out(self.api, seconds)
         if stopped in map(str.lower, tags(guest.row)) and not moved.running:
             try:
-                client.task(client.post(f"{moved.path}/status/start"), seconds)
+                self.api.post_within(seconds, f"{moved.path}/status/start")
             except (ApiError, TaskError):
                 # after a boot, Proxmox VE may have been faster
                 if client.get(f"{moved.path}/status/current")["status"] != "running":

@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..api.connection import Api, failure_reason
+from ..api.vm_lock import repeat_while_locked, was_locked_out
 from ..core import wording
 from ..core.errors import ApiError, TaskError
 from ..core.wait import Deadline
@@ -130,15 +131,24 @@ def _runs(api: Api, guest: Guest) -> bool:
 
 def _together(api: Api, group: Iterable[Guest], request: Callable[[Guest], Any], seconds: float) -> dict[int, str]:
     """Starts a task for each guest, waits for all of them, and returns the errors by VMID."""
-    tasks, reasons = {}, {}
+    tasks, reasons = [], {}
     for one in group:
         try:
-            tasks[one.vmid] = request(one)
+            tasks.append((one, request(one)))
         except ApiError as error:
             reasons[one.vmid] = failure_reason(error)
-    for vmid, upid in tasks.items():
+
+    def finish(guest: Guest, upid: str) -> None:
         try:
             api.client.task(upid, seconds)
         except TaskError as error:
-            reasons[vmid] = failure_reason(error)
+            if not was_locked_out(error):
+                raise
+            repeat_while_locked(lambda: api.client.task(request(guest), seconds))
+
+    for one, upid in tasks:
+        try:
+            finish(one, upid)
+        except (ApiError, TaskError) as error:
+            reasons[one.vmid] = failure_reason(error)
     return reasons

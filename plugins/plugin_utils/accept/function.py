@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from ...module_utils.api import vm_lock
 from ...module_utils.core.findings import missing
 from .model import Answers, Data, Finding, Node, Outcome, Plan, Rack, Series, answer_to, error_of, some
 from .wiring import Wiring
@@ -23,6 +24,7 @@ _CAUSES = {
     "backup": "Look at the backup storage",
     "restore": "Look at the backup storage, and at the free space for guests",
 }
+_LOCKED = "Another process has held the lock of the canary. Look at 'lslocks' and 'journalctl -u qmeventd' on its node"
 
 
 @dataclass(frozen=True)
@@ -113,6 +115,12 @@ def plan(rack: Rack) -> Plan:
     return found
 
 
+def _cause(action: str, answer: Data) -> str:
+    if vm_lock.TIMED_OUT.search(error_of(answer)):
+        return _LOCKED
+    return _CAUSES[action]
+
+
 def judge(rack: Rack, answers: Answers) -> Outcome:
     outcome, nodes = Outcome(), hosts(rack)
     titles = {"start": "Stop and start", "migrate": "Migration", "backup": "Backup and restore"}
@@ -139,7 +147,7 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
         else:
             outcome.checks += 1
             problem = f"the canary's step {one.action} has failed: {error_of(answer)}"
-            outcome.findings.append(Finding(name, subject, problem, cause=_CAUSES[one.action]))
+            outcome.findings.append(Finding(name, subject, problem, cause=_cause(one.action, answer)))
             if one.action == "create":
                 break
         needed = one.action == "backup" or (one.action == "migrate" and one.node is not nodes[0])

@@ -104,8 +104,7 @@ class Move:
                 )
             return row["node"] == self.target, f"on {row['node']}"
 
-        upid = api.client.post(f"{guest.path}/migrate", target=self.target, **self.options)
-        api.client.task(upid, deadline.left)
+        api.post_within(deadline.left, f"{guest.path}/migrate", target=self.target, **self.options)
         idle = Deadline(settling.SECONDS)
         try:
             deadline.until(f"it to arrive on {self.target}", arrived, interval=1)

@@ -22,6 +22,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_clust
     cluster,
     fixture_api,
 )
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_vm_lock import lock_out
 
 
 def down(path, timeout=180, force=0):
@@ -305,6 +306,12 @@ def test_hibernated_vm_stays(power):
     power.stop()
     power.start()
     assert power.api.writes == START
+
+
+def test_shutdown_outlasts_the_file_lock_of_a_vm(power):
+    lock_out(power.api, "qmshutdown", 111, 2)
+    assert not power.stop()["failed"]
+    assert power.api.writes == [*STOP[:3], down("qemu/111"), down("qemu/111"), *STOP[3:]]
 
 
 def test_stubborn_guest_is_only_turned_off_if_named(power):

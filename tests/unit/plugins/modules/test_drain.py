@@ -28,6 +28,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_node_
     _machine,  # noqa: F401
     run,
 )
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_vm_lock import lock_out
 from pvestandin import guests, maintenance, peers, pvefiles
 from pvestandin import ha as manager
 from pvestandin import migration as played
@@ -313,6 +314,15 @@ def test_a_replicated_vm_with_a_snapshot_migrates_live(api):
     api.write(name, config)
     assert target(run(api, guests=FREE), 110) == "pve3"
     run(api, state="absent")
+    assert_in_service(api)
+
+
+def test_drain_and_return_outlast_the_file_lock_of_a_vm(api):
+    lock_out(api, "qmshutdown", 111, 2)
+    assert not run(api, **LONG)["failed"]
+    lock_out(api, "qmstart", 111, 2)
+    run(api, state="absent")
+    assert api.writes.count(("POST", "/nodes/pve1/qemu/111/status/start", {})) == 3
     assert_in_service(api)
 
 

@@ -204,6 +204,13 @@ def test_what_follows_from_a_failed_migration_is_no_finding():
     assert [[one["id"] for one in found[key]] for key in ("findings", "gaps")] == [["pve2/migrate"], ["pve2/start"]]
 
 
+def test_a_lock_is_not_blamed_on_the_network():
+    error = "migration aborted: can't lock file '/var/lock/qemu-server/lock-9000000.conf' - got timeout"
+    failed = {("canary", "pve1", "migrate from pve1 to pve2"): {"msg": error}}
+    (finding,) = stage(run(rack(), "function", answers=failed), "function")["findings"]
+    assert "lock" in finding["cause"] and "network" not in finding["cause"]
+
+
 def test_a_node_in_maintenance_gets_no_canary():
     site = rack()
     site.cluster["drained"]["pve2"] = "pve2 is in maintenance"
