@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
-from . import containers, devices, guests, paths, pvefiles, tasks, usercfg
+from . import containers, devices, guests, passwords, paths, pvefiles, tasks, usercfg
 from .devices import Config
 from .errors import ApiError, Failure, bad_parameters
 from .filelock import file_lock
@@ -156,6 +156,8 @@ def change(
     for key in (*revert, *delete, *settings):
         guest.pending.pop(key, None)
     new = devices.written(of, vmid, settings, guest.volumes)
+    if "cipassword" in new:
+        new["cipassword"] = _hashed(str(new["cipassword"]), guest.current)
     guest.pending |= {key: value for key, value in new.items() if str(guest.current.get(key)) != str(value)}
     _boot_with_new_media(guest, settings)
     if force:
@@ -171,6 +173,14 @@ def change(
     guests.write(node, vmid, guest, of)
     for volid in before - owned(of, vmid, guest):
         volumes.free(volid)
+
+
+def _hashed(password: str, current: Config) -> str:
+    """Only an update does this: the creation of a VM stores what it gets."""
+    is_hash = re.match(r"\$(1|5|6|2a|2y)\$.+\$.", password)
+    if is_hash or str(current.get("ostype", "")).startswith("w"):
+        return password
+    return passwords.encrypt(password)
 
 
 def _apply(sort: Sort, guest: Guest, gone: set[str], ready: Callable[[str], bool]) -> None:
@@ -228,7 +238,8 @@ def start(of: str, node: str, vmid: str) -> None:
     guests.switch(vmid, True)
 
 
-def stop(vmid: str) -> None:
+def stop(vmid: str, lock: str | None = None) -> None:
+    require_unlocked(MACHINE, {"lock": lock})
     guests.switch(vmid, False)
 
 
@@ -261,6 +272,8 @@ def resize(of: str, node: str, vmid: str, slot: str, size: str) -> None:
     guest = guests.read(node, vmid, of)
     if slot not in guest.current:
         raise Failure(f"disk '{slot}' does not exist")
+    if slot == "tpmstate0" and guests.running(vmid):
+        raise Failure("no block node inserted for drive 'tpmstate0'")
     volid, given = devices.parse(str(guest.current[slot]))
     if volid.endswith(".subvol"):
         raise Failure("can't resize this image format")

@@ -90,7 +90,11 @@ def move(of: str, node: str, vmid: str, slot: str, storage: str, form: str | Non
     guest = guests.read(node, vmid, of)
     volid, given = devices.parse(str(guest.current[slot]))
     form = form or (volid.rpartition(".")[2] if "." in volid else None)
-    guest.current[slot] = devices.join(devices.allocated(of, storage, vmid, guest.volumes, form=form), given)
+    if "-cloudinit" in volid:
+        moved = devices.cloudinit(storage, vmid)
+    else:
+        moved = devices.allocated(of, storage, vmid, guest.volumes, form=form)
+    guest.current[slot] = devices.join(moved, given)
     _copy_data(of, volid, guest.current[slot])
     if delete:
         volumes.free(volid)

@@ -6,6 +6,7 @@ settings are those of the API.
 
 from __future__ import annotations
 
+import math
 import re
 import secrets
 import uuid
@@ -115,7 +116,12 @@ def _volume(kind: str, vmid: str, key: str, value: str, taken: set[str]) -> str:
     if new is None:
         return join(volid, {**given, **({"format": form} if form else {})})
     gib = 4 / 1024 if key in ("efidisk0", "tpmstate0") else float(new[2])
+    if key == "efidisk0" and not on_blocks(name):
+        gib = (528 if given.get("efitype") == "4m" else 128) / (1 << 20)
     form = form or (kind == "lxc" and not gib and "subvol") or None
+    if not form and source and not source.startswith("/") and source.endswith((".raw", ".qcow2", ".vmdk")):
+        # resolve_dst_disk_format of PVE/QemuServer.pm
+        form = source.rpartition(".")[2]
     made = allocated(kind, name, vmid, taken, form=form)
     if source:
         copied = imports.copy(source, made)
@@ -163,6 +169,8 @@ def size_of(value: str) -> int:
 def size(gib: float) -> str:
     if not gib:
         return "0T"
+    if gib < 1 / 1024:
+        return f"{math.ceil(gib * (1 << 20))}K"
     return f"{int(gib)}G" if gib.is_integer() else f"{int(gib * 1024)}M"
 
 

@@ -120,6 +120,8 @@ def _refusals(guest: Guest, running: bool, with_disks: bool, replicated: bool) -
     for volid, row in sorted(local_disks(guest).items()):
         if row["cdrom"] and not row["is_cloudinit"]:
             found.append(f"can't migrate local disk '{volid}': local cdrom image")
+        elif base := re.search(r"(base-\d+-disk-[^/]+)/", volid):
+            found.append(f"can't migrate '{volid}' as it's a clone of '{base[1]}'")
         elif running and row["is_attached"] and not row["cdrom"] and not with_disks:
             reason = "can't live migrate attached local disks without with-local-disks option"
             found.append(f"can't migrate local disk '{volid}': {reason}")
@@ -152,6 +154,8 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
         raise Failure("migration aborted")
     if storages:
         _rename(of, guest, storages)
+    if running and of == "qemu":
+        _note_formats(guest)
     guests.switch(vmid, False)
     guests.write(node, vmid, guest, of)
     new = paths.pve(guests.file(target, vmid, of))
@@ -165,13 +169,23 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     _log("migration finished successfully")
 
 
+def _note_formats(guest: Guest) -> None:
+    """The target of a live migration names the format of each disk that it has allocated."""
+    for volid, row in local_disks(guest).items():
+        if row["is_attached"] and not (row["cdrom"] or row["is_tpmstate"]):
+            given = devices.parse(str(guest.current[row["drivename"]]))[1]
+            form = volid.rpartition(".")[2] if "." in volid else "raw"
+            guest.current[row["drivename"]] = devices.join(volid, {**given, "format": form})
+
+
 def _rename(of: str, guest: Guest, storages: str) -> None:
     """C(storages): the new one for all volumes, or pairs old:new."""
     pairs = dict(part.partition(":")[::2] for part in storages.split(","))
     shared = {name for name, section in storage.read().ids.items() if truth(section.get("shared"))}
     for key, value in guest.current.items():
         old, _colon, rest = str(value).partition(":")
-        if devices.VOLUMES[of].fullmatch(key) and rest and old not in shared and "media=cdrom" not in rest:
+        is_iso = "media=cdrom" in rest and "-cloudinit" not in rest
+        if devices.VOLUMES[of].fullmatch(key) and rest and old not in shared and not is_iso:
             new = pairs.get(old) or next((name for name, to in pairs.items() if not to), old)
             guest.current[key] = f"{old if new == '1' else new}:{rest}"
 

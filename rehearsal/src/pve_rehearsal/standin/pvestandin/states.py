@@ -12,20 +12,26 @@ _ZERO = ("cpu", "disk", "mem", "netin", "netout", "uptime")
 _PRESSURE = tuple(f"pressure{what}{how}" for what in ("cpu", "io", "memory") for how in ("some", "full"))
 
 
+def _only_for_backup(kind: str, vmid: str, values: Config) -> bool:
+    """vzdump reads the disks of a stopped VM or a template through a paused QEMU (PVE/VZDump/QemuServer.pm)."""
+    return kind == "qemu" and values.get("lock") == "backup" and not guests.running(vmid)
+
+
 def vmstatus(kind: str, vmid: str, values: Config) -> Config:
     new = paths.release()[0] >= 9
+    has_process = guests.running(vmid) or _only_for_backup(kind, vmid, values)
     found = {
         **dict.fromkeys(_ZERO, 0),
         "vmid": int(vmid),
         "name": guests.name(vmid, kind, values),
-        "status": "running" if guests.running(vmid) else "stopped",
+        "status": "running" if has_process else "stopped",
         "cpus": guests.cores(values),
         "maxdisk": guests.disk_size(kind, values),
         "maxmem": guests.memory(values),
         **{key: values[key] for key in ("tags", "lock") if key in values},
         **({"template": 1} if truth(values.get("template")) else {}),
     }
-    if guests.running(vmid):
+    if has_process:
         found |= {"pid": 1, "uptime": 1, **(dict.fromkeys(_PRESSURE, 0) if new else {})}
     if kind == "lxc":
         return {
@@ -48,7 +54,7 @@ def current(kind: str, vmid: str, values: Config) -> Config:
     found = vmstatus(kind, vmid, values)
     if kind == "lxc":
         return found
-    found["qmpstatus"] = found["status"]
+    found["qmpstatus"] = "prelaunch" if _only_for_backup(kind, vmid, values) else found["status"]
     if found["status"] == "running" and (networks := [key for key in values if re.fullmatch(r"net\d+", key)]):
         found["nics"] = {f"tap{vmid}i{key[3:]}": {"netin": 0, "netout": 0} for key in sorted(networks)}
     return {**found, **({"agent": 1} if re.match(r"1|enabled=1", str(values.get("agent", ""))) else {})}

@@ -131,22 +131,26 @@ def _register(sort: Sort) -> None:
             return tasks.start(ctx, "hastart", vmid, ask_to_start, node=ctx.node, service=service, title=title)
         return tasks.start(ctx, f"{task}start", vmid, configs.start, of=kind, node=ctx.node, vmid=vmid)
 
-    def stopped(ctx: Context, vmid: str, name: str, timeout: int) -> str:
+    def stopped(ctx: Context, vmid: str, name: str, timeout: int, skiplock: bool) -> str:
         service = managed(sort, vmid)
-        if not guests.running(vmid) and not (service and kind == "qemu"):
+        current = guests.read(ctx.node, vmid).current if kind == "qemu" else {}
+        if states.vmstatus(kind, vmid, current)["status"] != "running" and not (service and kind == "qemu"):
             raise Failure(f"{sort.title} {vmid} not running")
         if service:
             title = f"{sort.title} {vmid}"
             return tasks.start(ctx, "hastop", vmid, ask_to_stop, service=service, title=title, timeout=timeout)
-        return tasks.start(ctx, f"{task}{name}", vmid, configs.stop, vmid=vmid)
+        lock = None if skiplock else current.get("lock")
+        return tasks.start(ctx, f"{task}{name}", vmid, configs.stop, vmid=vmid, lock=lock)
 
     @endpoint("POST", f"{one}/status/shutdown")
     def shutdown(ctx: Context, params: dict[str, Any]) -> str:
-        return stopped(ctx, str(params["vmid"]), "shutdown", int(params.get("timeout", 60)))
+        return stopped(
+            ctx, str(params["vmid"]), "shutdown", int(params.get("timeout", 60)), truth(params.get("skiplock"))
+        )
 
     @endpoint("POST", f"{one}/status/stop")
     def stop(ctx: Context, params: dict[str, Any]) -> str:
-        return stopped(ctx, str(params["vmid"]), "stop", 0)
+        return stopped(ctx, str(params["vmid"]), "stop", 0, truth(params.get("skiplock")))
 
     @endpoint("POST", f"{one}/status/reboot")
     def reboot(ctx: Context, params: dict[str, Any]) -> str:

@@ -26,8 +26,17 @@ def _require_shared(sort: Sort, source: Config, target: str) -> None:
     sections = storage.read()
     volumes = [str(value) for key, value in source.items() if sort.volume.fullmatch(key)]
     local = [one for one in volumes if not truth(sections.ids.get(one.partition(":")[0], {}).get("shared"))]
-    if any("media=cdrom" not in one for one in local):
+    if any(":" in one.partition(",")[0] for one in local):
         raise Failure(f"can't clone {sort.title} to node '{target}' ({sort.title} uses local storage)")
+
+
+def _require_storage(name: str, node: str, target: str) -> None:
+    section = storage.get(storage.read(), name)
+    for one in (node, target):
+        if not storage.on_node(section, one):
+            raise Failure(f"storage '{name}' is not available on node '{one}'")
+    if target != node and not truth(section.get("shared")):
+        raise Failure(f"can't clone to non-shared storage '{name}'")
 
 
 def _require_linked_clones(source: Config) -> None:
@@ -48,6 +57,8 @@ def _register(sort: Sort) -> None:
     @endpoint("POST", f"{one}/clone")
     def clone(ctx: Context, params: dict[str, Any]) -> str:
         vmid, new, target = str(params["vmid"]), str(params["newid"]), params.get("target") or ctx.node
+        if params.get("storage"):
+            _require_storage(params["storage"], ctx.node, target)
         guest = guests.read(ctx.node, vmid, kind)
         configs.require_unlocked(sort, guest.current)
         snapshot = params.get("snapname")
@@ -114,7 +125,7 @@ def _register(sort: Sort) -> None:
         if slot not in guest.current:
             raise Failure(f"disk '{slot}' does not exist")
         value = str(guest.current[slot])
-        if "media=cdrom" in value:
+        if "media=cdrom" in value and "-cloudinit" not in value:
             raise Failure("you can't move a cdrom")
         volid = value.partition(",")[0]
         if sort is MACHINE and volid.partition(":")[0] == to and (not form or volid.endswith(f".{form}")):

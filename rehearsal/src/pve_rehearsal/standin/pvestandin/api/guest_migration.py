@@ -38,7 +38,7 @@ def container_preconditions(ctx: Context, params: dict[str, Any]) -> dict[str, A
 
 @endpoint("GET", "/nodes/{node}/capabilities/qemu/migration")
 def capabilities(ctx: Context, params: dict[str, Any]) -> dict[str, int]:
-    return {"has-dbus-vmstate": 1}
+    return {"has-dbus-vmstate": True}
 
 
 def _register(sort: Sort) -> None:

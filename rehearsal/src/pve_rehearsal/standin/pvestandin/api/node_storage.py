@@ -83,7 +83,12 @@ def status(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     sections = config.read()
     if params["storage"] not in sections.ids:
         raise bad_parameters({"storage": "No such storage."})
-    return probe.information(params["storage"], sections.ids[params["storage"]])
+    section = sections.ids[params["storage"]]
+    found = probe.information(params["storage"], section)
+    if not paths.is_machine() and section["type"] in ("lvm", "lvmthin", "rbd", "zfspool"):
+        # in a directory, their volumes are only names, which they always take
+        found["active"] = found["enabled"]
+    return found
 
 
 @endpoint("GET", f"{_ONE}/import-metadata")

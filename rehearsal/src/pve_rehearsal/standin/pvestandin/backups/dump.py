@@ -21,6 +21,7 @@ from ..text import truth
 from . import stores
 from .model import ROOT, Backup, Interrupted, Store, interruptible
 
+_TPM_STATE = 9 << 10
 DEFAULTS = {
     "all": 0,
     "bwlimit": 0,
@@ -211,6 +212,9 @@ def _save(store: Store, kind: str, vmid: str, current: Config, options: dict[str
         for slot, volid, wanted, _reason in included(kind, current):
             if kind == "qemu" and wanted:
                 stream, size = stack.enter_context(volumes.scratch()), devices.size_of(str(current[slot]))
+                if slot == "tpmstate0":
+                    # swtpm cuts its file to what the state needs
+                    size = _TPM_STATE if volumes.file(volid) and volid.endswith(".raw") else size
                 extents.write(stream, size, volumes.data(volid))
                 device = "drive-tpmstate0-backup" if slot == "tpmstate0" else f"drive-{slot}"
                 backup.archives[device] = (stream, size)

@@ -86,6 +86,10 @@ def _restore(node: str, vmid: str, user: str, old: guests.Guest, options: dict[s
     made = _write_disks(backup, vmid, disks, kept)
     lines = (_line(line, made, unique=truth(options.get("unique"))) for line in backup.config.splitlines())
     current = {**guests.parse("qemu", "\n".join(filter(None, lines))), **settings}
+    if state := disks.get("tpmstate0"):
+        volid, given = devices.parse(str(current["tpmstate0"]))
+        size = devices.size(backup.sizes[str(state.archive)] / (1 << 30))
+        current["tpmstate0"] = devices.join(volid, {**given, "size": size})
     used = guests.Guest(current).volumes
     for volid in sorted(one for one in kept - used if f"vm-{vmid}-state-" not in one):
         configs.keep_unused(current, volid)
