@@ -51,6 +51,10 @@ ARGUMENTS: dict[str, Any] = {
 }
 # The journal has to fit into a file of pmxcfs
 _LONGEST_ERROR = 300
+_NO_AGENT = (
+    "it was restored and runs, but no guest agent has answered in {seconds} s, so its boot is unproven."
+    " Many images have none. Install qemu-guest-agent in the guest, or turn its option agent off"
+)
 
 
 def read_check(text: str | None) -> list[str]:
@@ -175,6 +179,11 @@ def _drill(
                 outcome["booted"] = True
     except Invalid as error:
         outcome["error"] = str(error.finding)
+    except probes.SilentAgent as error:
+        if _has_agent(restorer, subject):
+            outcome["error"] = f"it does not boot: {reason(error)}"
+        else:
+            outcome["error"] = _NO_AGENT.format(seconds=options["timeout"])
     except ProxmoxError as error:
         outcome["error"] = f"{'it does not boot' if entry else 'it cannot be restored'}: {reason(error)}"
     if not check_mode:
@@ -182,6 +191,17 @@ def _drill(
     if entry:
         restorer.settle(entry)
     return outcome
+
+
+def _has_agent(restorer: Restorer, subject: Subject) -> bool:
+    """Return whether an agent has answered in an earlier drill of this guest, or answers in the guest itself."""
+    last = restorer.journal.read().drills.get(subject.vmid)
+    if last and last.name == subject.name and last.booted:
+        return True
+    row = located.guests(restorer.api).get(str(subject.vmid))
+    if row is None or row["status"] != "running" or located.offline(restorer.api, [row]):
+        return False
+    return probes.agent_answers(restorer.api, located.path(row))
 
 
 def _obstacles(api: Api, saved: Saved, subject: Subject, boots: bool) -> Iterator[Finding]:

@@ -40,6 +40,7 @@ def can_tell(saved: Saved, check: Sequence[str]) -> bool:
 def await_boot(restorer: Restorer, entry: Entry, check: Sequence[str], seconds: int) -> None:
     """Raises ProxmoxError."""
     deadline = Deadline(seconds)
+    agent_seen = False
 
     def attempt(probe: Callable[[], None]) -> tuple[bool, str]:
         if not restorer.running(entry.path):
@@ -60,12 +61,31 @@ def await_boot(restorer: Restorer, entry: Entry, check: Sequence[str], seconds: 
             raise _Failed(f"exit code {error.fields.get('rc')}{output}") from None
 
     def in_vm() -> None:
+        nonlocal agent_seen
         restorer.api.post(f"{entry.path}/agent/ping")
+        agent_seen = True
         if check:
             _with_agent(restorer.api, entry, check, deadline)
 
     what = "its check to pass" if check else "its system to boot" if entry.type == "lxc" else "its guest agent"
-    deadline.until(what, lambda: attempt(in_container if entry.type == "lxc" else in_vm), interval=1)
+    try:
+        deadline.until(what, lambda: attempt(in_container if entry.type == "lxc" else in_vm), interval=1)
+    except Timeout as error:
+        if entry.type == "qemu" and not agent_seen:
+            raise SilentAgent(reason(error)) from None
+        raise
+
+
+def agent_answers(api: Api, path: str) -> bool:
+    try:
+        api.client.post(f"{path}/agent/ping")
+    except ProxmoxError:
+        return False
+    return True
+
+
+class SilentAgent(ProxmoxError):
+    """The VM runs, but its guest agent has never answered. It may have none."""
 
 
 class _Failed(ProxmoxError):

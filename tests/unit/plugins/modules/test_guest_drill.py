@@ -207,3 +207,15 @@ def test_spare_vmid_has_no_permission_and_no_ha_resource(site):
     site.write("ha/resources.cfg", "vm: 9000001\n\tstate started\n")
     assert not site.drill(110)["failed"]
     assert site.writes[0][2]["vmid"] == "9000002" and "/vms/9000000" in site.read("user.cfg")
+
+
+@pytest.mark.parametrize(
+    ("has_agent", "verdict"), [(False, "it was restored and runs, but no guest agent"), (True, "it does not boot")]
+)
+def test_silent_agent_only_means_a_failed_boot_if_the_guest_has_one(site, has_agent, verdict):
+    site.disk(110).write_bytes(b"nothing answers" * 100)
+    site.saved(110)
+    if has_agent:
+        site.disk(110).write_bytes(site.data)
+    site.call("POST", "/nodes/pve1/qemu/110/status/start")
+    assert site.drill(110)["drills"][0]["error"].startswith(verdict)
