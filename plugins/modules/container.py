@@ -43,8 +43,8 @@ options:
         type: str
       node:
         description: Node to create the guest on. Defaults to the one that has promised the smallest part of its memory
-          to guests, of all that have the storages and images and are not in maintenance. A clone is created on the node
-          of its source.
+          to guests, of all that have the storages and images and are not in maintenance. For a clone, it defaults to the
+          node of its source.
         type: str
       overcommit:
         description: How much of a node's memory may be promised to guests when this one is created, in percent. Not limited
@@ -58,7 +58,8 @@ options:
         description: VMID of a template or guest to create this one from. Only used at creation.
         type: int
       full:
-        description: Make a full clone of a template instead of a linked one. Only used at creation.
+        description: Make a full clone of a template instead of a linked one. That is the default if the template is on
+          a local storage of another node. Only used at creation.
         type: bool
       storage:
         description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for linked

@@ -35,8 +35,9 @@ options:
     elements: dict
     suboptions:
       name:
-        description: Name of the file on the storage. Cloud images that end in C(.img) need a name that ends in C(.qcow2)
-          or C(.raw).
+        description: 'Name of the file on the storage. The ending of a compression is dropped. To Proxmox, C(.img) is an
+          ISO image: with O(config[].type=import), or with an ending such as C(.img.gz), it is stored as the disk image
+          C(NAME.img.qcow2).'
         type: str
         required: true
       storage:
@@ -67,10 +68,11 @@ options:
         type: bool
       compression:
         description:
-          - Decompress the file after the download. The checksum is that of the compressed file.
-          - Only for type V(iso).
+          - Decompress the file after the download. Follows from the ending of the URL by default. The checksum is that
+            of the compressed file. Disk images and V(xz) cannot be unpacked with O(api_host).
+          - Only for types V(import) and V(iso).
         type: str
-        choices: [bz2, gz, lzo, zst]
+        choices: [bz2, gz, lzo, xz, zst]
       nodes:
         description: Nodes that need the file, if the storage is not shared. All nodes with the storage if unset. Nodes
           that are offline get it with the next run.

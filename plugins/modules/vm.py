@@ -27,6 +27,8 @@ notes:
   - Settings that Proxmox cannot apply to a running VM are pending until it restarts. The module returns them as RV(pending),
     and restarts the VM only with O(config[].restart).
   - New VMs use VirtIO, the CPU type V(x86-64-v2-AES) and the OS type V(l26), unless you set others.
+  - New volumes are V(qcow2) on storages that need it for snapshots, unless the volume or the storage has a C(format).
+  - The C(size) of an EFI disk or a TPM state is ignored, because Proxmox sets it.
   - To remove a VM, repeat its VMID and name in O(allow_remove), such as V(110 web). Its disks are destroyed, and it is
     removed from backup jobs, replication jobs and HA. A protected VM is never removed.
 options:
@@ -44,8 +46,8 @@ options:
         type: str
       node:
         description: Node to create the guest on. Defaults to the one that has promised the smallest part of its memory
-          to guests, of all that have the storages and images and are not in maintenance. A clone is created on the node
-          of its source.
+          to guests, of all that have the storages and images and are not in maintenance. For a clone, it defaults to the
+          node of its source.
         type: str
       overcommit:
         description: How much of a node's memory may be promised to guests when this one is created, in percent. Not limited
@@ -59,7 +61,8 @@ options:
         description: VMID of a template or guest to create this one from. Only used at creation.
         type: int
       full:
-        description: Make a full clone of a template instead of a linked one. Only used at creation.
+        description: Make a full clone of a template instead of a linked one. That is the default if the template is on
+          a local storage of another node. Only used at creation.
         type: bool
       storage:
         description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for linked
@@ -218,7 +221,7 @@ options:
         description: 'Cloud-init: user. Defaults to that of the image.'
         type: str
       cipassword:
-        description: 'Cloud-init: password of the user.'
+        description: 'Cloud-init: password of the user. Stored as a hash, except for Windows.'
         type: str
       sshkeys:
         description: 'Cloud-init: SSH keys of the user.'
@@ -478,7 +481,7 @@ EXAMPLES = r"""
         memory: 8192
         disks:
           scsi0: {storage: local-lvm, size: 40G, import_from: 'local:import/debian-13-generic-amd64.qcow2', discard: 'on'}
-          ide2: {storage: local-lvm, media: cloudinit}
+          scsi30: {storage: local-lvm, media: cloudinit}
         networks:
           net0: {bridge: vmbr0, tag: 30}
         ipconfig:

@@ -13,6 +13,7 @@ from typing import Any
 from ..core.errors import ProxmoxError
 from ..node.commands import Cli, Command
 from .client import Client
+from .guest_locks import listed_as_running
 
 FILE = "/etc/ssh/ssh_host_ed25519_key.pub"
 # What 'pct exec' runs (PVE/CLI/pct.pm), without the time that this takes to start
@@ -35,8 +36,8 @@ def read(cli: Cli, vmids: Collection[int], warn: Callable[[str], None], client: 
 
 def _running(client: Client, node: str, vmids: Collection[int]) -> Iterator[tuple[int, str]]:
     for kind in ("lxc", "qemu") if vmids else ():
-        for row in client.get(f"/nodes/{node}/{kind}"):
-            if row["status"] == "running" and int(row["vmid"]) in vmids:
+        for row in listed_as_running(client, node, kind):
+            if int(row["vmid"]) in vmids:
                 yield int(row["vmid"]), kind
 
 

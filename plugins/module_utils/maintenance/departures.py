@@ -12,9 +12,9 @@ from typing import Any
 
 from ..core.findings import Finding, listed
 from ..resources import versions
-from ..resources.guests import identity
+from ..resources.guests import identity, moving
 from ..resources.guests.actions import Named
-from ..resources.guests.migration import Cluster
+from ..resources.guests.migration import Cluster, storages_of
 from .guests import INTERRUPT, KEEP, GuestChange, Guests
 from .ha import Ha, sid_of
 from .ha_forecast import Choice
@@ -58,10 +58,7 @@ class Departures:
             wrong, options = self._ask(moved)
             # copying them to another node and back may take hours, and fill its storage
             if storages := self._cluster.left_behind(moved):
-                problem = (
-                    f"the disks of {guest.title} are on the local storage {listed(storages)} of {guest.row['node']}"
-                )
-                wrong = [guest.finding("", problem, _ALLOW), *wrong]
+                wrong = [_local_disks(guest, storages), *wrong]
             if not wrong:
                 self.steps.append(GuestChange(moved, "migrate", target, options))
                 self._free[target] -= _need(guest.row)
@@ -117,6 +114,20 @@ class Departures:
 
     def _to(self, row: Mapping[str, Any], target: str) -> Named:
         return self._guests.named(row, target, self._guests.rule(row))
+
+
+def _local_disks(guest: Named, storages: Collection[str]) -> Finding:
+    """Name the unused volumes if they alone tie a guest to its node."""
+    local = {}
+    for slot, text in sorted(guest.config.items()):
+        if storages_of([(slot, text)]).intersection(storages):
+            local[slot] = text
+    place = f"on the local storage {listed(storages)} of {guest.row['node']}"
+    if not all(slot.startswith("unused") for slot in local):
+        return guest.finding("", f"the disks of {guest.title} are {place}", _ALLOW)
+    problem = f"{guest.title} has unused disks {place}: {listed(list(local.values()))}"
+    command = moving.removal(guest.row["type"], guest.vmid, list(local))
+    return guest.finding("", problem, f"If their data is no longer needed, remove them with '{command}'")
 
 
 def _need(row: Mapping[str, Any]) -> int:

@@ -12,6 +12,7 @@ from typing import Any
 
 from ...module_utils.core.findings import Invalid
 from ...module_utils.core.kinds import parse_property_string
+from ...module_utils.resources.guests.cloud_init import drive_slot
 from ...module_utils.resources.guests.hardware import free_drive
 from .connection import Connection
 from .keys import NETWORK
@@ -143,7 +144,7 @@ class Devices:
     def _cloud_init(self, addressing: Item) -> None:
         disks = self.item["disks"]
         if self._from_image and not any(one and one.get("media") == "cloudinit" for one in disks.values()):
-            slot = free_drive("ide2", disks)
+            slot = drive_slot(self.values, disks)
             disks[slot] = {**self._storage, "media": "cloudinit"}
             self.create_only.add(f"disks.{slot}")
         # any other VM may have cloud-init, which only the module can see

@@ -7,12 +7,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.core.findings import Invalid, missing
 from ...module_utils.core.kinds import LIST, TAGS
+from ...module_utils.resources.guests.image_names import stored_name
 from ...module_utils.resources.guests.images import content_type
 
 # The key in C(pve_guest_storages) for guests with any tag or none
@@ -49,13 +50,54 @@ class Site:
         """The volume of the newest image whose name starts with the given one. Volumes and paths stay as they are."""
         if ":" in name or name.startswith("/"):
             return name
-        known = {str(one.get("name")): one for one in self.images if content_type(str(one.get("name"))) == content}
-        found = [one for one in known if one == name or re.match(rf"{re.escape(name)}[-_.]", one)]
+        known = _by_name(self.images, content)
+        found = _starting_with(name, known)
+        if not found and content == "import":
+            known = _by_name([_as_disk(one) for one in self.images], content)
+            found = _starting_with(name, known)
         if not found:
             hint = "List it in pve_guest_images, or name a volume such as local:iso/debian.iso"
             raise Invalid(missing(f"{content} image", name, known), hint)
         newest = max(found, key=lambda one: [(0, int(part)) if part.isdigit() else (1, part) for part in _parts(one)])
         return f"{known[newest]['storage']}:{content}/{newest}"
+
+    def downloads(self, vms: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+        """Return the images for the module. One named C(.img) is a disk image if one of these VMs is made from it."""
+        used = set()
+        for vm in vms:
+            for disk in (vm.get("disks") or {}).values():
+                if isinstance(disk, Mapping):
+                    used |= {disk.get("import_from"), disk.get("file")}
+        listed = {_volume(image) for image in self.images}
+        found = []
+        for image in self.images:
+            is_disk = _volume(_as_disk(image)) in used - listed
+            if is_disk:
+                found.append(_as_disk(image))
+            if not is_disk or _volume(image) in used:
+                found.append(image)
+        return found
+
+
+def _as_disk(image: Mapping[str, Any]) -> Mapping[str, Any]:
+    return {**image, "type": "import"} if str(image.get("name")).endswith(".img") else image
+
+
+def _volume(image: Mapping[str, Any]) -> str:
+    name = stored_name(image)
+    return f"{image.get('storage')}:{content_type(name)}/{name}"
+
+
+def _by_name(images: Iterable[Mapping[str, Any]], content: str) -> dict[str, Mapping[str, Any]]:
+    return {stored_name(one): one for one in images if content_type(stored_name(one)) == content}
+
+
+def _starting_with(start: str, images: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    found = []
+    for name, image in images.items():
+        if start in (name, image.get("name")) or re.match(rf"{re.escape(start)}[-_.]", name):
+            found.append(name)
+    return found
 
 
 def _parts(name: str) -> list[str]:

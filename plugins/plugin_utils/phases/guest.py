@@ -103,7 +103,7 @@ def modules(host: Host) -> Data:
     }
     # without the state: it says what happens to guests, and the list of images is never complete
     return {
-        "guest_image": {"config": values["pve_guest_images"]},
+        "guest_image": {"config": _wanted(host).site.downloads([*found.first["vm"], *found.late["vm"]])},
         "guest_snippet": {"config": values["pve_guest_snippets"]},
         **guests,
         **_firewalls(host, found.first),

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
+from ...api import guest_locks
 from ...api.connection import Api, failure_reason
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
@@ -52,7 +53,7 @@ class Named:
 
     @property
     def running(self) -> bool:
-        return bool(self.status["status"] == "running")
+        return guest_locks.runs(self.status)
 
     @property
     def managed(self) -> bool:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Changes after which cloud-init takes a VM for a new one.
+"""Where cloud-init finds its drive, and changes after which it takes a VM for a new one.
 
 The instance ID is a hash of the user data and the network data, unless a snippet has the metadata (PVE/QemuServer/Cloudinit.pm).
 """
@@ -10,12 +10,14 @@ The instance ID is a hash of the user data and the network data, unless a snippe
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
 
 from ...core.changes import Change
 from ...core.findings import Finding
 from ...core.resource import Item
-from .hardware import media
+from .hardware import free_drive, media
+from .slots import given
 
 CONSEQUENCE = "cloud-init will regenerate the SSH host keys at the next start"
 _SOURCES = {
@@ -54,3 +56,25 @@ def warnings(change: Change) -> Iterator[Finding]:
         causes.add("cicustom")
     if causes:
         yield change.finding("", f"{CONSEQUENCE}, because of the change to {', '.join(sorted(causes))}", warning=True)
+
+
+def drive_slot(values: Mapping[str, Any], taken: Collection[str]) -> str:
+    """Return the slot for the drive of a new VM: the last one on SCSI, out of the way of disks that are added later."""
+    has_virtio = str(values.get("scsihw", "virtio")).startswith("virtio")
+    if has_virtio and "ide2" not in str(values.get("boot")):
+        for number in range(30, 0, -1):
+            if f"scsi{number}" not in taken:
+                return f"scsi{number}"
+    return free_drive("ide2", taken)
+
+
+def hidden_drives(change: Change) -> Iterator[Finding]:
+    """Warn of a drive on an AHCI controller, which on q35 also has the IDE slots."""
+    values = change.goal.values
+    if str(values.get("ostype")).startswith("w"):
+        return
+    buses = ("sata", "ide") if "q35" in str(values.get("machine")) else ("sata",)
+    for slot, drive in given(values.get("disks")).items():
+        if media(drive) == "cloudinit" and slot.startswith(buses):
+            problem = "cloud kernels may have no driver for this bus, and then get no address or keys"
+            yield change.finding(f"disks.{slot}", problem, "Put the cloud-init drive in scsi30", warning=True)

@@ -18,7 +18,9 @@ from copy import deepcopy
 from dataclasses import replace
 from typing import Any, ClassVar
 
+from ...api import guest_locks
 from ...core.changes import read_present
+from ...core.errors import ProxmoxError
 from ...core.findings import Finding, Invalid, missing
 from ...core.kinds import TAGS, read_bool
 from ...core.plan import Planner
@@ -32,13 +34,26 @@ from ..mappings import HardwareMapping
 from ..run import ResourceModule
 from ..sdn.objects import Vnet
 from ..storage import Storage
-from . import addresses, creation, hardware, impact, moving, newcomers, rewriting, settling, storage_choice
+from . import (
+    addresses,
+    creation,
+    hardware,
+    impact,
+    moving,
+    newcomers,
+    passwords,
+    rewriting,
+    settling,
+    storage_choice,
+)
+from .active_storages import ActiveStorages
+from .cloning import Cloning
 from .drained import DrainedNodes, own_tags
 from .fields import CREATION, Part
 from .images import GuestImage, volume_id
 from .placement import Files, Placement
 from .reading import ExistingGuests
-from .slots import Entry, given, merged, number_of_bytes
+from .slots import Entry, given, is_rounded, merged, number_of_bytes
 from .snippets import GuestSnippet
 from .startup import Startup, in_startup_order
 
@@ -242,7 +257,7 @@ class ManagedGuest(ExistingGuests):
             creation.drop_options(values, paths, self.parts)
         elif not self.copied(values):
             # the first call has set all the rest
-            creation.drop_options(values, paths - {"running"}, self.parts)
+            creation.drop_options(values, paths - {"running", passwords.OPTION}, self.parts)
         if unfinished:
             values.setdefault("description", creation.unmarked(present["description"]))
         actual = hardware.actual_slots(values, present)
@@ -259,9 +274,8 @@ class ManagedGuest(ExistingGuests):
         values.pop("adapt", None)
 
     def _unfinished(self, values: Item, present: Item) -> bool:
-        return bool(values.get("create_only")) and creation.is_marked(
-            present.get("description"), values.get(self.title)
-        )
+        takes_steps = values.get("create_only") or values.get("clone")
+        return bool(takes_steps) and creation.is_marked(present.get("description"), values.get(self.title))
 
     def combine(self, values: Item, present: Item | None) -> Item:
         """Adds the devices and keys that stay as they are. Raises C(Invalid)."""
@@ -305,7 +319,9 @@ class ManagedGuest(ExistingGuests):
         if "size" in old:
             # null is the size that it has
             entry.setdefault("size", old["size"])
-            if number_of_bytes(entry["size"]) < number_of_bytes(old["size"]):
+            if is_rounded(old["size"], entry["size"]):
+                entry["size"] = old["size"]
+            elif number_of_bytes(entry["size"]) < number_of_bytes(old["size"]):
                 raise Invalid(f"cannot shrink from {old['size']} to {entry['size']}", path=f"{place}.size")
 
     def copied(self, values: Item) -> bool:
@@ -409,6 +425,7 @@ class ManagedGuest(ExistingGuests):
             item = {**(change.present.values if change.present else {}), **change.to_set}
             yield from (one.inside(change.where) for one in self.advice(item))
             yield from moving.obstacles(change, self.type, self.parts)
+            yield from moving.leftovers(api, change, self.type, self.parts)
             yield from rewriting.unreadable(change, self.parts)
             # the start that completes an interrupted creation cannot be left out
             starts = change.present and change.to_set.get("running")
@@ -431,7 +448,8 @@ class ManagedGuest(ExistingGuests):
         )
         files = Files(api, {volume_id(one) for one in api.expected(GuestImage)})
         yield from drained.divert_clones(new, rows)
-        yield from newcomers.place(self, api, new, Placement(rows, drained.reasons), files)
+        yield from newcomers.place(self, api, new, Placement(rows, drained.reasons), files, ActiveStorages(api, rows))
+        yield from Cloning(self, api).obstacles(new)
         yield from newcomers.outside_next_id(api, [one for one in new if one.key not in guests])
         yield from newcomers.clones_to_older_nodes(api, new, rows)
         own = {vmid for vmid, row in guests.items() if row["type"] == self.type} | {change.key for change in new}
@@ -493,6 +511,12 @@ class ManagedGuest(ExistingGuests):
     def write(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         if change.action == "create":
             self.predecessors.protect(api, int(change.key))
+        if change.present and change.present.raw["lock"] == guest_locks.BACKUP:
+            guest_locks.await_backup(api, self._path(change))
+            # if the lock is gone, the run plans this change again
+            raise ProxmoxError(
+                f"it is locked ({guest_locks.BACKUP}).", hint=self.explain({"vmid": change.key}, "is locked")
+            )
         super().write(api, change, form)
         finished = change.action == "update" and self._unfinished(change.goal.values, change.present.values)
         if finished or change.action == "create":
@@ -501,7 +525,8 @@ class ManagedGuest(ExistingGuests):
     def mark(self, values: Item, notes: str | None) -> dict[str, str]:
         """The parameter that marks a new guest as unfinished, if later calls apply options of C(create_only)."""
         paths = values.get("create_only") or ()
-        later = paths and (self.copied(values) or ("running" in paths and values.get("running")))
+        follows = any(name in paths and values.get(name) for name in ("running", passwords.OPTION))
+        later = paths and (self.copied(values) or follows)
         return {"description": creation.marked(notes, values.get(self.title))} if later else {}
 
     def _unmark(self, api: Any, path: str, notes: str | None) -> None:
@@ -509,7 +534,7 @@ class ManagedGuest(ExistingGuests):
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         if change.goal.values.get("clone"):
-            self._clone(api, change)
+            Cloning(self, api).create(change, marked=bool(change.goal.values.get("create_only")))
             self.complete(api, change)
             return
         path = f"/nodes/{self._node(api, change)}/{self.type}"
@@ -523,26 +548,6 @@ class ManagedGuest(ExistingGuests):
         if change.to_set.get("template"):
             self.convert(api, f"{path}/{change.key}")
 
-    def _clone(self, api: Any, change: Any) -> None:
-        values = change.goal.values
-        source = next(row for row in self._listed(api) if str(row["vmid"]) == str(values["clone"]))
-        path = f"/nodes/{source['node']}/{self.type}/{values['clone']}"
-        settings = api.get(f"{path}/config")
-        # a linked clone is where its template is. The list says only after some seconds what is one
-        linked = not values.get("full") and read_bool(settings.get("template", 0))
-        options = {
-            self.title: change.to_set.get(self.title),
-            "full": values.get("full"),
-            "storage": None if linked else values.get("storage"),
-            "target": values.get("node"),
-            **self.mark(values, settings.get("description")),
-        }
-        api.post(f"{path}/clone", newid=change.key, **options)
-        if HOME_TAG in str(settings.get("tags")):
-            tags = ";".join(own_tags(TAGS.read(settings["tags"])))
-            clone = f"/nodes/{values.get('node') or source['node']}/{self.type}/{change.key}"
-            api.put(f"{clone}/config", **({"tags": tags} if tags else self.unset(["tags"])))
-
     def complete(self, api: Any, change: Any) -> None:
         """What a clone or an imported image does not have yet."""
         present = read_present(self, self.named(api, [change.key]))[change.key]
@@ -550,11 +555,22 @@ class ManagedGuest(ExistingGuests):
         if rest:
             self.update(api, rest, {name: self.field(name).kind.write(value) for name, value in rest.to_set.items()})
 
+    def _in_transit(self, change: Any) -> bool:
+        """A clone that somebody has started stays where it is."""
+        values, row = change.goal.values, change.present.raw
+        if not values.get("clone") or row["running"]:
+            return False
+        return creation.is_in_transit(row.get("description"), values.get(self.title))
+
     def convert(self, api: Any, path: str) -> None:
         api.post(f"{path}/template")
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         path = self._path(change)
+        if self._in_transit(change):
+            Cloning(self, api).deliver(change)
+            self.complete(api, change)
+            return
         if storages := moving.targets(change, self.parts):
             if change.to_set.get("running") is False:
                 path = self.switch(api, path, False, Startup.after(change).down)

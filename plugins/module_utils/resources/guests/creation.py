@@ -20,6 +20,7 @@ from .fields import Part
 from .slots import Entry
 
 _NOTE = "baremetal.proxmox has not finished creating"
+_TRANSIT = "baremetal.proxmox has not finished moving"
 
 
 def marked(notes: str | None, name: str | None) -> str:
@@ -28,7 +29,24 @@ def marked(notes: str | None, name: str | None) -> str:
 
 
 def unmarked(notes: str | None) -> str | None:
-    return re.sub(rf"\n*^{re.escape(_NOTE)} .*$", "", notes or "", flags=re.MULTILINE).rstrip() or None
+    return _without(_NOTE, arrived(notes))
+
+
+def sent(notes: str | None, name: str | None) -> str:
+    """Return the notes of a clone that has yet to reach its node and storage."""
+    return f"{marked(notes, name)}\n{_TRANSIT} it to its node."
+
+
+def arrived(notes: str | None) -> str | None:
+    return _without(_TRANSIT, notes)
+
+
+def is_in_transit(notes: str | None, name: str | None) -> bool:
+    return sent(None, name) in (notes or "")
+
+
+def _without(line: str, notes: str | None) -> str | None:
+    return re.sub(rf"\n*^{re.escape(line)} .*$", "", notes or "", flags=re.MULTILINE).rstrip() or None
 
 
 def is_marked(notes: str | None, name: str | None) -> bool:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keeps the modules C(vm) and C(container) from putting guests on a node in maintenance."""
+"""Keeps the modules C(vm) and C(container) from putting guests on a node in maintenance, and from starting locked ones."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
+from ...api import guest_locks
 from ...api.connection import Api
 from ...core.changes import Change, Wanted
 from ...core.findings import Finding
@@ -35,9 +36,15 @@ class DrainedNodes:
     def without_start(self, item: Wanted, row: Mapping[str, Any] | None) -> Wanted:
         """C(row): the guest, if it exists."""
         enforced = item.values.get("running") and "running" not in (item.values.get("create_only") or ())
-        if not enforced or row is None or row["running"] or row.get("template") or row["location"] not in self.reasons:
+        if not enforced or row is None or row["running"] or row.get("template"):
             return item
-        self.warnings.append(f"{item.key} is not started, because {self.reasons[row['location']]}")
+        if row["lock"] in guest_locks.RESTARTING:
+            reason = f"it is locked ({row['lock']})"
+        elif row["location"] in self.reasons:
+            reason = self.reasons[row["location"]]
+        else:
+            return item
+        self.warnings.append(f"{item.key} is not started, because {reason}")
         return replace(item, values={**item.values, "running": None})
 
     def divert_clones(self, new: Iterable[Change], rows: Sequence[located.Row]) -> Iterator[Finding]:

@@ -31,7 +31,7 @@ CREATION = (
     Field(
         "node",
         "Node to create the guest on. Defaults to the one that has promised the smallest part of its memory to guests, of all"
-        " that have the storages and images and are not in maintenance. A clone is created on the node of its source.",
+        " that have the storages and images and are not in maintenance. For a clone, it defaults to the node of its source.",
         pattern=NODE.pattern,
         meaning="a node name without its domain",
         transient=True,
@@ -58,7 +58,8 @@ CREATION = (
     ),
     Field(
         "full",
-        "Make a full clone of a template instead of a linked one. Only used at creation.",
+        "Make a full clone of a template instead of a linked one. That is the default if the template is on a local storage of"
+        " another node. Only used at creation.",
         BOOL,
         transient=True,
     ),

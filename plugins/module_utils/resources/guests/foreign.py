@@ -23,6 +23,8 @@ from .hardware import media
 from .slots import given
 
 SOURCE = properties("source", dict.fromkeys(("volume", "storage", "bridge", "working-storage"), STR.read))
+# As in qemu/OSDefaults.js of pve-manager
+_WITH_LSI_DRIVER = ("w2k", "wxp")
 _NOTES = {
     "efi-state-lost": "EFI settings are not imported. If the VM does not boot, select its boot loader in the firmware once",
     "nvme-unsupported": "NVMe disks become SCSI disks, which may have other names in the VM",
@@ -83,3 +85,15 @@ def devices(
 def settings(found: Item, given: Iterable[str]) -> Item:
     """The rest of the description. What the user has given comes afterwards."""
     return {key: value for key, value in (found.get("create-args") or {}).items() if key not in given}
+
+
+def missing_hardware(found: Item, wanted: Mapping[str, Any]) -> Item:
+    """Return the CPU type and the SCSI controller if the description has none, as that of an OVA file.
+
+    The API would choose kvm64, which current systems refuse, and an LSI controller, for which cloud kernels have no driver.
+    """
+    described = found.get("create-args") or {}
+    names = ["cpu", "scsihw"]
+    if described.get("ostype") in _WITH_LSI_DRIVER:
+        names.remove("scsihw")
+    return {name: wanted[name] for name in names if name not in described}

@@ -9,19 +9,21 @@ Proxmox downloads to a temporary name and renames the file when it is complete a
 
 from __future__ import annotations
 
-import contextlib
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ...core.errors import ProxmoxError, TaskError
+from ...core.errors import ApiError
 from ...core.findings import Finding, listed, missing
-from ...core.kinds import BOOL, SET, read_bool, split_list
+from ...core.kinds import BOOL, DIRECTORIES, SET, read_bool, split_list
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from .. import cluster
 from ..cluster import Node
 from ..storage import Storage
+from . import active_storages, unpacking
+from .downloading import Downloads, file_names
+from .image_names import COMPRESSIONS, stored_name
 
 # How the names of each content type end (PVE/Storage.pm)
 _ENDINGS = {
@@ -29,6 +31,7 @@ _ENDINGS = {
     "iso": ("iso", "img"),
     "vztmpl": ("tar.zst", "tar.xz", "tar.gz", "tar.bz2", "tar"),
 }
+_FOLDERS = {"iso": "template/iso", "vztmpl": "template/cache"}
 _DIGITS = {"md5": 32, "sha1": 40, "sha224": 56, "sha256": 64, "sha384": 96, "sha512": 128}
 _DRIVE: cluster.References = ((r"(?:ide|sata|scsi|virtio)\d+", r"^(?:file=)?([^,]+)"),)
 
@@ -46,9 +49,10 @@ def volume_id(identity: str) -> str:
 
 
 class Storages:
-    """The storages of the cluster, and which nodes can use them now."""
+    """The storages of the cluster, and which nodes can use them now. C(inactive): pairs of node and storage to leave out."""
 
-    def __init__(self, api: Any) -> None:
+    def __init__(self, api: Any, inactive: Collection[tuple[str, str]] = ()) -> None:
+        self.inactive = inactive
         self.rows = {str(row["storage"]): row for row in api.get("/storage")}
         # a node that has just started is unknown for some seconds
         self.online = {str(row["node"]): row["status"] != "offline" for row in api.get("/nodes")}
@@ -66,8 +70,14 @@ class Storages:
         if read_bool(row.get("disable", 0)):
             return []
         allowed = split_list(row.get("nodes") or list(self.online))
-        found = sorted(node for node in allowed if self.online.get(node))
+        found = sorted(node for node in allowed if self.online.get(node) and (node, storage) not in self.inactive)
         return found[:1] if self.shared(storage) else found
+
+    def path(self, storage: str, kind: str, name: str) -> str:
+        """Return where the nodes have a file."""
+        row = self.rows[storage]
+        folders = {**_FOLDERS, **(DIRECTORIES.read(row.get("content-dirs") or {}) or {})}
+        return f"{row['path']}/{folders.get(kind, kind).strip('/')}/{name}"
 
 
 class GuestImage(Resource):
@@ -118,14 +128,15 @@ class GuestImage(Resource):
     reported = ("places",)
     key = Field(
         "name",
-        "Name of the file on the storage. Cloud images that end in C(.img) need a name that ends in C(.qcow2) or C(.raw).",
+        "Name of the file on the storage. The ending of a compression is dropped. To Proxmox, C(.img) is an ISO image: with"
+        " O(config[].type=import), or with an ending such as C(.img.gz), it is stored as the disk image C(NAME.img.qcow2).",
         pattern=rf"[A-Za-z0-9_.-]+\.(?:{'|'.join(one for endings in _ENDINGS.values() for one in endings)})",
         meaning="letters, digits, '-', '_' and '.', with an ending such as .qcow2, .iso or .tar.zst",
     )
     scope = (Field("storage", "Storage for the file.", refers=Storage),)
     discriminator = Field("type", "Content type. Follows from the ending of the name.", choices=sorted(_ENDINGS))
     variants = {
-        "import": Variant(required="url", optional="checksum verify-certificates nodes"),
+        "import": Variant(required="url", optional="checksum verify-certificates nodes compression"),
         "iso": Variant(required="url", optional="checksum verify-certificates nodes compression"),
         "vztmpl": Variant(optional="url reference checksum verify-certificates nodes"),
     }
@@ -163,8 +174,9 @@ class GuestImage(Resource):
         ),
         Field(
             "compression",
-            "Decompress the file after the download. The checksum is that of the compressed file.",
-            choices=["bz2", "gz", "lzo", "zst"],
+            "Decompress the file after the download. Follows from the ending of the URL by default. The checksum"
+            " is that of the compressed file. Disk images and V(xz) cannot be unpacked with O(api_host).",
+            choices=list(COMPRESSIONS),
             along="url",
             transient=True,
         ),
@@ -182,8 +194,13 @@ class GuestImage(Resource):
     # For a large image over a slow line. What takes longer goes on, and the next run waits for it.
     patience = 2 * 3600
 
+    def __init__(self) -> None:
+        self._inactive: set[tuple[str, str]] = set()
+
     def canonical(self, item: Mapping[Any, Any]) -> Item:
         result = super().canonical(item)
+        if isinstance(result.get("name"), str):
+            result["name"] = stored_name(result)
         if result.get("type") is None and (kind := content_type(str(result.get("name")))):
             result["type"] = kind
         return result
@@ -201,18 +218,35 @@ class GuestImage(Resource):
                 continue
             places: dict[str, list[str]] = {}
             for node in storages.nodes(storage):
-                for name in _files(api, node, storage, kind):
+                for name in self._listed(api, storages, node, storage, kind):
                     places.setdefault(name, []).append(node)
             for name, nodes in places.items():
                 if identities is None or f"{storage} {name}" in identities:
                     row = {"storage": storage, "name": name, "type": kind, "places": nodes}
                     yield row if storages.shared(storage) else {**row, "nodes": nodes}
 
+    def _listed(self, api: Any, storages: Storages, node: str, storage: str, kind: str) -> set[str]:
+        """A node that lacks the disk of a local storage does not keep the others from their files."""
+        try:
+            return _files(api, node, storage, kind)
+        except ApiError:
+            if storages.shared(storage) or not active_storages.is_inactive(api, node, storage):
+                raise
+            self._inactive.add((node, storage))
+            if all((one, storage) in self._inactive for one in storages.nodes(storage)):
+                raise
+        return set()
+
     # -- planning
+
+    def ignored(self, api: Any, items: Sequence[Any]) -> Iterable[Finding]:
+        for node, storage in sorted(self._inactive):
+            problem = f"storage {storage} is not active on {node}, which gets no images"
+            yield Finding("", problem, active_storages.HINT, warning=True)
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         """The nodes of a local storage that are online now."""
-        storages, result = Storages(api), []
+        storages, result = Storages(api, self._inactive), []
         for item in items:
             storage, values = item.key.split(" ")[0], dict(item.values)
             given = values.pop("nodes", None)
@@ -255,10 +289,13 @@ class GuestImage(Resource):
         removed = {change.key: change for change in changes if change.action == "delete" and change.wanted}
         for key, users in (self.users(api, list(removed)) if removed else {}).items():
             yield removed[key].finding("", f"cannot be removed: used by {listed(users)}")
-        storages, expected = Storages(api), api.expected(Storage)
+        storages, expected = Storages(api, self._inactive), api.expected(Storage)
         templates: dict[str, set[str]] = {}
         for change in changes:
             storage, name = change.key.split(" ")
+            if api.host and change.action != "delete" and unpacking.is_ours(change.label, change.goal.values):
+                hint = "Run the task as root on a node, without api_host"
+                yield change.finding("url", "the image is compressed, and the API cannot unpack it", hint)
             if change.action == "delete" or storage not in storages.rows or storage in expected:
                 continue
             if not storages.accepts(storage, change.label):
@@ -291,6 +328,8 @@ class GuestImage(Resource):
     def explain(self, item: Item, reason: str) -> str | None:
         if "checksum mismatch" in reason:
             return "The server has another version of the file, or the checksum is wrong."
+        if "failed to verify file" in reason and item["name"].endswith(".qcow2"):
+            return "If it is a raw image, give it a name that ends in .raw. If it is compressed, set compression."
         if "No space left on device" in reason:
             return f"Free space on the storage {item['storage']}."
         if "certificate" in reason:
@@ -303,47 +342,9 @@ class GuestImage(Resource):
         self.update(api, change, form)
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
-        """All nodes download at the same time."""
         storage, name = change.key.split(" ")
-        started: list[str] = []
-        errors: list[ProxmoxError] = []
-        for node in _lacking(change, Storages(api)):
-            _finish(api, node, name, "ociregistrypull" if change.goal.values.get("reference") else "download")
-            # a download of an earlier run may have ended since the plan was made, and Proxmox refuses to repeat it
-            if name in _files(api, node, storage, change.label):
-                continue
-            try:
-                started.append(self._start(api, node, change))
-            except ProxmoxError as error:
-                errors.append(error)
-        for upid in started:
-            try:
-                api.client.task(upid, api.patience)
-                api.writes += 1
-            except ProxmoxError as error:
-                errors.append(error)
-        if errors:
-            raise errors[0]
-
-    @staticmethod
-    def _start(api: Any, node: str, change: Any) -> str:
-        storage, name = change.key.split(" ")
-        values = change.goal.values
-        if values.get("reference"):
-            # Proxmox appends the ending
-            pull = f"/nodes/{node}/storage/{storage}/oci-registry-pull"
-            return str(api.client.post(pull, reference=values["reference"], filename=name.removesuffix(".tar")))
-        if not values.get("url"):
-            return str(api.client.post(f"/nodes/{node}/aplinfo", storage=storage, template=name))
-        algorithm, _colon, checksum = (values.get("checksum") or "").partition(":")
-        options = {
-            "checksum-algorithm": algorithm or None,
-            "checksum": checksum or None,
-            "verify-certificates": values.get("verify_certificates"),
-            "compression": values.get("compression"),
-        }
-        path = f"/nodes/{node}/storage/{storage}/download-url"
-        return str(api.client.post(path, content=change.label, filename=name, url=values["url"], **options))
+        storages = Storages(api, self._inactive)
+        Downloads(api, change, storages.path(storage, change.label, name)).run(_lacking(change, storages))
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         storage = change.key.split(" ")[0]
@@ -353,8 +354,7 @@ class GuestImage(Resource):
 
 def _files(api: Any, node: str, storage: str, kind: str) -> set[str]:
     """Those with a name that this module could have given them."""
-    rows = api.get(f"/nodes/{node}/storage/{storage}/content", content=kind)
-    names = {str(row["volid"]).rpartition("/")[2] for row in rows}
+    names = file_names(api, node, storage, kind)
     return {one for one in names if re.fullmatch(str(GuestImage.key.pattern), one) and content_type(one) == kind}
 
 
@@ -362,11 +362,3 @@ def _lacking(change: Any, storages: Storages) -> list[str]:
     """The nodes that have to download the file."""
     nodes = change.to_set.get("nodes") or storages.nodes(change.key.split(" ")[0])
     return [node for node in nodes if not change.present or node not in change.present.raw["places"]]
-
-
-def _finish(api: Any, node: str, name: str, worker: str) -> None:
-    """Waits for downloads of a file that an earlier run has started. Whether they succeed, its directory tells."""
-    for row in api.get(f"/nodes/{node}/tasks", source="active", typefilter=worker):
-        if row["id"] == name and not row.get("endtime"):
-            with contextlib.suppress(TaskError):
-                api.client.task(row["upid"], api.patience)

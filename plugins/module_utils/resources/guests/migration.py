@@ -28,6 +28,7 @@ from ...core.wait import Deadline
 from .. import versions
 from . import identity, located, settling
 from .actions import Named, each, named
+from .active_storages import HINT, ActiveStorages
 from .placement import Placement
 
 ARGUMENTS: dict[str, Any] = {
@@ -241,6 +242,7 @@ class Cluster:
             problem = f"{guest.title} is in the HA state error, in which the HA manager does not move it"
             return [guest.finding("", problem, "See 'Error Recovery' in the manual of the HA manager")], {}
         findings = list(self._of_storage(guest)) if storage is not None else []
+        findings += self._inactive_storages(guest)
         if identity.uid(guest.config):
             findings += self.too_old(guest)
         if guest.managed and storage:
@@ -273,6 +275,23 @@ class Cluster:
             yield guest.finding("storage", missing("storage", name, self.storages))
         elif not self._available(name, target):
             yield guest.finding("storage", f"{name} is not available on {target}")
+
+    @cached_property
+    def _active(self) -> ActiveStorages:
+        return ActiveStorages(self.api, self.api.get("/cluster/resources"))
+
+    def _inactive_storages(self, guest: Named) -> Iterator[Finding]:
+        """Proxmox only checks that they are defined for the target."""
+        target = guest.item["node"]
+        needed = set()
+        for name in storages_of(guest.config.items()):
+            if not read_bool(self.storages.get(name, {}).get("shared", 0)):
+                needed.add(guest.item["storage"] or name)
+            elif guest.running:
+                needed.add(name)
+        for name in sorted(needed):
+            if self._active.only_elsewhere(target, name):
+                yield guest.finding("node", f"storage {name} is not active on {target}", HINT)
 
     def _available(self, name: str, node: str) -> bool:
         storage = self.storages.get(name, {})

@@ -11,8 +11,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding
+from ...core.kinds import read_bool
 from .fields import Part
-from .rewriting import replaces
+from .rewriting import replaces, volume_of
 
 
 def targets(change: Change, parts: Sequence[Part]) -> dict[str, str]:
@@ -35,6 +36,26 @@ def obstacles(change: Change, kind: str, parts: Sequence[Part]) -> Iterator[Find
             yield change.finding("move_volumes", f"{slot} cannot move while the {whom} runs", "Set running: false")
         if slot in raw["waiting"]:
             yield change.finding("move_volumes", f"{slot} has a pending change", "Restart the guest first")
+
+
+def leftovers(api: Api, change: Change, kind: str, parts: Sequence[Part]) -> Iterator[Finding]:
+    """Name the originals that would tie a guest to its node, although its volumes move to a shared storage."""
+    moves = targets(change, parts)
+    if not (moves and change.present):
+        return
+    shared = {row["storage"] for row in api.get("/storage") if read_bool(row.get("shared", 0))}
+    for slot, storage in moves.items():
+        original = volume_of(change.present.raw["texts"][slot])
+        if storage in shared and original.partition(":")[0] not in shared:
+            problem = f"{original} stays as an unused disk, and keeps a drain from migrating this guest"
+            hint = f"Once the guest works, remove it with '{removal(kind, change.key, ['unusedN'])}'"
+            yield change.finding("move_volumes", problem, hint, warning=True)
+
+
+def removal(kind: str, vmid: int | str, slots: Sequence[str]) -> str:
+    """Return the command that destroys unused volumes."""
+    tool = "pct" if kind == "lxc" else "qm"
+    return f"{tool} set {vmid} --delete {','.join(slots)}"
 
 
 def move(api: Api, path: str, kind: str, storages: Mapping[str, str]) -> None:

@@ -12,11 +12,12 @@ from typing import TYPE_CHECKING, Any
 
 from ...api.connection import Api
 from ...core.changes import Change
-from ...core.findings import Finding
+from ...core.findings import Finding, listed
 from ...node.machine import Machine
 from .. import versions
 from ..new_vmids import NewVmids
 from . import identity
+from .active_storages import HINT, ActiveStorages
 from .located import offline
 from .placement import Files, Placement
 from .reading import on_offline_node
@@ -66,9 +67,13 @@ def clones_to_older_nodes(api: Api, new: Sequence[Change], rows: Sequence[Mappin
 
 
 def place(
-    guest: ManagedGuest, api: Api, new: Sequence[Change], placement: Placement, files: Files
+    guest: ManagedGuest, api: Api, new: Sequence[Change], placement: Placement, files: Files, active: ActiveStorages
 ) -> Iterator[Finding]:
     """Fills in the nodes that the user has left open. Finds guests that are not apart, or for which no memory is left."""
+
+    def is_ready(storages: Collection[str], volumes: Collection[str], node: str) -> bool:
+        return not active.lacking(node, storages) and files.all_on(volumes, node)
+
     # those that have a node come first, so that others can avoid it
     for change in sorted(new, key=lambda one: not one.goal.values.get("node")):
         values = change.goal.values
@@ -79,12 +84,15 @@ def place(
                 # it belongs to the node of its source
                 continue
             volumes = [volume for _place, volume in guest.files(values)]
-            storages = {storage for _place, storage in guest.storages(values)}
+            storages = _storages(guest, values)
             avoided = {placement.nodes[vmid] for vmid in partners}
-            chosen = placement.choose(memory, storages, partial(files.all_on, volumes), avoided)
+            chosen = placement.choose(memory, storages, partial(is_ready, storages, volumes), avoided)
+            chosen = chosen or placement.choose(memory, storages, partial(files.all_on, volumes), avoided)
             # without one, the node of this connection has the problems to name
             values["node"] = chosen or api.client.node
         node = str(values["node"])
+        if not values.get("clone"):
+            yield from _inactive_storages(guest, change, active)
         placement.promise(node, memory)
         placement.nodes[int(change.key)] = node
         for vmid in (one for one in partners if placement.nodes[one] == node):
@@ -95,3 +103,22 @@ def place(
                 f"{percent} % of the memory of {node} would be promised to guests, {values['overcommit']} % are allowed"
             )
             yield change.finding("overcommit", problem)
+
+
+def _storages(guest: ManagedGuest, values: dict[str, Any]) -> dict[str, str]:
+    """Return the storages that a new guest needs, each with an option that names it."""
+    found = {storage: place for place, storage in guest.storages(values)}
+    if values.get("source"):
+        found[values["source"]["storage"]] = "source.storage"
+    return found
+
+
+def _inactive_storages(guest: ManagedGuest, change: Change, active: ActiveStorages) -> Iterator[Finding]:
+    """Only a warning, because an earlier phase of the same run may set up the disks."""
+    node = change.goal.values["node"]
+    places = _storages(guest, change.goal.values)
+    for storage in active.lacking(node, places):
+        problem = f"storage {storage} is not active on {node}"
+        if others := active.nodes_with(storage):
+            problem += f", only on {listed(others)}"
+        yield change.finding(places[storage], problem, HINT, warning=True)

@@ -38,6 +38,14 @@ class NodeFiles:
     def read(self, node: str, path: str) -> str:
         return self._run(node, 'cat "$1"', path)
 
+    def head(self, node: str, path: str) -> bytes:
+        """Return the first sector of a file."""
+        return bytes.fromhex(self._run(node, 'od -An -v -tx1 -N512 "$1"', path))
+
+    def work(self, node: str, script: str, path: str, *arguments: str) -> None:
+        """Run a script on a large file, with the time that a task has."""
+        self._run(node, script, path, *arguments, seconds=self._api.patience)
+
     def write(self, node: str, path: str, text: str, *, executable: bool) -> None:
         self._run(node, _WRITE, path, "u+x" if executable else "", text=text)
         self._api.writes += 1
@@ -51,7 +59,7 @@ class NodeFiles:
     def _addresses(self) -> dict[str, str]:
         return {row["name"]: row["ip"] for row in self._api.get("/cluster/status") if row.get("ip")}
 
-    def _run(self, node: str, script: str, path: str, *arguments: str, text: str = "") -> str:
+    def _run(self, node: str, script: str, path: str, *arguments: str, text: str = "", seconds: float = 60) -> str:
         if self._api.host:
             raise InputError(f"{path}: {NEEDS_NODE}.")
         words = ["sh", "-ec", script, "sh", str(self._machine.path(path)), *arguments, str(len(text.encode()))]
@@ -62,7 +70,7 @@ class NodeFiles:
             peer = self._addresses.get(node, node)
             words = ["ssh", *(f"-o{one}" for one in options), "-l", "root", "--", peer, shlex.join(words)]
         try:
-            return self._machine.cli.run(Command(tuple(words)), secret=text).stdout
+            return self._machine.cli.run(Command(tuple(words)), secret=text, timeout=seconds).stdout
         except CliError as error:
             raise ProxmoxError(
                 f"{node}: {path}: {str(error.fields.get('stderr')).strip() or 'incomplete transfer'}."

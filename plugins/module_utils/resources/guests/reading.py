@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
+from ...api import guest_locks
 from ...api.connection import Api
 from ...core.errors import ApiError, ProxmoxError, TaskError
 from ...core.findings import Invalid
@@ -111,8 +112,7 @@ class ExistingGuests(Guest):
         """C(running): the VMIDs that run on each of the nodes that have been asked."""
         vmid, node = str(row["vmid"]), str(row["node"])
         if node not in running:
-            states = api.get(f"/nodes/{node}/{self.type}")
-            running[node] = {str(one["vmid"]) for one in states if one["status"] == "running"}
+            running[node] = {str(one["vmid"]) for one in guest_locks.listed_as_running(api.client, node, self.type)}
         runs = vmid in running[node]
         if not runs and row.get("hastate") in settling.MOVING:
             node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
@@ -131,7 +131,11 @@ class ExistingGuests(Guest):
                 settings[row["key"]] = row.get("pending", row.get("value"))
         if waiting:
             api.results.setdefault("pending", {})[vmid] = sorted(waiting)
-        result: Item = {"texts": {}, "unknown": {}, "omitted": {}, "waiting": waiting}
+        return self.parsed(settings) | {"waiting": waiting}
+
+    def parsed(self, settings: Mapping[str, Any]) -> Item:
+        """Return a configuration with its devices by option and slot."""
+        result: Item = {"texts": {}, "unknown": {}, "omitted": {}, "lock": settings.get("lock")}
         plain = {one.name for one in self.fields if not one.transient} - {one.option for one in self.parts}
         for key, value in settings.items():
             part = next((one for one in self.parts if re.fullmatch(one.slot, key)), None)

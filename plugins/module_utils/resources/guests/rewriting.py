@@ -115,11 +115,11 @@ def differences(
                 # the size as Proxmox has noted it, to the byte
                 kept = [*re.findall(r"(?:^|,)(size=[^,]+)", raw["texts"][slot]), *kept]
                 entry = {key: value for key, value in entry.items() if key != "size"}
-            volume = _volume(raw["texts"][slot]) if "storage" in old else ""
+            volume = volume_of(raw["texts"][slot]) if "storage" in old else ""
             texts[slot] = with_unknown(written(part, entry, volume), kept)
     return texts, gone, grown
 
 
-def _volume(text: str) -> str:
+def volume_of(text: str) -> str:
     named = re.search(r"(?:^|,)(?:volume|file)=([^,]+)", text)
     return named[1] if named else next(one for one in text.split(",") if one and "=" not in one)

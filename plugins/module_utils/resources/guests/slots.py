@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Mapping
 from dataclasses import replace
@@ -28,6 +29,12 @@ def read_size(value: Any) -> str:
     """A size with the largest unit that makes it a whole number, as Proxmox writes it."""
     size = number_of_bytes(value) // KIB * KIB
     return size_text(size) if size else "0G"
+
+
+def is_rounded(actual: str, wanted: str) -> bool:
+    """Return whether a storage has only rounded a size up: ZFS to 1 MiB, or LVM to its extents of 4 MiB."""
+    size = number_of_bytes(wanted)
+    return any(number_of_bytes(actual) == math.ceil(size / unit) * unit for unit in (2**20, 2**22))
 
 
 def device(name: str, entry: Kind, short: str | None = None) -> Kind:

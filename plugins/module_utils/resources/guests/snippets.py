@@ -13,7 +13,7 @@ from typing import Any
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding, listed
-from ...core.kinds import DIRECTORIES, TEXT
+from ...core.kinds import TEXT
 from ...core.resource import Field, Item, Reference, Resource
 from .. import cluster
 from ..storage import Storage
@@ -28,11 +28,6 @@ _ANY: cluster.References = (*_INSTANCE, ("cicustom", r"\bvendor=([^,]+)"), ("hoo
 
 def _volume(identity: str) -> str:
     return identity.replace(" ", ":snippets/")
-
-
-def _path(storage: Mapping[str, Any], name: str) -> str:
-    folder = (DIRECTORIES.read(storage.get("content-dirs") or {}) or {}).get("snippets", "snippets")
-    return f"{storage['path']}/{folder.strip('/')}/{name}"
 
 
 def _users(api: Api, identities: Sequence[str], references: cluster.References) -> dict[str, Sequence[str]]:
@@ -101,7 +96,7 @@ class GuestSnippet(Resource):
                 for row in api.get(f"/nodes/{node}/storage/{storage}/content", content="snippets"):
                     name = row["volid"].rpartition("/")[2]
                     if re.fullmatch(_NAME, name) and (identities is None or f"{storage} {name}" in identities):
-                        copies.setdefault(name, {})[node] = files.read(node, _path(storages.rows[storage], name))
+                        copies.setdefault(name, {})[node] = files.read(node, storages.path(storage, "snippets", name))
             for name, texts in copies.items():
                 first, *others = {texts.get(node) for node in nodes}
                 yield {"storage": storage, "name": name, "copies": texts, "content": None if others else first}
@@ -147,7 +142,7 @@ class GuestSnippet(Resource):
             return
         storages, files, text = Storages(api), NodeFiles(api), form["content"]
         for node in (one for one in storages.nodes(storage) if _copies(change).get(one) != text):
-            files.write(node, _path(storages.rows[storage], name), text, executable=text.startswith("#!"))
+            files.write(node, storages.path(storage, "snippets", name), text, executable=text.startswith("#!"))
 
 
 def _copies(change: Change) -> Mapping[str, str]:

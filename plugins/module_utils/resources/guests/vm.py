@@ -33,10 +33,11 @@ from ...core.kinds import (
 )
 from ...core.parsers import read_keys, read_mac
 from ...core.resource import Field, Item
-from . import cloud_init, foreign, vm_fields
+from . import cloud_init, foreign, passwords, vm_fields
 from .common import ManagedGuest
 from .container import SERVERS
 from .fields import ADDRESSING, CREATION, FIELDS, Part
+from .formats import Formats
 from .slots import GIB, Entry, device, given, keyed, number_of_bytes, origin, read_size, slots
 
 MODELS = (
@@ -193,6 +194,8 @@ class VirtualMachine(ManagedGuest):
         "Settings that Proxmox cannot apply to a running VM are pending until it restarts. The module returns them as"
         " RV(pending), and restarts the VM only with O(config[].restart).",
         "New VMs use VirtIO, the CPU type V(x86-64-v2-AES) and the OS type V(l26), unless you set others.",
+        "New volumes are V(qcow2) on storages that need it for snapshots, unless the volume or the storage has a C(format).",
+        "The C(size) of an EFI disk or a TPM state is ignored, because Proxmox sets it.",
         "To remove a VM, repeat its VMID and name in O(allow_remove), such as V(110 web). Its disks are destroyed, and it is"
         " removed from backup jobs, replication jobs and HA. A protected VM is never removed.",
     )
@@ -207,7 +210,7 @@ class VirtualMachine(ManagedGuest):
         memory: 8192
         disks:
           scsi0: {storage: local-lvm, size: 40G, import_from: 'local:import/debian-13-generic-amd64.qcow2', discard: 'on'}
-          ide2: {storage: local-lvm, media: cloudinit}
+          scsi30: {storage: local-lvm, media: cloudinit}
         networks:
           net0: {bridge: vmbr0, tag: 30}
         ipconfig:
@@ -370,7 +373,12 @@ class VirtualMachine(ManagedGuest):
         Field("rng0", "Random number generator, such as V(source=/dev/urandom)."),
         Field("watchdog", "Watchdog, such as V(model=i6300esb,action=reset)."),
         Field("ciuser", "Cloud-init: user. Defaults to that of the image."),
-        Field("cipassword", "Cloud-init: password of the user.", secret=True, marker=True),
+        Field(
+            "cipassword",
+            "Cloud-init: password of the user. Stored as a hash, except for Windows.",
+            secret=True,
+            marker=True,
+        ),
         Field("sshkeys", "Cloud-init: SSH keys of the user.", KEYS),
         Field("ciupgrade", "Cloud-init: upgrade packages at the first boot.", BOOL, default=True),
         Field("citype", "Cloud-init: format of the drive.", choices=["configdrive2", "nocloud", "opennebula"]),
@@ -410,8 +418,17 @@ class VirtualMachine(ManagedGuest):
             row, values = self._rows.get(item.key, {}), dict(item.values)
             if row and row["stored_boot"] != row.get("boot") and values.get("boot") == BOOT.read(row["stored_boot"]):
                 values.pop("boot", None)
-            found.append(replace(item, values=values))
+            # the password of a new clone is that of its source
+            inherits = self.copied(values) and (not row or self._unfinished(values, dict(row)))
+            found.append(replace(item, values=values, always=item.always or inherits))
         return super().settle(api, found)
+
+    def ignored(self, api: Any, items: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().ignored(api, items)
+        for item in items:
+            rewritten = passwords.OPTION in item.values and (item.always or not item.values[passwords.OPTION])
+            if item.key in self._rows and not rewritten and not self.gone(item.values):
+                yield from (one.inside(item.where) for one in passwords.stored_in_clear(api, self._rows[item.key]))
 
     # -- devices
 
@@ -471,6 +488,9 @@ class VirtualMachine(ManagedGuest):
             for name in ("import_from", "format"):
                 entry.pop(name, None)
             entry.update({"format": old["format"]} if "format" in old else {})
+            if place in ("efidisk", "tpmstate"):
+                # it depends on the storage, and changes with a restore
+                entry.pop("size", None)
         if old is not None or entry.get("media") != "cdrom":
             super().prepare_volume(place, entry, old)
 
@@ -530,21 +550,29 @@ class VirtualMachine(ManagedGuest):
                 yield from cloud_init.warnings(change)
         for change in (one for one in changes if one.action == "create" and one.goal.values.get("source")):
             yield from foreign.findings(api, self._node(api, change), change)
+        for change in (one for one in changes if one.action == "create"):
+            yield from cloud_init.hidden_drives(change)
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         values = change.goal.values
         if values.get("source"):
             self._import(api, change)
-        elif _imports(values.get("disks")):
-            # the system of the image finds its whole disk at the first start
-            settings = {name: value for name, value in change.to_set.items() if name not in ("running", "template")}
-            super().create(api, replace(change, to_set=settings), form)
-        else:
+            self.complete(api, change)
+            return
+        if not values.get("clone"):
+            change = Formats(api, self._node(api, change)).of_change(change, self.parts)
+        clear = passwords.is_clear(values.get(passwords.OPTION))
+        if values.get("clone") or not (clear or _imports(values.get("disks"))):
             super().create(api, change, form)
             return
+        # the system finds its password and its whole disk at the first start
+        later = {"running", "template", passwords.OPTION} if clear else {"running", "template"}
+        settings = {name: value for name, value in change.to_set.items() if name not in later}
+        super().create(api, replace(change, to_set=settings), {name: form[name] for name in settings})
         self.complete(api, change)
 
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        change = Formats(api, change.present.raw["location"]).of_change(change, self.parts)
         disks = change.to_set.get("disks")
         if not (_imports(disks) or (_media(disks) and "boot" in change.goal.values)):
             super().update(api, change, form)
@@ -552,18 +580,22 @@ class VirtualMachine(ManagedGuest):
         # the disks of a template cannot grow
         settings = {name: value for name, value in change.to_set.items() if name != "template"}
         super().update(api, replace(change, to_set=settings), form)
-        self.complete(api, change)
+        self.complete(api, replace(change, wanted=replace(change.goal, always=False)))
 
     def _import(self, api: Any, change: Any) -> None:
         values, node = change.goal.values, self._node(api, change)
         found = foreign.described(api, node, values["source"]["volume"])
         disks, networks = foreign.devices(found, values["source"], values)
         kinds = {part.option: part for part in self.parts}
-        form = {slot: self.written(kinds["disks"], DRIVE.read(one)) for slot, one in disks.items()}
+        formats = Formats(api, node)
+        form = {
+            slot: self.written(kinds["disks"], formats.of_volume(slot, DRIVE.read(one))) for slot, one in disks.items()
+        }
         form |= {slot: self.written(kinds["networks"], NETWORK.read(one)) for slot, one in networks.items()}
         if "efidisk0" in (found.get("disks") or {}):
             efi = {"storage": values["source"]["storage"], "efitype": "4m", **(values.get("efidisk") or {})}
-            form["efidisk0"] = self.written(kinds["efidisk"], EFI.read(efi))
+            form["efidisk0"] = self.written(kinds["efidisk"], formats.of_volume("efidisk0", EFI.read(efi)))
+        form |= foreign.missing_hardware(found, {**_NEW, **values})
         form["import-working-storage"] = values["source"].get("working_storage")
         if values.get("name"):
             form["name"] = values["name"]

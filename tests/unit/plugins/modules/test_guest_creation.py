@@ -108,11 +108,11 @@ def test_listed_devices_add_to_the_implied_ones(node):
         "ipconfig": {"ipconfig1": {"ip": "dhcp"}},
     }
     form = node.apply(NEW | devices | {"image": IMAGE, "iso": ISO, "address": "192.168.30.7"})[0][1]
-    assert {key: value for key, value in form.items() if key.startswith(("ide", "net", "ipconfig"))} == {
+    assert {key: value for key, value in form.items() if key.startswith(("ide", "scsi30", "net", "ipconfig"))} == {
         "ide0": "tank:1,discard=on",
-        "ide1": "tank:cloudinit",
+        "ide1": f"{ISO},media=cdrom",
         "ide2": "tank:2,discard=on",
-        "ide3": f"{ISO},media=cdrom",
+        "scsi30": "tank:cloudinit",
         "net0": "bridge=vmbr0,model=virtio,tag=30",
         "net1": "bridge=vmbr1,model=virtio",
         "ipconfig0": "gw=192.168.30.1,ip=192.168.30.7/24",

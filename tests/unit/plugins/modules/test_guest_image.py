@@ -237,12 +237,12 @@ def test_what_stands_against_it_is_told_before_anything_is_downloaded(api: Stand
         ({"name": "debian.exe"}, "name: expected letters, digits, '-', '_' and '.', with an ending such as .qcow2"),
         ({"name": "my image.iso"}, "name: expected letters, digits"),
         (
-            {"name": "x.img", "type": "import", "url": "http://x"},
+            {"name": "x.iso", "type": "import", "url": "http://x"},
             "type: files of type import end in qcow2, raw, vmdk, ova",
         ),
         ({"name": "x.iso", "url": "https://me:secret@x/y"}, "url: expected a URL that begins with https://"),
         ({"name": "x.iso", "url": "http://x", "checksum": "sha256:12"}, "checksum: expected ALGORITHM:CHECKSUM"),
-        ({"name": "x.qcow2", "url": "http://x", "compression": "gz"}, "compression: not an option of type import"),
+        ({"name": TEMPLATE, "url": "http://x", "compression": "gz"}, "compression: not an option of type vztmpl"),
         ({"name": TEMPLATE, "checksum": checksum(TEMPLATE)}, "checksum: only valid with url"),
     ],
 )

@@ -133,6 +133,14 @@ def test_the_other_nodes_need_memory(api: StandIn) -> None:
     assert api.writes == []
 
 
+def test_unused_local_disks_are_named(api: StandIn) -> None:
+    file = "nodes/pve1/qemu-server/110.conf"
+    api.write(file, api.read(file) + "unused0: fast:vm-110-disk-0\n")
+    message = run(api, guests={111: "keep", 120: "keep"})["msg"]
+    assert "has unused disks on the local storage fast of pve1: fast:vm-110-disk-0" in message
+    assert ("qm set 110 --delete unused0" in message, api.writes) == (True, [])
+
+
 def test_local_disks_are_not_copied(api: StandIn) -> None:
     api.write("storage.cfg", FILES["storage.cfg"])
     result = run(api, guests={111: "keep", 120: "keep"})

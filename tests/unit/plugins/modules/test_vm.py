@@ -383,6 +383,7 @@ def test_a_vm_of_another_hypervisor(api: StandIn, monkeypatch: Any) -> None:
             "vmid": "113",
             "name": "erp",
             "cores": "4",
+            "cpu": "x86-64-v2-AES",
             "memory": "8192",
             "ostype": "l26",
             "bios": "ovmf",

@@ -112,13 +112,13 @@ def test_a_vm_from_a_cloud_image() -> None:
         "create_only": [
             "agent",
             "bios",
-            "disks.ide2",
             "disks.scsi0.discard",
             "disks.scsi0.import_from",
             "disks.scsi0.iothread",
             "disks.scsi0.storage",
             "disks.scsi1.discard",
             "disks.scsi1.iothread",
+            "disks.scsi30",
             "ipconfig.ipconfig0",
             "networks.net0.bridge",
             "onboot",
@@ -136,7 +136,7 @@ def test_a_vm_from_a_cloud_image() -> None:
                 "iothread": True,
             },
             "scsi1": {"storage": "slow", "size": "1T", "discard": "on", "iothread": True},
-            "ide2": {"storage": "local-lvm", "media": "cloudinit"},
+            "scsi30": {"storage": "local-lvm", "media": "cloudinit"},
         },
         "networks": {"net0": {"bridge": "vmbr0", "tag": 40}},
         "ipconfig": {"ipconfig0": {"ip": "dhcp"}},
@@ -156,7 +156,7 @@ def test_windows() -> None:
     assert found["efidisk"] == {"storage": "local-lvm", "efitype": "4m", "pre_enrolled_keys": True}
     assert found["disks"]["ide0"] == {"media": "cdrom", "file": "nas:iso/win11.iso"}
     assert found["disks"]["ide1"] == {"media": "cdrom", "file": "nas:iso/virtio-win-0.1.271.iso"}
-    assert "ide2" not in found["disks"]
+    assert "scsi30" not in found["disks"]
 
 
 def test_a_vm_of_another_hypervisor_keeps_its_settings() -> None:

@@ -1,0 +1,162 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Creates clones, and brings them to their nodes. C(clone_routes) decides how."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator, Sequence
+from functools import cached_property
+
+from ...api import guest_locks
+from ...api.connection import Api
+from ...core.changes import Change, Present, read_present, refuse
+from ...core.errors import ProxmoxError, TaskError
+from ...core.findings import Finding
+from ...core.kinds import TAGS
+from ...core.resource import Item
+from ...lease.away import HOME_TAG
+from ..storage import Storage
+from . import creation, formats, located
+from .active_storages import ActiveStorages
+from .clone_routes import Original, Route
+from .drained import own_tags
+from .reading import ExistingGuests
+from .slots import given
+
+
+class Cloning:
+    """Clones of one kind of guest. It reads the cluster once, so it serves one step."""
+
+    def __init__(self, guest: ExistingGuests, api: Api) -> None:
+        self._guest = guest
+        self._api = api
+
+    def obstacles(self, new: Sequence[Change]) -> Iterator[Finding]:
+        """Find what keeps clones from their nodes, also if the same run creates their source."""
+        planned = {change.key: change.goal.values for change in new}
+        for change in new:
+            values = change.goal.values
+            if not values.get("clone"):
+                continue
+            vmid = str(values["clone"])
+            home = self._homes.get(vmid)
+            if home in self._offline:
+                yield change.finding("clone", f"its source is on the node {home}, which is offline")
+            elif values.get("node") in self._offline:
+                yield change.finding("node", f"{values['node']} is offline")
+            elif values.get("node") and not self._api.expected(Storage):
+                source = self._read(vmid, home).values if home else planned.get(vmid, {})
+                route = self._route(home or source.get("node") or values["node"], source, values)
+                yield from (one.inside(change.where) for one in route.obstacles())
+
+    def create(self, change: Change, *, marked: bool) -> None:
+        """Make the clone. C(marked): note it as unfinished, as one that takes a detour always is."""
+        values, name = change.goal.values, change.to_set.get(self._guest.title)
+        vmid = str(values["clone"])
+        home = self._homes[vmid]
+        source = self._read(vmid, home)
+        route = self._route(home, source.values, values)
+        refuse([one.inside(change.where) for one in route.obstacles()])
+        options = {self._guest.title: name, "full": values.get("full"), "storage": route.first_storage}
+        if self._guest.type == "qemu":
+            options["format"] = route.first_format
+        if route.detour:
+            options |= {"full": route.full, "description": creation.sent(source.raw.get("description"), name)}
+        else:
+            options["target"] = values.get("node")
+            if marked:
+                options["description"] = creation.marked(source.raw.get("description"), name)
+        if source.raw["lock"] == guest_locks.BACKUP:
+            guest_locks.await_backup(self._api, self._path(home, vmid))
+        self._api.post(f"{self._path(home, vmid)}/clone", newid=change.key, **options)
+        if HOME_TAG in str(source.raw.get("tags")):
+            tags = ";".join(own_tags(TAGS.read(source.raw["tags"])))
+            self._set(self._path(options.get("target") or home, change.key), "tags", tags)
+
+    def deliver(self, change: Change) -> None:
+        """End the detour of a clone, from wherever an earlier run has left it."""
+        values, vmid = change.goal.values, change.key
+        node = self._after_tasks(vmid)
+        route = self._route(node, self._read(vmid, node).values, values)
+        if node != route.target:
+            option = "targetstorage" if self._guest.type == "qemu" else "target-storage"
+            storage = route.storage if route.stranded else None
+            self._api.post(f"{self._path(node, vmid)}/migrate", target=route.target, **{option: storage})
+        clone = self._read(vmid, route.target)
+        linked = any("base-" in text or "basevol-" in text for text in clone.raw["texts"].values())
+        if route.storage and not linked:
+            self._move_volumes(clone, route.storage)
+        self._set(self._path(route.target, vmid), "description", creation.arrived(clone.raw.get("description")))
+
+    def _move_volumes(self, clone: Present, storage: str) -> None:
+        """The volumes that they leave are this run's own copies."""
+        node = clone.raw["location"]
+        path = self._path(node, clone.key)
+        for slot, now in self._original(node, clone.values).volumes.items():
+            if now == storage:
+                continue
+            if self._guest.type == "lxc":
+                self._api.post(f"{path}/move_volume", volume=slot, storage=storage, delete=True)
+            else:
+                chosen = formats.preferred(self._storages.get(storage, {}))
+                self._api.post(f"{path}/move_disk", disk=slot, storage=storage, format=chosen, delete=True)
+
+    def _after_tasks(self, vmid: str) -> str:
+        """Wait for the tasks that a killed run has started on a guest, and return its node."""
+        for task in self._api.get(f"/nodes/{self._homes[vmid]}/tasks", source="active", vmid=vmid):
+            if task["type"] in ("qmigrate", "vzmigrate", "qmmove", "move_volume") and not task.get("endtime"):
+                with contextlib.suppress(TaskError):
+                    self._api.client.task(task["upid"], self._api.patience)
+        row = located.guests(self._api).get(vmid)
+        if row is None:
+            raise ProxmoxError("somebody has removed it.")
+        return str(row["node"])
+
+    @cached_property
+    def _rows(self) -> list[located.Row]:
+        return list(self._api.get("/cluster/resources"))
+
+    @cached_property
+    def _homes(self) -> dict[str, str]:
+        return {str(row["vmid"]): row["node"] for row in self._rows if row["type"] == self._guest.type}
+
+    @cached_property
+    def _offline(self) -> set[str]:
+        return {row["node"] for row in self._rows if row["type"] == "node" and row["status"] == "offline"}
+
+    @cached_property
+    def _storages(self) -> dict[str, Item]:
+        return {row["storage"]: row for row in self._api.get("/storage")}
+
+    @cached_property
+    def _active(self) -> ActiveStorages:
+        return ActiveStorages(self._api, self._rows)
+
+    def _route(self, node: str, source: Item, wanted: Item) -> Route:
+        return Route(self._original(node, source), wanted, self._storages, self._active)
+
+    def _original(self, node: str, values: Item) -> Original:
+        volumes = {}
+        for part in self._guest.parts:
+            if part.volume:
+                volumes.update(given(part.by_slot(values.get(part.option))))
+        return Original.of(node, values, volumes)
+
+    def _read(self, vmid: str, node: str) -> Present:
+        """Without pending changes, which a clone does not get."""
+        settings = self._api.get(f"{self._path(node, vmid)}/config", current=True)
+        settings.pop("lxc", None)
+        row = self._guest.parsed(settings) | {"vmid": vmid, "location": node}
+        return read_present(self._guest, [row])[vmid]
+
+    def _path(self, node: str, vmid: str) -> str:
+        return f"/nodes/{node}/{self._guest.type}/{vmid}"
+
+    def _set(self, path: str, name: str, text: str | None) -> None:
+        if text:
+            self._api.put(f"{path}/config", **{name: text})
+        else:
+            self._api.put(f"{path}/config", delete=name)
