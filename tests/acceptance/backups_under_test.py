@@ -21,7 +21,7 @@ import documentation
 
 NODES = ("pve1", "pve2", "pve3")
 CONTAINERS = {vmid: f"10.99.0.{vmid}" for vmid in range(120, 126)}
-DISK = "/srv/guests/images/130/vm-130-disk-0.raw"
+DISK = "/srv/guests/images/130/vm-130-disk-0.qcow2"
 PAGE = list(documentation.commands(ROOT / "docs/backup.md", "ansible", "ansible-playbook"))
 
 

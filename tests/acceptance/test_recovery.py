@@ -15,7 +15,7 @@ from watching import assert_unchanged
 
 KEY = {"kdf": None, "data": base64.b64encode(bytes(range(32))).decode(), "fingerprint": ":".join(["e5"] * 32)}
 INSTALLED = "/etc/pve/priv/storage/pbs.enc"
-DISK = Path("/srv/guests/images/200/vm-200-disk-0.raw")
+DISK = Path("/srv/guests/images/200/vm-200-disk-0.qcow2")
 WRITE = f"mkdir -p {DISK.parent}; head -c 5M /dev/urandom > {DISK}; truncate -s 1G {DISK}"
 READ = f"head -c 8M {DISK} | sha256sum"
 VARIABLES = {
