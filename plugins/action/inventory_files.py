@@ -11,6 +11,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.core import installed
 from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.node.files import write
 from ..plugin_utils.gather import inventory_files as inventory
@@ -44,6 +45,10 @@ class ActionModule(ActionBase):
         if not arguments["directory"]:
             raise AnsibleActionFail("pve_gather_directory: empty. Name the directory for the inventory.")
         directory = Path(arguments["directory"])
+        if installed.refusal(directory):
+            raise AnsibleActionFail(
+                f"pve_gather_directory: {directory} is {installed.INSIDE}. Choose another directory."
+            )
         lost = _lost(task_vars or {})
         if arguments["new"]:
             groups, refused = {}, []

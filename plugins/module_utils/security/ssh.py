@@ -131,7 +131,7 @@ class Logins:
 
     def _key_files(self) -> tuple[list[str], str]:
         """Return copies of the blocks with key files of their own, which ours would hide, and the line for all other logins."""
-        blocks = []
+        blocks: list[str] = []
         for line in sshd.deciding(self._for_root, "authorizedkeysfile"):
             if not line.depends_on_connection:
                 return blocks, _with_own_keys(line.arguments)

@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.core.findings import Finding
-from ..common import awx
 from . import storages
 from .observed import Observed
 from .storages import Storage
@@ -44,7 +43,7 @@ def plan_backups(host: str, wanted: Sequence[Storage], variables: Mapping[str, A
         accounts={name: _account([one for one in wanted if one.server.name == name], jobs, new) for name in servers},
         logins=[_login(one, observed.fingerprints.get(one.server.name)) for one in wanted],
         new=new,
-        unsaved=[one for one in wanted if one.key_missing and not awx.disposable()],
+        unsaved=[one for one in wanted if one.key_to_save],
     )
 
 

@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible.parsing.vault import is_encrypted
 
-from ...module_utils.core import master_key
+from ...module_utils.core import installed, master_key
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
 from ...module_utils.core.kinds import PRUNE, option_name
@@ -116,9 +116,15 @@ class Storage:
     def key_missing(self) -> bool:
         return bool(self.key_file) and not os.path.exists(self.key_file)
 
+    @property
+    def key_to_save(self) -> bool:
+        return self.key_missing and not awx.disposable() and not installed.is_inside(self.key_file)
+
     def first_key(self) -> str:
         """The key for a storage that has none. Proxmox VE only generates one that the controller can keep."""
         text = self.key()
+        if text is None and (refusal := installed.refusal(self.key_file)):
+            raise InputError(refusal)
         if text is None and (reason := key_files.why_not_kept(self.key_file)):
             raise InputError(
                 f"{self.key_file} does not exist, and a new key could not be kept: {reason}."
@@ -252,6 +258,10 @@ def _of_storage(host: str, one: Storage, defined: Iterable[str]) -> Iterator[Fin
             yield place.inside(key).finding(f"expected a file, found the directory '{path}'")
     if os.path.isabs(one.master_file):
         yield from _of_master_key(place.inside("master_pubkey_file"), one)
+    if os.path.isabs(one.key_file) and installed.is_inside(one.key_file):
+        advice = "No key is saved there" if one.key_missing else "Move the key now"
+        problem = f"{one.key_file} is {installed.INSIDE}"
+        yield place.inside("encryption_key_file").finding(problem, f"{advice}. {installed.HINT}", warning=True)
     if one.key_missing and awx.disposable():
         yield place.inside("encryption_key_file").finding(
             f"{one.key_file} does not exist, and this job cannot keep a copy of the key",

@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
+from ...module_utils.core import installed
 from ...module_utils.core.effects import Change
 from ...module_utils.core.errors import InputError
 from ..install import answer, images
@@ -26,7 +27,10 @@ def _path(host: Host, name: str) -> Path:
     text = host.values[f"pve_install_{name}"]
     if not text.strip():
         raise InputError(f"{host.name}: pve_install_{name}: expected a path, found an empty text.")
-    return Path(os.path.expanduser(os.path.expandvars(text))).absolute()
+    path = Path(os.path.expanduser(os.path.expandvars(text))).absolute()
+    if refusal := installed.refusal(path):
+        raise InputError(f"{host.name}: pve_install_{name}: {refusal}.")
+    return path
 
 
 def _file(host: Host, kind: str) -> Path:

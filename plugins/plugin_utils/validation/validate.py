@@ -29,6 +29,7 @@ from .rules import (
     ceph,
     certificates,
     cluster,
+    controller_files,
     datacenter,
     disks,
     file_backups,
@@ -109,6 +110,7 @@ def validate(source: Source) -> Verdict:
         *_cached(source),
         *orphans(source.variables, source.groups),
         *_without_effect(source),
+        *controller_files.password_lookups(source.variables),
     ]
     misread = list(ambiguous(source.variables, source.arguments, {*specs.options, *VARIABLES}, source.loader))
     for name, variables in source.variables.items():
@@ -255,7 +257,7 @@ def preflight(inventory: Inventory) -> Iterator[Finding]:
 
 RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES,
-    *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES,
+    *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *controller_files.RULES,
     *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
 )  # fmt: skip

@@ -16,6 +16,7 @@ from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
 
+from ...core import installed
 from ...core.effects import DESTROYS
 from ...core.errors import ConnectionLost, InputError
 from ...core.findings import Finding, Invalid
@@ -97,7 +98,9 @@ class ApiToken(Held):
         for change in changes:
             new = change.action == "create" or "regenerate" in change.to_set
             file = change.goal.values.get("secret_file") if new else None
-            if file and not os.path.isdir(os.path.dirname(file)):
+            if file and (refusal := installed.refusal(file)):
+                yield change.finding("secret_file", refusal)
+            elif file and not os.path.isdir(os.path.dirname(file)):
                 yield change.finding("secret_file", f"no directory {os.path.dirname(file)}", pending=True)
             if change.key == api.user and "regenerate" in change.to_set:
                 yield change.finding("regenerate", "this connection uses the token and would lose access")

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
+from ....module_utils.security.keys import login_problem, public_key
 from ...install import answer as install_answer
 from ...install.images import PBS, PVE
 from ..inventory import Host, Inventory
@@ -32,6 +33,13 @@ def machines(inventory: Inventory) -> Iterator[Finding]:
         if host.get("pve_install_reinstall") and not host.get("pve_allow_reinstall"):
             problem, hint = "ignored without -e pve_allow_reinstall=true", "Remove it once the machine is installed"
             yield host.place("pve_install_reinstall").finding(problem, hint, warning=True)
+
+
+def ssh_keys(inventory: Inventory) -> Iterator[Finding]:
+    for host in _with_bmc(inventory):
+        for place, line in host.items("pve_install_ssh_keys"):
+            if public_key(line) and (problem := login_problem(line)):
+                yield place.finding(problem, warning=True)
 
 
 def data_disks(inventory: Inventory) -> Iterator[Finding]:
@@ -66,4 +74,4 @@ def _with_bmc(inventory: Inventory) -> Iterator[Host]:
     return (host for host in inventory.all() if host.get(BMC) is not None)
 
 
-RULES = (machines, data_disks, duplicates)
+RULES = (machines, ssh_keys, data_disks, duplicates)

@@ -87,3 +87,9 @@ def test_an_existing_inventory_does_not_lose_it(monkeypatch: pytest.MonkeyPatch,
     with pytest.raises(AnsibleActionFail, match="would lose pve1"):
         gather(monkeypatch, tmp_path, ["pve2"])
     assert "pve1" in (tmp_path / "hosts.yml").read_text()
+
+
+def test_not_into_the_installed_collection(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    with pytest.raises(AnsibleActionFail, match="inside the installed collection"):
+        run(monkeypatch, tmp_path / "ansible_collections/baremetal/proxmox/inventories/mine", HOSTVARS)
+    assert list(tmp_path.iterdir()) == []

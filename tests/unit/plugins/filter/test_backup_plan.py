@@ -289,3 +289,18 @@ def test_switches_as_text():
 def test_a_key_file_needs_a_file_name(end: str, tmp_path: Path):
     (told,) = plan({**STORAGE, "encryption_key_file": f"{tmp_path}/keys{end}"})["findings"]
     assert "expected a file, found the directory" in told
+
+
+def test_no_key_is_saved_in_the_installed_collection(tmp_path: Path):
+    file = tmp_path / "ansible_collections/baremetal/proxmox/playbooks/site.key"
+    storage = {**STORAGE, "encryption_key_file": str(file)}
+    (told,) = plan(storage, known={})["findings"]
+    assert "inventory_dir" in told
+    found = plan(storage, known={"pbs": {"secret": "works", "encryption_key": "e5:99"}})
+    assert (found["findings"], found["save"]) == ([], [])
+    # one that is there is still read
+    file.parent.mkdir(parents=True)
+    file.write_text('{"fingerprint": "e5:99"}')
+    wanted = backups.storages([storage], {}, "rack@pbs")
+    assert (plan(storage, known={})["findings"], wanted[0].first_key()) == ([], file.read_text())
+    assert [one.warning for one in backups.findings("pve1", wanted, {}) if "Move the key" in str(one)] == [True]

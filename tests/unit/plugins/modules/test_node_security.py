@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_security import NodeSecurity
 from ansible_collections.baremetal.proxmox.plugins.module_utils.security import profile, rollback, ssh
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
+from ansible_collections.baremetal.proxmox.tests.unit.validate_in_process import judge
 
 TIMER = "baremetal-ssh-rollback.timer"
 ARM = ["systemctl daemon-reload", f"systemctl enable {TIMER}", f"systemctl restart {TIMER}"]
@@ -243,3 +244,10 @@ def test_a_ban_closes_all_ports_of_sshd(box, monkeypatch, listening, socket, por
     )
     box.converge(monkeypatch, NodeSecurity, hardening=True)
     assert re.findall(r"(?m)^port = (.*)", box.read(profile.JAILS)) == [*ports, "8006,8007"]
+
+
+def test_the_validation_judges_keys_too(tmp_path):
+    (tmp_path / "hosts.yml").write_text("pve: {hosts: {pve1: {pve_install_bmc_address: bmc1}}}")
+    given = dict.fromkeys(("pve_install_ssh_keys", "pve_security_revoked_ssh_keys"), f"{key(1)} {key(2)}\n")
+    found = {one.path: one.warning for one in judge(tmp_path / "hosts.yml", given).findings if "several" in one.problem}
+    assert found == {"pve_install_ssh_keys[0]": True, "pve_security_revoked_ssh_keys[0]": False}

@@ -208,3 +208,10 @@ def test_a_file_that_cannot_be_written(api: StandIn, monkeypatch: Any, file: Pat
     assert "No space left on device. The secret is lost. Fix the cause and run again" in result["msg"]
     assert secret(api) not in str(result)
     assert list(file.parent.glob("*token*")) == []
+
+
+def test_no_secret_is_written_into_the_installed_collection(api: StandIn, tmp_path: Path) -> None:
+    folder = tmp_path / "ansible_collections/baremetal/proxmox/playbooks"
+    folder.mkdir(parents=True)
+    result = api.module(Token, config=[{"tokenid": TOKEN, "secret_file": str(folder / "token")}])
+    assert "inside the installed collection" in result["msg"] and api.writes == []

@@ -73,3 +73,13 @@ def test_gather_reads_texts():
     given = run(pve_gather_groups="pve: pve0, pve1", pve_gather_keep="pve_networks, pve_host_reboot")
     assert decided(given, "gather.options")["keep"] == ["pve_networks", "pve_host_reboot"]
     assert decided(given, "gather.parts") == ["host", "backup_server", "cluster"]
+
+
+@pytest.mark.parametrize("name", ["pve_install_known_hosts", "pve_install_directory"])
+def test_no_new_state_inside_the_installed_collection(name, tmp_path):
+    path = tmp_path / "ansible_collections/baremetal/proxmox/playbooks/state"
+    given = {"pve_install_directory": str(tmp_path), name: str(path)}
+    with pytest.raises(InputError, match=f"pve1: {name}: .* inside the installed collection"):
+        task(run(**given), "install.survey")
+    path.mkdir(parents=True)
+    assert task(run(**given), "install.survey").calls
