@@ -19,6 +19,8 @@ description:
     the previous configuration.
   - The module returns shortly before the network changes, because its connection may break.
   - The module refuses to remove an address that corosync or Ceph uses.
+  - It refuses to take the uplink or a VLAN from a running guest because an option is omitted. If you ask
+    for such a change, for example with an empty O(config[].bridge_ports), it names the guests in a warning.
   - If an earlier run left an unconfirmed change, the module waits for its rollback.
   - The role C(baremetal.proxmox.pve_network) runs these steps in the right order.
 options:
@@ -107,7 +109,10 @@ options:
         description: Whether the bridge is VLAN-aware.
         type: bool
       bridge_vids:
-        description: VLAN tags and ranges that a VLAN-aware bridge forwards. The default is C(2-4094).
+        description:
+          - VLAN tags and ranges that a VLAN-aware bridge forwards. The default is C(2-4094).
+          - An existing VLAN-aware bridge without this setting forwards none, and only gets it if you set
+            it.
         type: raw
       bridge_stp:
         description: Whether to enable the spanning tree protocol. The default is V(false).

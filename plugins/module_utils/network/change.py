@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import fcntl
-from collections.abc import Collection, Mapping
+import functools
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -16,12 +17,13 @@ from ..core.effects import INTERRUPTS, Change, Declared
 from ..core.errors import InputError
 from ..core.findings import Finding
 from ..node.interfaces import stack
+from ..node.interfaces.file import parse
 from ..node.machine import Machine, require_root
-from . import connectivity
+from . import connectivity, cutoff, guest_ports
 from .in_use import InUse
 from .interfaces.checks import check_interfaces
 from .interfaces.options import INTERFACE
-from .interfaces.plan import InterfacesPlan, gather_interfaces, plan_interfaces
+from .interfaces.plan import InterfacesPlan, dropped_options, gather_interfaces, items, plan_interfaces
 from .nics import Device, devices, plan_link_files, resolve_matches
 from .node import INTERFACES, NodeNetwork
 from .transaction import Transaction, summary
@@ -91,14 +93,10 @@ class NetworkChange:
         before = self.node.interfaces()
         physical = {moved.get(name, name) for name, device in known.items() if device.physical}
         names = {moved.get(name, name) for name in known} | {name for one in known.values() for name in one.altnames}
-        plan = plan_interfaces(
-            before,
-            config,
-            overridden=self.overridden,
-            physical=physical,
-            known=names,
-            moved=moved,
+        planner = functools.partial(
+            plan_interfaces, before, overridden=self.overridden, physical=physical, known=names, moved=moved
         )
+        plan = planner(config)
         if not (findings or plan.findings):
             findings = self._missing_nics(before, plan.text, {str(item["name"]) for item in config}, names, physical)
         files = plan_link_files(renames, self.node.machine.root)
@@ -108,6 +106,9 @@ class NetworkChange:
         if missing and not check_mode:
             obstacles.append(Finding("", f"missing packages: {', '.join(missing)}"))
         self._refuse([*findings, *plan.findings, *(self.in_use.findings(plan) if changed else [])], obstacles)
+        cuts = self._cuts(plan, config, planner) if changed else []
+        if changed and not self.overridden:
+            self._warn_of_dropped(plan, config)
         if changed and "ifupdown2" not in missing:
             self._refuse([Finding("", f"ifupdown2: {line}") for line in self.node.syntax_errors(plan.text)])
         result = {
@@ -121,7 +122,44 @@ class NetworkChange:
         if changed and not check_mode:
             result["transaction"] = self._start(plan, before, config, moved, files, known)
         installs = [Change("install", name) for name in missing]
-        return Declared(result, *installs, wording.whole(result, "the network", [INTERRUPTS]))
+        return Declared(result, *installs, wording.whole(result, "the network", [INTERRUPTS]), *cuts)
+
+    def _cuts(
+        self, plan: InterfacesPlan, config: list[dict[str, Any]], planner: Callable[..., InterfacesPlan]
+    ) -> list[Change]:
+        """Name the guests that lose their network. Refuse if a running one only does so because an option is omitted."""
+        ports = guest_ports.read(self.node.machine)
+        if not ports:
+            return []
+        included = items(parse(self.node.included()))
+        before = included | plan.before
+        losses = cutoff.losses(ports, before, included | plan.after)
+        running = [loss for loss in losses if loss.port.running]
+        omitted: list[str] = []
+        completed = []
+        for entry in config:
+            kept = {name: value for name, value in dropped_options(plan, entry).items() if name in cutoff.CARRYING}
+            omitted += [f"{name} of {entry['name']}" for name in kept]
+            completed.append(kept | entry)
+        if running and omitted:
+            asked_for = cutoff.losses(ports, before, included | planner(completed).after)
+            unasked = cutoff.guests_by_loss([loss for loss in running if loss not in asked_for])
+            cause = f"because the list omits {', '.join(omitted)}"
+            hint = "List all options of an interface. To remove one, set it to [] or false, or stop the guests"
+            self._refuse(
+                [Finding("", f"{guests} would lose {what}, {cause}", hint) for what, guests in unasked.items()]
+            )
+        for what, guests in cutoff.guests_by_loss(losses).items():
+            self.warnings.append(f"{self.host}: {self.variable}: this change takes {what} from {guests}.")
+        subjects = dict.fromkeys(f"{loss.port.guest} from {loss.what}" for loss in running)
+        return [Change("disconnect", subject, (INTERRUPTS,)) for subject in subjects]
+
+    def _warn_of_dropped(self, plan: InterfacesPlan, config: list[dict[str, Any]]) -> None:
+        for entry in config:
+            if dropped := dropped_options(plan, entry):
+                problem = f"given as a whole, so it loses {', '.join(dropped)}"
+                path = f"{self.variable}[{entry['name']}]"
+                self.warnings.append(f"{Finding(path, problem, 'List every option that should stay', self.host)}.")
 
     def _missing_nics(
         self, before: str, after: str, listed: Collection[str], names: Collection[str], physical: Collection[str]

@@ -96,6 +96,11 @@ class NodeNetwork:
         found.pop("lo", None)
         return found
 
+    def included(self) -> str:
+        """The text of these files, and of the one for SDN."""
+        names = sorted({*self.sourced().values(), "/etc/network/interfaces.d/sdn"})
+        return "\n".join(self.machine.read(name) or "" for name in names)
+
     def _ifupdown2_settings(self) -> dict[str, str]:
         lines = (self.machine.read(IFUPDOWN2_CONFIG) or "").splitlines()
         pairs = (line.partition("=") for line in lines if not line.lstrip().startswith("#") and "=" in line)

@@ -108,6 +108,15 @@ class Machine:
                 return None
             raise Unreadable(absolute, error) from error
 
+    def listdir(self, absolute: str) -> list[str]:
+        """The sorted names in a directory, and none if it does not exist."""
+        try:
+            return sorted(self._call(os.listdir, absolute))
+        except OSError as error:
+            if error.errno in ABSENT:
+                return []
+            raise Unreadable(absolute, error) from error
+
     def lstat(self, absolute: str) -> os.stat_result | None:
         try:
             return self._call(os.lstat, absolute)

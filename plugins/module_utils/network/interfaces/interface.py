@@ -209,7 +209,11 @@ def from_stanzas(interface: Interface, physical: Collection[str] = ()) -> dict[s
         value = found.pop(field)
         value = " ".join(value) if isinstance(value, list) else value
         found["options"] += [f"{field.replace('_', '-')} {value}"] if value else []
-    return normalize(found)
+    item = normalize(found)
+    if kind == "bridge" and not found.get("bridge_vids"):
+        # Proxmox's writer has a default for this line, but ifupdown2 has none
+        item["bridge_vids"] = None
+    return item
 
 
 def _both(options: Mapping[str, str]) -> dict[str, str]:

@@ -101,6 +101,10 @@ def plan_interfaces(
     before = items(document, physical)
     wanted = {str(entry["name"]): dict(entry) for entry in config}
     listed = {name: _kept(entry, before.get(name), overridden) for name, entry in wanted.items()}
+    for name, item in listed.items():
+        if _lacks_vids(before.get(name, {})) and "bridge_vids" in item and not terms.given(wanted[name], "bridge_vids"):
+            # the default would open an existing bridge to all VLANs
+            item["bridge_vids"] = None
     nics = {name: _nic(name) for name in document.interfaces if name in physical}
     after = nics if overridden else _moved(before, moved or {})
     after = {name: item for name, item in after.items() if not _drops(item, listed)}
@@ -117,6 +121,20 @@ def plan_interfaces(
         else:
             draft = _stable(compose(document, physical), physical)
     return InterfacesPlan(draft, before, after, _findings(before, after, listed, known, document))
+
+
+def dropped_options(plan: InterfacesPlan, entry: Mapping[str, Any]) -> Item:
+    """Return the options that an interface loses because its entry omits them, with their present values."""
+    name = str(entry["name"])
+    if name not in plan.before:
+        return {}
+    old, new = public_item(plan.before[name]), public_item(plan.after[name])
+    omitted = old.keys() - entry.keys() - {"type", "autostart"}
+    return {option: old[option] for option in sorted(omitted) if old[option] != new.get(option)}
+
+
+def _lacks_vids(item: Item) -> bool:
+    return bool(item.get("bridge_vlan_aware")) and not item["bridge_vids"]
 
 
 def _nic(name: str) -> Item:

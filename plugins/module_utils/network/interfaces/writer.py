@@ -66,7 +66,9 @@ def _bridge(item: Item) -> list[str]:
     if item["bridge_fd"] is not None:
         lines.append(f"bridge-fd {item['bridge_fd']}")
     if item["bridge_vlan_aware"]:
-        lines += ["bridge-vlan-aware yes", f"bridge-vids {item['bridge_vids']}"]
+        lines.append("bridge-vlan-aware yes")
+    if item["bridge_vids"]:
+        lines.append(f"bridge-vids {item['bridge_vids']}")
     return lines
 
 

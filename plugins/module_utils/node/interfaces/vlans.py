@@ -1,0 +1,63 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The VLANs that a Linux bridge passes to its ports, and those that a guest's interface needs (tap_plug in PVE/Network.pm)."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from . import terms
+
+Interface = Mapping[str, Any]
+_GREATEST = 4094
+# Lines that add VLANs, on a bridge or on one of its ports
+_LINES = ("bridge-vids", "bridge-pvid", "bridge-access")
+
+
+def expanded(ranges: object) -> set[int]:
+    """Return the VLANs of a list such as C(10 20-29), without its invalid words."""
+    found: set[int] = set()
+    for word in terms.name_list(" ".join(terms.name_list(ranges))):
+        if match := re.fullmatch(r"(\d{1,4})(?:-(\d{1,4}))?", word):
+            found.update(range(int(match[1]), min(int(match[2] or match[1]), _GREATEST) + 1))
+    return found
+
+
+def text(vlans: Iterable[int]) -> str:
+    """Return C(VLAN 10, 20-29)."""
+    runs: list[list[int]] = []
+    for vlan in sorted(vlans):
+        if runs and runs[-1][1] == vlan - 1:
+            runs[-1][1] = vlan
+        else:
+            runs.append([vlan, vlan])
+    return "VLAN " + ", ".join(str(first) if first == last else f"{first}-{last}" for first, last in runs)
+
+
+def of_guest(network: Mapping[str, Any]) -> set[int]:
+    return expanded(network.get("tag")) | expanded(network.get("trunks"))
+
+
+def is_aware(bridge: Interface) -> bool:
+    return terms.boolean(bridge.get("bridge_vlan_aware"))
+
+
+def ports(bridge: Interface) -> list[str]:
+    return [name for name in terms.name_list(bridge.get("bridge_ports")) if name != "none"]
+
+
+def blocked(vlans: set[int], bridge: Interface, interfaces: Mapping[str, Interface]) -> set[int]:
+    """Return the VLANs that reach no port. Without C(bridge-vids), ifupdown2 only passes the untagged VLAN 1."""
+    if not (vlans and is_aware(bridge) and ports(bridge)):
+        return set()
+    carried = {1}
+    for one in (bridge, *(interfaces.get(name, {}) for name in ports(bridge))):
+        carried |= expanded(one.get("bridge_vids")) | expanded(one.get("extra", one).get("bridge-access"))
+        for line in one.get("options") or ():
+            if line.replace("_", "-").startswith(_LINES):
+                carried |= expanded(line)
+    return vlans - carried

@@ -1,0 +1,118 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Changes of the network beside guests, and VLAN-aware bridges without VLANs."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.network.change import NetworkChange
+from ansible_collections.baremetal.proxmox.plugins.module_utils.network.interfaces.plan import gather_interfaces
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Hangs, Machine
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.network.test_change import FILE, LINKS, World
+
+STANZAS = """
+auto bond0\niface bond0 inet manual\n  bond-slaves ens19 ens20\n  bond-mode active-backup\n
+auto vmbr2\niface vmbr2 inet manual\n  bridge-ports bond0\n  bridge-vlan-aware yes\n  bridge-vids 30 40\n
+auto vmbr3\niface vmbr3 inet static\n  address 10.9.0.1/24\n  bridge-ports none\n
+auto vmbr4\niface vmbr4 inet manual\n  bridge-ports ens18.7
+"""
+SDN = "auto office\niface office\n\tbridge_ports vmbr2.40\n"
+BRIDGE = {"name": "vmbr2", "bridge_ports": ["bond0"], "bridge_vlan_aware": True, "bridge_vids": [30, 40]}
+
+
+def node(root, network, *, running=True):
+    world = World(root)
+    world.write("etc/network/interfaces", FILE + STANZAS)
+    world.write("etc/network/interfaces.d/sdn", SDN)
+    config = f"hostname: git\nnet0: name=eth0,bridge={network}\n\n[old]\nnet0: name=eth0,bridge=vmbr9\n"
+    world.write(f"etc/pve/nodes/{world.node.machine.hostname}/lxc/205.conf", config)
+    devices = [{"ifname": "veth205i0", "master": "fwbr205i0"}, {"ifname": "fwpr205p0", "master": "vmbr2"}]
+    world.cli.answers["ip -json -details address show"] = (0, json.dumps(LINKS + devices * running))
+    return world
+
+
+def check(world, entry, state="merged"):
+    """Return the lines of the plan that follow the change itself, and the warnings."""
+    params = {"config": [entry], "state": state, "confirm_timeout": 60, "variable": "config", "host": "pve1"}
+    change = NetworkChange(world.node, params, world.transaction)
+    return [str(one) for one in change.run(check_mode=True).changes[1:]], change.warnings
+
+
+@pytest.mark.parametrize(
+    ("network", "entry", "lost"),
+    [
+        ("vmbr2", BRIDGE | {"bridge_ports": None}, "the uplink of vmbr2, because the list omits bridge_ports of vmbr2"),
+        ("vmbr2,tag=30", {"name": "vmbr2", "bridge_ports": ["bond0"]}, "VLAN 30 on vmbr2"),
+        ("office", BRIDGE | {"bridge_ports": None}, "the uplink of office"),
+        ("vmbr3", {"name": "vmbr3", "mtu": 1400}, "the node's address on vmbr3"),
+    ],
+)
+def test_an_omitted_option_is_refused(tmp_path, network, entry, lost):
+    (finding,) = node(tmp_path, network).findings([entry])
+    assert finding.startswith(f"pve1: config: container 205 git would lose {lost}")
+
+
+@pytest.mark.parametrize(
+    ("network", "entry", "lost"),
+    [
+        ("vmbr2", BRIDGE | {"bridge_ports": []}, "the uplink of vmbr2"),
+        ("vmbr2,tag=30", BRIDGE | {"bridge_vids": "40"}, "VLAN 30 on vmbr2"),
+        ("vmbr2,trunks=30;40;50", BRIDGE | {"bridge_vids": 30}, "VLAN 40 on vmbr2"),
+        ("vmbr2,tag=30", BRIDGE | {"bridge_vlan_aware": False, "bridge_vids": None}, "VLAN 30 on vmbr2"),
+        ("office", BRIDGE | {"bridge_vids": [30]}, "the uplink of office"),
+        ("vmbr4", {"name": "vmbr4", "bridge_ports": ["ens18.8"]}, "the uplink of vmbr4"),
+    ],
+)
+def test_an_explicit_change_names_the_guest(tmp_path, network, entry, lost):
+    lines, warnings = check(node(tmp_path, network), entry)
+    assert lines == [f"disconnect container 205 git from {lost}"]
+    assert warnings[0] == f"pve1: config: this change takes {lost} from container 205 git."
+
+
+def test_overridden_names_the_guests_of_a_removed_bridge(tmp_path):
+    lines, _warnings = check(node(tmp_path, "vmbr2"), {"name": "ens18", "addresses": ["192.0.2.11/24"]}, "overridden")
+    assert lines == ["disconnect container 205 git from the bridge vmbr2"]
+
+
+@pytest.mark.parametrize(
+    "entry",
+    [
+        BRIDGE | {"bridge_vids": "20-30"},
+        BRIDGE | {"bridge_ports": ["ens18"]},
+        {"name": "bond0", "slaves": ["ens19"], "bond_mode": "active-backup"},
+    ],
+)
+def test_a_change_that_keeps_the_guest_connected_is_quiet(tmp_path, entry):
+    assert check(node(tmp_path, "vmbr2,tag=30"), entry) == ([], [])
+
+
+def test_a_stopped_guest_and_a_dropped_option_are_warnings(tmp_path):
+    lines, warnings = check(node(tmp_path, "vmbr2", running=False), BRIDGE | {"bridge_ports": None})
+    assert lines == []
+    assert warnings == [
+        "pve1: config: this change takes the uplink of vmbr2 from container 205 git (stopped).",
+        "pve1: config[vmbr2]: given as a whole, so it loses bridge_ports. List every option that should stay.",
+    ]
+
+
+def test_without_pmxcfs_the_devices_tell_the_bridge(tmp_path, monkeypatch):
+    def hang(_machine, path):
+        raise Hangs(path, 10)
+
+    monkeypatch.setattr(Machine, "listdir", hang)
+    with pytest.raises(InputError, match="container 205 would lose the uplink of vmbr2"):
+        check(node(tmp_path, "vmbr2"), BRIDGE | {"bridge_ports": None})
+
+
+def test_missing_vids_are_only_added_on_request(tmp_path):
+    world, text = World(tmp_path), FILE + STANZAS.replace("  bridge-vids 30 40\n", "")
+    world.write("etc/network/interfaces", text)
+    assert not world.change(gather_interfaces(text)[0], check_mode=True)["changed"]
+    assert not world.change([BRIDGE | {"bridge_vids": None}], check_mode=True)["changed"]
+    (diff,) = world.change([BRIDGE | {"bridge_vids": "2-4094"}], check_mode=True)["diff"]
+    assert diff["after"] == FILE + STANZAS.replace("30 40", "2-4094")
