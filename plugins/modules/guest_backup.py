@@ -14,7 +14,10 @@ short_description: Back up guests now
 description:
   - Backs up VMs and containers, unless they have a backup that is young enough. For a schedule,
     see M(baremetal.proxmox.backup_job).
-  - The module never prunes other backups.
+  - The module never prunes other backups. The next job counts the new one, and may prune it, unless
+    it is O(protected).
+  - To exceed the retention of the storage, an API user needs the privilege C(Datastore.Allocate)
+    on it.
 extends_documentation_fragment:
   - baremetal.proxmox.connection
 notes:

@@ -17,6 +17,7 @@ from ...core.changes import judge, refuse
 from ...core.effects import INTERRUPTS
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, Invalid, missing
+from ...core.kinds import parse_property_string
 from ..guests import located
 from ..guests.actions import Named, each, named
 from . import gaps
@@ -97,12 +98,26 @@ class Work:
             remove=False,
             protected=protected or None,
             **{"notes-template": "{{guestname}}"},
+            **self._without_limit(api, catalog, protected),
         )
         new = [one for one in Catalog(api, [storage], [vmid]).everything if one.vmid == vmid and one not in known]
         if not new:
             # Proxmox answers OK for a guest that is on another node
             raise ProxmoxError(f"{storage} has no new backup.", hint="If the guest has just moved, try again.")
         return new[0]
+
+    def _without_limit(self, api: Api, catalog: Catalog, protected: bool | None) -> dict[str, str]:
+        """Without pruning, vzdump refuses a guest that has as many backups as the retention keeps.
+
+        Another retention requires the privilege Datastore.Allocate, so it is only sent then.
+        """
+        existing = [one for one in catalog.everything if one.vmid == self.guest.vmid and not one.protected]
+        if protected or not existing:
+            return {}
+        defaults = api.get(f"/nodes/{self.guest.row['node']}/vzdump/defaults", storage=self.options["storage"])
+        retention = parse_property_string(defaults.get("prune-backups") or "")
+        limit = sum(int(count) for name, count in retention.items() if name != "keep-all")
+        return {"prune-backups": "keep-all=1"} if 0 < limit <= len(existing) else {}
 
 
 def converge(module: Any, api: Api) -> dict[str, Any]:

@@ -137,3 +137,15 @@ def test_moments(text):
 def test_unclear_moments(text):
     with pytest.raises(Invalid):
         units.read_moment(text)
+
+
+def test_a_full_retention_neither_stops_the_backup_nor_prunes(site):
+    site.saved(110, days=2)
+    site.call("PUT", "/storage/backup", **{"prune-backups": "keep-last=2"})
+    site.backup(110)
+    assert site.writes == [("POST", "/nodes/pve1/vzdump", {"vmid": "110", **DUMP})]
+    site.saved(120, days=2)
+    site.saved(120, days=1)
+    assert not site.backup(120)["failed"]
+    assert site.writes == [("POST", "/nodes/pve1/vzdump", {"vmid": "120", **DUMP, "prune-backups": "keep-all=1"})]
+    assert len(site.call("GET", "/nodes/pve1/storage/backup/content", vmid=120)) == 3
