@@ -10,7 +10,8 @@ class ModuleDocFragment:
 options:
   state:
     description:
-      - V(merged) creates missing items and changes the given settings. Other settings are kept.
+      - V(merged) creates missing items and changes the given settings. Other settings are kept. If a dict
+        replaces one that has further keys, the module warns.
       - V(replaced) also resets omitted settings of listed items, except secrets and values that Proxmox generated.
       - V(overridden) also removes items that are not listed, except built-in ones.
       - V(deleted) removes the listed items.

@@ -20,6 +20,8 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - Defaults come from C(/etc/vzdump.conf) on the node.
+  - A job prunes all backups of a guest on its storage, also those of other jobs. The module warns if their retentions differ,
+    and says how many backups will be kept.
   - O(config[].all), O(config[].pool) and O(config[].vmid) select guests in different ways. Setting one unsets the others.
   - The filter P(baremetal.proxmox.backup_stagger#filter) spreads a list of jobs over a time window.
   - Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which
@@ -167,19 +169,19 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Back up all guests every night, and keep Sunday's database backups longer
+- name: Back up all guests every night, and keep the backups of the databases longer
   baremetal.proxmox.backup_job:
     config:
       - id: nightly
         schedule: '02:30'
         storage: backup
-        exclude: [900]
+        exclude: [110, 111, 900]
         prune_backups: {keep_daily: 7, keep_weekly: 4}
       - id: databases
-        schedule: sun 04:00
+        schedule: '04:00'
         storage: backup
         vmid: [110, 111]
-        prune_backups: {keep_monthly: 12}
+        prune_backups: {keep_daily: 7, keep_weekly: 4, keep_monthly: 12}
         fleecing: {enabled: true, storage: local-lvm}
   run_once: true
 

@@ -21,6 +21,7 @@ extends_documentation_fragment:
 notes:
   - Removing an HA resource does not stop the guest, but HA no longer restarts it on another node. Proxmox VE 9 also removes
     it from all HA rules.
+  - The module warns if a node on which HA may recover a guest lacks its disks, replicas or devices.
 options:
   config:
     description: List of HA resources. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

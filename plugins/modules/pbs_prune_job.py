@@ -23,6 +23,7 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - A job without any C(keep_) option keeps all backups.
+  - A job also prunes the namespaces below its own. The module warns if another job has a different retention there.
   - Prune either on the backup server or in Proxmox VE (C(prune_backups) of the storage), not on both.
 options:
   config:

@@ -234,6 +234,9 @@ def _changes(
                 yield from _on_node(module, name, modules[name], reboots=step["reboots"])
             # a plan has many modules, so "config" would not say what the item is
             problems += [re.sub(r"^config\[", f"{name.removeprefix('node_')}[", text) for text in _texts(refusals)]
+    if "node_network" in own and not problems:
+        interfaces = modules["node_network"].get("config") or ()
+        connections.forecast.declared_interfaces.update(one["name"] for one in interfaces)
     others = {name: options for name, options in modules.items() if name not in own}
     if others and not module.params["stopped"]:
         with errors.collected(failures):

@@ -30,7 +30,9 @@ def converge(running: Ceph, module: str, **arguments: Any) -> dict[str, Any]:
     predicted = call(running, module, check=True, **arguments)
     done = call(running, module, **arguments)
     assert not done["failed"], done
-    assert not done.get("warnings"), done
+    # the pools of this test mix device classes, and have min_size 1 for a while
+    expected = ("autoscaler skips", "].min_size: with 1")
+    assert all(any(text in one for text in expected) for one in done["warnings"]), done
     assert [predicted["changed"], predicted["changes"]] == [True, done["changes"]]
     again = call(running, module, **arguments)
     assert [again["failed"], again.get("changed")] == [False, False], again

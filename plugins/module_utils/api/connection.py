@@ -49,6 +49,8 @@ class Api:
         self.planned: list[tuple[type, str]] = []
         # what earlier modules of the same run have not created, although it is listed: resource and identifier
         self.skipped: set[tuple[type, str]] = set()
+        # collects what the modules of this run leave behind, see resources/relations/state.py
+        self.forecast: Any = None
         self.on_ceph = on_ceph
 
     @property

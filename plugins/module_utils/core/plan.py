@@ -120,6 +120,7 @@ class Planner:
                 fixed.append(f"{one.option} from {_shown(current)} to {_shown(value)}")
             elif value is not None or (self.resource.resets(one) and default is not None):
                 to_set[one.name] = default if value is None else value
+                self._warn_of_dropped_keys(item, one, current, value)
             elif one.name in variant.required.split():
                 raise _refused(item, one.option, "required, so it cannot be unset")
             else:
@@ -142,6 +143,14 @@ class Planner:
         if not to_set and not to_unset and not (to_set := self.resource.outstanding(item.values, present.raw)):
             return None
         return Change("update", item.key, item, present, to_set, tuple(to_unset))
+
+    def _warn_of_dropped_keys(self, item: Wanted, one: Field, current: object, value: object) -> None:
+        """C(merged) keeps omitted options, but not the omitted keys of one. Their values may be confidential."""
+        if self.state != "merged" or self.resource.merges_keys:
+            return
+        if isinstance(current, Mapping) and isinstance(value, Mapping) and (dropped := current.keys() - value.keys()):
+            problem = f"given as a whole, so it loses {listed(sorted(dropped))}"
+            self.warnings.append(item.finding(one.option, problem, "List every key that should stay", warning=True))
 
     def _prepared(self, item: Wanted, present: Present | None) -> Wanted:
         """Settings that are gone from this version are refused even where they would change nothing."""

@@ -242,6 +242,7 @@ class Resource:
     harmless      settings without a field, without which an item still means the same
     separable     each setting means the same without the others, so that an unknown one does not hide the whole item
     awaited       other resources name these items, and have to wait for a new one that is postponed
+    merges_keys   C(prepare) completes a dict with the keys that exist, so that only null removes one
     options       further options of the module, with their C(description); C(api.options) has their values
 
     Where it belongs:
@@ -278,6 +279,7 @@ class Resource:
     harmless: ClassVar[Collection[str]] = ()
     separable: ClassVar[bool] = False
     awaited: ClassVar[bool] = False
+    merges_keys: ClassVar[bool] = False
     options: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
 
     module: ClassVar[str] = ""
@@ -589,6 +591,13 @@ class Resource:
                     problem = missing(target.name, one.name, known)
                     absent = f"{target.module or target.name} {one.name}"
                     yield change.finding(one.option, problem, warning=target.optional, pending=True, absent=absent)
+
+    def cautions(self, state: Any, places: Mapping[str, str]) -> Iterable[Finding]:
+        """Warnings about items that are valid, but defeat each other in C(state), see resources/relations/state.py.
+
+        C(places): where the user has listed items, by their identity.
+        """
+        return ()
 
     def early_problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         """What will speak against the changes once the product is installed. Only for check mode."""

@@ -19,6 +19,7 @@ from ..core.errors import ConnectionLost, InputError, ProxmoxError, Refused, col
 from ..core.findings import Finding, did_you_mean
 from . import postponing
 from .index import DEFINITIONS
+from .relations.state import Forecast
 from .run import ResourceModule, as_dict, version_of
 
 if TYPE_CHECKING:
@@ -87,6 +88,7 @@ class Connections:
         # in check mode, what the batches so far would create or change
         self.planned: list[tuple[type, str]] = []
         self.skipped: set[tuple[type, str]] = set()
+        self.forecast = Forecast()
 
     def __enter__(self) -> Connections:
         return self
@@ -120,6 +122,7 @@ class Part:
         self.check_mode = connections.module.check_mode
         self.warn = connections.module.warn
         self.skipped = connections.skipped
+        self.forecast = connections.forecast
         self.given = given
         # see judge
         self.pending: list[Finding] | None = None
@@ -137,7 +140,7 @@ class Part:
 
     def run(self, client: Client, planned: list[tuple[type, str]], **limits: Any) -> dict[str, Any]:
         api = self.runner.api(self, client, self.ceph)
-        api.planned, api.skipped = planned, self.skipped
+        api.planned, api.skipped, api.forecast = planned, self.skipped, self.forecast
         return self.runner.result(self, api, self.wanted, **limits)
 
 
@@ -197,6 +200,7 @@ class Batch:
         for part in reversed([one for one in self.parts if one.removes or one in leftover]):
             self._run(part, **({"unlisted": True} if part in leftover else {}))
             self.results[part.name].pop("left", None)
+        self.connections.forecast.caution(self.connections.module.warn)
         return {
             "changed": any(one["changed"] for one in self.results.values()),
             "modules": self.results,
@@ -216,6 +220,8 @@ class Batch:
                 self._run(part)
             if failures and isinstance(failures[-1], ConnectionLost):
                 break
+        else:
+            self.connections.forecast.caution(self.connections.module.warn)
         changing = {name for name, one in self.results.items() if one["changed"]}
         pending = [(finding, bool(changing - {part.name})) for part in parts for finding in part.pending or ()]
         return {"modules": self.results, "pending": pending}

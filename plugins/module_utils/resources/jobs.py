@@ -39,6 +39,8 @@ from ..core.resource import Field, Item, Reference, Resource, Variant
 from . import cron_jobs, retention
 from .access.pools import Pool
 from .cluster import Guest, Node
+from .relations import backup_jobs, failover
+from .relations.state import State
 from .replicas import Replicas, guest_of
 from .storage import Storage
 
@@ -56,25 +58,27 @@ class BackupJob(Resource):
     description = ("Creates, changes and removes the backup jobs of a Proxmox VE cluster.",)
     notes = (
         "Defaults come from C(/etc/vzdump.conf) on the node.",
+        "A job prunes all backups of a guest on its storage, also those of other jobs. The module warns if their retentions"
+        " differ, and says how many backups will be kept.",
         "O(config[].all), O(config[].pool) and O(config[].vmid) select guests in different ways. Setting one unsets the others.",
         "The filter P(baremetal.proxmox.backup_stagger#filter) spreads a list of jobs over a time window.",
         "Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which"
         " O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.",
     )
     examples = """
-- name: Back up all guests every night, and keep Sunday's database backups longer
+- name: Back up all guests every night, and keep the backups of the databases longer
   baremetal.proxmox.backup_job:
     config:
       - id: nightly
         schedule: '02:30'
         storage: backup
-        exclude: [900]
+        exclude: [110, 111, 900]
         prune_backups: {keep_daily: 7, keep_weekly: 4}
       - id: databases
-        schedule: sun 04:00
+        schedule: '04:00'
         storage: backup
         vmid: [110, 111]
-        prune_backups: {keep_monthly: 12}
+        prune_backups: {keep_daily: 7, keep_weekly: 4, keep_monthly: 12}
         fleecing: {enabled: true, storage: local-lvm}
   run_once: true
 
@@ -216,6 +220,9 @@ class BackupJob(Resource):
             if "backup" not in content.get(storage, ["backup"]):
                 yield change.finding("storage", f"'{storage}' does not allow the content type backup", pending=True)
 
+    def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
+        return backup_jobs.findings(state, state.items(BackupJob), places)
+
     def explain(self, item: Item, reason: str) -> str | None:
         if "calendar event" in reason or "schedule" in reason:
             return f"Proxmox cannot parse the schedule '{item.get('schedule')}'. See 'man pve-calendar-events'."
@@ -310,13 +317,16 @@ class ReplicationJob(Resource):
                 yield change.finding("", "a job with this ID is still being removed", hint, pending=True)
             elif (guest, target) in targets and targets[guest, target] not in {one.key for one in changes}:
                 yield change.finding("", f"job '{targets[guest, target]}' already replicates guest {guest} to {target}")
-            if guest not in guests:
+            if guest not in guests and guest not in api.expected(Guest):
                 yield change.finding("id", missing("guest", guest, ()), pending=True, absent=f"guest {guest}")
-            elif guests[guest] == target:
+            elif guests.get(guest) == target:
                 hint = "Name another node, or migrate the guest first"
                 yield change.finding("target", f"guest {guest} runs on {target}", hint, pending=True)
             if target not in nodes:
                 yield change.finding("target", missing("node", target, nodes), pending=True, absent=f"node {target}")
+
+    def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
+        return failover.of_replication(state, state.items(ReplicationJob), places)
 
     def explain(self, item: Item, reason: str) -> str | None:
         if "missing replicate feature" in reason:

@@ -26,6 +26,7 @@ from ..core.plan import Planner
 from ..core.reader import require_reader
 from ..core.resource import AtOnce, Item, Resource, Version, undocumented
 from . import postponing
+from .relations.state import Forecast
 
 STATES = ("merged", "replaced", "overridden", "deleted", "gathered")
 
@@ -131,8 +132,11 @@ class ResourceModule:
         # Ansible may start the module again under another Python for this, so it comes first
         ceph = self.monitors(module)
         api = self.api(module, self.connect(module), ceph)
+        api.forecast = Forecast()
         try:
-            return self.result(module, api, wanted)
+            result = self.result(module, api, wanted)
+            api.forecast.caution(module.warn)
+            return result
         finally:
             api.close()
 
@@ -229,6 +233,8 @@ class Run:
             after = self._read()
             self._hide(wanted, after)
             self.compare(wanted, after)
+        if self.api.forecast:
+            self.api.forecast.record(self.resource, self.api, wanted, self._left_behind(changes, after))
         return {
             "changed": bool(changes),
             "before": self._shown(self.listing(self._own(present))),
@@ -238,6 +244,14 @@ class Run:
             **self.api.results,
             **({"left": len(left)} if unlisted is not None else {}),
         }
+
+    def _left_behind(self, changes: Sequence[Change], after: Mapping[str, Present]) -> dict[str, Item]:
+        """An item that is still to be created also has the options that say how, such as the node of a guest."""
+        items = {key: one.config(self.resource) for key, one in after.items()}
+        for change in changes:
+            if change.action == "create" and self.module.check_mode:
+                items[change.key] = outcome(self.resource, change)[1]
+        return items
 
     def _without_postponed(self, wanted: Sequence[Wanted]) -> Sequence[Wanted]:
         self.later = postponing.reasons(self.resource, self.api, wanted)

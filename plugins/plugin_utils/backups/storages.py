@@ -18,6 +18,7 @@ from ...module_utils.core import installed, master_key
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
 from ...module_utils.core.kinds import PRUNE, option_name
+from ...module_utils.resources.relations.pruning import reaches
 from ..common import awx
 from ..common.findings import Place, missing_reference
 from ..common.switches import read_switch
@@ -29,7 +30,6 @@ WRITES, WRITES_AND_PRUNES = "DatastoreBackup", "DatastorePowerUser"
 # Options that are passed on to the definition of the storage in the cluster
 PASSED = ("nodes", "disable", "prune_backups", "max_protected_backups", "recreate")
 _PORT = 8007
-_DEEPEST = 7
 
 
 @dataclass(frozen=True)
@@ -194,14 +194,11 @@ def _list(value: Any) -> list[Mapping[str, Any]] | None:
 def _covers(job: Mapping[str, Any], datastore: str, namespace: str) -> bool:
     """src/server/prune_job.rs: down to C(max-depth) namespaces below C(ns). Without keep options, a job removes nothing."""
     pairs = {option_name(str(key)): value for key, value in job.items()}
-    if pairs.get("store") != datastore or read_switch(pairs.get("disable")):
+    if read_switch(pairs.get("disable")):
         return False
     if not any(key.startswith("keep_") and value for key, value in pairs.items()):
         return False
-    above, below = ([part for part in str(ns or "").split("/") if part] for ns in (pairs.get("ns"), namespace))
-    depth = pairs.get("max_depth")
-    deepest = int(depth) if isinstance(depth, int) or str(depth).isdigit() else _DEEPEST
-    return below[: len(above)] == above and len(below) - len(above) <= deepest
+    return reaches(pairs, datastore, namespace)
 
 
 def prunes(item: Mapping[str, Any]) -> bool:

@@ -38,6 +38,7 @@ from .rules import (
     hooks,
     install,
     networks,
+    relations,
     restore,
     sdn,
     servers,
@@ -257,7 +258,7 @@ def preflight(inventory: Inventory) -> Iterator[Finding]:
 
 RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES,
-    *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *controller_files.RULES,
+    *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *relations.RULES, *controller_files.RULES,
     *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
 )  # fmt: skip

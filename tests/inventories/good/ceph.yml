@@ -26,7 +26,10 @@ pve:
     pve_ceph_crush_rules: [{name: fast, type: replicated, failure_domain: host, device_class: nvme}]
     pve_ceph_pools:
       - {name: vm, size: 5, crush_rule: fast}
-      - {name: bulk, erasure_coding: {k: 3, m: 2}}
+      - {name: bulk, crush_rule: fast, erasure_coding: {k: 3, m: 2, device_class: nvme}}
+      - {name: .mgr, crush_rule: fast}
+      - {name: cephfs_data, crush_rule: fast}
+      - {name: cephfs_metadata, crush_rule: fast}
       - {name: elsewhere, size: 6, crush_rule: made_by_hand}
     pve_ceph_pools_remove: [old]
     pve_ceph_filesystems: [{name: cephfs}]

@@ -100,8 +100,8 @@ class CrushRule(CephResource):
     @staticmethod
     def _parsed(rule: Mapping[str, Any]) -> dict[str, Any]:
         """A rule as Ceph's two commands create it. Any other has a type that the definition does not know."""
-        kind = _TYPES.get(rule["type"], _CUSTOM)
-        steps = [step for step in rule["steps"] if step["op"] not in _TUNING]
+        kind = _TYPES.get(rule.get("type"), _CUSTOM)
+        steps = [step for step in rule.get("steps", ()) if step["op"] not in _TUNING]
         custom = {"name": rule["rule_name"], "type": _CUSTOM}
         if len(steps) != 3 or (steps[0]["op"], steps[2]["op"]) != ("take", "emit"):
             return custom

@@ -31,6 +31,8 @@ from ...core.kinds import BOOL, INT, NUMBER, STR, Kind, properties
 from ...core.parsers import read_bytes, size_text
 from ...core.resource import Field, Item
 from ...node import ceph_keys
+from ..relations.state import State
+from . import autoscaler
 from .common import CephResource, name_taken, other_keys
 from .crush_rules import CrushRule
 from .pool_defaults import API_SIZES, AUTOSCALER_HINTS, completed, default_sizes
@@ -361,6 +363,13 @@ class CephPool(CephResource):
 
     # -- planning
 
+    def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
+        """Proxmox would create it as a pool for guests."""
+        wanted = any(item.key == ".mgr" and item.values for item in items)
+        if wanted and not any(pool["pool_name"] == ".mgr" for pool in api.command("osd dump")["pools"]):
+            return {".mgr": "Ceph's manager has not created it yet"}
+        return {}
+
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         given = {name: api.options[name] for name in self.options if api.options.get(name) is not None}
         refuse([Finding(name, f"expected 1 to 7, found {size}") for name, size in given.items() if not 1 <= size <= 7])
@@ -449,6 +458,15 @@ class CephPool(CephResource):
                 yield from name_taken(api, change, "add_storages", self._is_on)
             if change.action == "delete":
                 yield from self._in_use(api, change)
+
+    def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
+        pools = state.items(CephPool)
+        # the manager creates its pool as soon as there are OSDs
+        yield from autoscaler.overlaps(state, {".mgr": {}, **pools}, places)
+        for name, place in places.items():
+            if pools[name].get("min_size") == 1 and pools[name].get("size") != 1:
+                problem = "with 1, Ceph accepts writes to a single copy, which the next failure loses"
+                yield Finding(f"{place}.min_size", problem, "Use size 3 and min_size 2", warning=True)
 
     @staticmethod
     def _is_on(storage: Mapping[str, Any], name: str) -> bool:

@@ -31,6 +31,8 @@ from .. import postponing
 from ..backups import guards
 from ..cluster import KINDS, Node
 from ..mappings import HardwareMapping
+from ..relations import guest_vlans
+from ..relations.state import State
 from ..run import ResourceModule
 from ..sdn.objects import Vnet
 from ..storage import Storage
@@ -97,6 +99,7 @@ class ManagedGuest(ExistingGuests):
     new_size: ClassVar[str]
 
     guarded = True
+    merges_keys = True
     recreatable = False
     options = {
         "keep": {
@@ -371,6 +374,9 @@ class ManagedGuest(ExistingGuests):
             now = change.present.values.get(part.option, {})
             item[part.option] = {slot: one for slot, one in item[part.option].items() if one != now.get(slot)}
         return item
+
+    def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
+        return guest_vlans.findings(state, places)
 
     def depends(self, item: Item) -> set[str]:
         return {str(item["clone"])} if item.get("clone") else set()

@@ -25,6 +25,9 @@ from ...core.resource import Field, Item, Reference, Resource, Variant
 from ...core.wait import Deadline
 from .. import versions
 from ..cluster import Guest, Node
+from ..jobs import ReplicationJob
+from ..relations import failover
+from ..relations.state import State
 from . import affinity
 
 _ID: dict[str, Any] = {
@@ -130,6 +133,7 @@ class HaResource(Resource):
     notes = (
         "Removing an HA resource does not stop the guest, but HA no longer restarts it on another node. Proxmox VE 9 also"
         " removes it from all HA rules.",
+        "The module warns if a node on which HA may recover a guest lacks its disks, replicas or devices.",
     )
     examples = """
 - name: Let HA manage a database and a container
@@ -187,6 +191,15 @@ class HaResource(Resource):
             kind, _colon, vmid = change.key.partition(":")
             if (other := guests.get(vmid, kind)) != kind:
                 yield change.finding("sid", f"the guest is {other}:{vmid}")
+
+    def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
+        for sid, place in places.items():
+            resource = state.items(HaResource)[sid]
+            if resource.get("state") in ("disabled", "ignored"):
+                continue
+            allowed = failover.allowed_nodes(state.nodes(), resource, state.items(HaRule), state.items(HaGroup))
+            for finding in failover.of_ha_guest(state, sid.partition(":")[2], allowed, state.items(ReplicationJob)):
+                yield finding.inside(place)
 
     def explain(self, item: Item, reason: str) -> str | None:
         if "in error state" in reason:

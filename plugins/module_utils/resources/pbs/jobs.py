@@ -15,6 +15,8 @@ from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...core.kinds import BOOL, CALENDAR, INT, option_name
 from ...core.resource import Field, Item
+from ..relations import pruning
+from ..relations.state import State
 from ..retention import keeps_fewer
 from .common import (
     AUTHID,
@@ -76,6 +78,7 @@ class PruneJob(BackupServerResource):
     )
     notes = (
         "A job without any C(keep_) option keeps all backups.",
+        "A job also prunes the namespaces below its own. The module warns if another job has a different retention there.",
         "Prune either on the backup server or in Proxmox VE (C(prune_backups) of the storage), not on both.",
     )
     examples = """
@@ -104,6 +107,9 @@ class PruneJob(BackupServerResource):
         old, new = ({} if job.get("disable") else _retention(job) for job in (before, after))
         if keeps_fewer(old, new) or (new and _moved(before, after)):
             yield DESTROYS
+
+    def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
+        return pruning.overlapping(state.items(PruneJob), places)
 
 
 class VerifyJob(BackupServerResource):

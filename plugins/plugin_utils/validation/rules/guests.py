@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from ....module_utils.core.findings import Finding, listed
+from ....module_utils.core.resource import Item
 from ....module_utils.resources.guests.common import ManagedGuest
 from ...common.findings import Place
 from ...common.ip import address as ip_address
@@ -83,9 +84,42 @@ def _site(host: Host) -> Site:
     )
 
 
+def _described(host: Host) -> Described:
+    used = [host.get(name) for name in sorted(_USED)]
+    return host.once("described guests", used, lambda: describe(host.get(VARIABLE, []), _site(host)))
+
+
+def declared(host: Host) -> tuple[dict[str, Item], dict[str, str]]:
+    """Return the items of all guests, and the places of those in C(pve_guests), both by VMID."""
+    if _USED & host.broken or not any(map(host.get, _LISTS)):
+        return {}, {}
+    described, site = _described(host), _site(host)
+    entries = {str(one.get("name")): one for one in host.get(VARIABLE, [])}
+    items: dict[str, Item] = {}
+    for kind, resource in KINDS.items():
+        items |= readable(host, resource())
+        short = replace(host, values={**host.values, resource.variable: described.items[kind]})
+        for vmid, item in readable(short, resource()).items():
+            written = repr([entries.get(described.names.get(vmid, "")), site.defaults, site.storages])
+            items[vmid] = item if DEFAULTS["storage"] in written else _without_default_storage(item)
+    present = {vmid: item for vmid, item in items.items() if item.get("state") != "absent"}
+    return present, {vmid: f"{VARIABLE}[{name}]" for vmid, name in described.names.items()}
+
+
+def _without_default_storage(values: Item) -> Item:
+    """An existing guest may be on any storage."""
+    kept: Item = {}
+    for key, value in values.items():
+        if isinstance(value, dict):
+            kept[key] = _without_default_storage(value)
+        elif (key, value) != ("storage", DEFAULTS["storage"]):
+            kept[key] = value
+    return kept
+
+
 def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
     site = _site(host)
-    described = describe(host.get(VARIABLE, []), site)
+    described = _described(host)
     yield from server_guests.judged(inventory, host, described)
     yield from described.findings
     yield from ignored_defaults(site.defaults)

@@ -520,3 +520,28 @@ def test_every_option_is_documented() -> None:
     for name, rules in spec.items():
         assert options[name]["type"] == rules["type"]
         assert options[name].get("choices", []) == list(rules.get("choices", []))
+
+
+@pytest.mark.parametrize(("rule_of_mgr", "warned"), [(0, True), (2, False)])
+def test_overlapping_roots_of_existing_pools(monkeypatch: Any, rule_of_mgr: int, warned: bool) -> None:
+    steps = [
+        {"op": "take", "item_name": "default~ssd"},
+        {"op": "chooseleaf_firstn", "num": 0, "type": "host"},
+        {"op": "emit"},
+    ]
+    answers = {
+        "osd dump": {"pools": [{**MGR, "crush_rule": rule_of_mgr}, pool("vm", crush_rule=2)]},
+        "osd crush rule dump": [
+            {"rule_id": 0, "rule_name": "replicated_rule"},
+            {"rule_id": 2, "rule_name": "on_ssd", "type": 1, "steps": steps},
+        ],
+    }
+    result = world([STORAGES], [], **answers).run(monkeypatch, config=[{"name": "vm"}])
+    assert ["{name: .mgr, crush_rule: on_ssd}" in one for one in result["warnings"]] == [True] * warned
+
+
+def test_the_pool_of_the_manager_is_never_created(monkeypatch: Any) -> None:
+    empty = world([STORAGES], [], **{"osd dump": {"pools": []}})
+    result = empty.run(monkeypatch, config=[{"name": ".mgr", "crush_rule": "on_ssd"}])
+    assert not result["changed"]
+    assert result["warnings"] == ["Ceph pool .mgr is postponed, because Ceph's manager has not created it yet."]

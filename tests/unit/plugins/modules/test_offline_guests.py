@@ -94,6 +94,8 @@ def test_ha_waits_for_a_guest_that_is_missing(api, monkeypatch):
     assert result["warnings"] == [
         "HA resource vm:131 is postponed, because it names the guest 131.",
         "HA rule pair is postponed, because it names the HA resource vm:131.",
+        "ha_resource[vm:110]: HA cannot recover the guest on another node, which lacks scsi0 on tank. Use a shared storage, or"
+        " ZFS with a replication job.",
     ]
 
 

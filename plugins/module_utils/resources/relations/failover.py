@@ -1,0 +1,120 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a guest finds its disks and devices on another node (pve-docs: ha-manager.adoc, pvesr.adoc).
+
+The HA manager chooses a node by its rules and by load. It looks neither at storages nor at replicas.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ...core.findings import Finding, listed
+from ...core.resource import Item
+from ..replicas import guest_of
+from ..storage import Storage
+from .equipment import Equipment, Volume
+from .state import State
+
+_RESTRICT = "or restrict the guest to the other nodes (how: pin)"
+
+
+def allowed_nodes(nodes: set[str], resource: Item, rules: Mapping[str, Item], groups: Mapping[str, Item]) -> set[str]:
+    """Return the nodes on which HA may start a resource."""
+    group = groups.get(resource.get("group", ""), {})
+    if group.get("restricted"):
+        return _names(group)
+    active = [rule for rule in rules.values() if not rule.get("disable")]
+    partners = _kept_together(resource["sid"], active)
+    for rule in active:
+        if rule.get("strict") and partners.intersection(rule.get("resources", ())):
+            return nodes - _names(rule) if rule.get("affinity") == "negative" else _names(rule)
+    return nodes
+
+
+def _kept_together(sid: str, rules: list[Item]) -> set[str]:
+    """These resources share their node affinity."""
+    positive = [rule for rule in rules if (rule.get("type"), rule.get("affinity")) == ("resource-affinity", "positive")]
+    found = [sid]
+    for current in found:
+        for rule in positive:
+            if current in rule.get("resources", ()):
+                found += set(rule["resources"]) - set(found)
+    return set(found)
+
+
+def _names(rule: Item) -> set[str]:
+    return {node.partition(":")[0] for node in rule.get("nodes", ())}
+
+
+def _is_local(storage: Item) -> bool:
+    """A storage of an unknown type may be shared."""
+    variant = Storage.variants.get(storage.get("type"))
+    return variant is not None and not (storage.get("shared") or variant.implied.get("shared"))
+
+
+def _local_volumes(state: State, guest: Equipment) -> list[Volume]:
+    return [one for one in guest.volumes() if _is_local(state.items(Storage).get(one.storage, {}))]
+
+
+def _on_zfs(state: State, volume: Volume) -> bool:
+    return state.items(Storage)[volume.storage].get("type") == "zfspool"
+
+
+def _lacking(state: State, storage: str, nodes: set[str]) -> list[str]:
+    """Return those of the nodes for which a storage is not enabled."""
+    return sorted(nodes.difference(state.items(Storage).get(storage, {}).get("nodes") or nodes))
+
+
+def _described(volumes: list[Volume]) -> str:
+    return listed(f"{one.slot} on {one.storage}" for one in volumes)
+
+
+def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, Item]) -> Iterator[Finding]:
+    """Warn of what a guest lacks on one of the C(allowed) nodes. C(jobs): all replication jobs."""
+    guest = state.guest(vmid)
+    pinned_to_one = len(allowed) == 1 < len(state.nodes())
+    if guest is None or pinned_to_one:
+        return
+    targets = {job.get("target") for name, job in jobs.items() if guest_of(name) == vmid and not job.get("disable")}
+    local = _local_volumes(state, guest)
+    stranded = [one for one in local if not (targets and one.replicable and _on_zfs(state, one))]
+    if stranded:
+        problem = f"HA cannot recover the guest on another node, which lacks {_described(stranded)}"
+        yield Finding("", problem, "Use a shared storage, or ZFS with a replication job", warning=True)
+    elif local and (bare := allowed - targets - state.homes(vmid)):
+        problem = f"HA may recover the guest on {listed(sorted(bare))}, where it has no replica"
+        yield Finding("", problem, f"Add a replication job, {_RESTRICT}", warning=True)
+    for storage in sorted({one.storage for one in guest.volumes() if one not in local}):
+        if lacking := _lacking(state, storage, allowed):
+            problem = f"HA may recover the guest on {listed(lacking)}, where its storage {storage} is not available"
+            yield Finding("", problem, f"Extend nodes of the storage, {_RESTRICT}", warning=True)
+    if slots := list(guest.of_the_node()):
+        problem = f"HA cannot move the guest, because it uses a device or path of its node: {listed(slots)}"
+        hint = "Use a hardware mapping for a device, and shared: true for a path that all nodes have"
+        yield Finding("", problem, hint, warning=True)
+
+
+def of_replication(state: State, jobs: Mapping[str, Item], places: Mapping[str, str]) -> Iterator[Finding]:
+    """Warn of jobs that cannot run. Proxmox checks the volumes only for a new job, and never the target's storages."""
+    first: dict[tuple[str, str], str] = {}
+    for name, place in places.items():
+        vmid, target = guest_of(name), jobs[name].get("target")
+        if not target:
+            continue
+        if (other := first.setdefault((vmid, target), name)) != name:
+            yield Finding(place, f"job {other} already replicates guest {vmid} to {target}", warning=True)
+        guest = state.guest(vmid)
+        if guest is None or jobs[name].get("disable"):
+            continue
+        volumes = [one for one in _local_volumes(state, guest) if one.replicable]
+        if unfit := [one for one in volumes if not _on_zfs(state, one)]:
+            problem = f"the job fails, because only ZFS can be replicated: {_described(unfit)}"
+            yield Finding(place, problem, "Move the volume, or set replicate: false for it", warning=True)
+        if absent := [one for one in volumes if one not in unfit and _lacking(state, one.storage, {target})]:
+            problem = f"the job fails, because {target} lacks the storage of {_described(absent)}"
+            yield Finding(
+                place, problem, f"Create the pool on {target}, and add it to nodes of the storage", warning=True
+            )

@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Guests in VLANs that their bridge does not carry. Proxmox starts them without a word."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+
+from ...core.findings import Finding, listed
+from ...core.resource import Item
+from ...node.interfaces import vlans
+from .state import State
+
+
+def findings(state: State, places: Mapping[str, str]) -> Iterator[Finding]:
+    for vmid, place in places.items():
+        guest = state.guest(vmid)
+        if guest is None:
+            continue
+        for slot, network in guest.networks().items():
+            if vlans.of_guest(network):
+                yield from of_network(state, state.homes(vmid), network, f"{place}.networks.{slot}")
+
+
+def of_network(state: State, nodes: Iterable[str], network: Item, place: str) -> Iterator[Finding]:
+    """C(network) has C(bridge), and C(tag) or C(trunks). Nodes with the same problem share a warning."""
+    name = str(network.get("bridge"))
+    problems: dict[tuple[str, str], list[str]] = {}
+    for node in sorted(nodes):
+        interfaces = state.interfaces(node)
+        bridge = interfaces.get(name, {})
+        if blocked := vlans.blocked(vlans.of_guest(network), bridge, interfaces):
+            problem = f"does not carry {vlans.text(blocked)}, so this traffic never leaves the node"
+            problems.setdefault((problem, "Add it to bridge_vids"), []).append(node)
+        elif network.get("trunks") and bridge.get("type") == "bridge" and not vlans.is_aware(bridge):
+            problem = (
+                f"is not VLAN-aware, so the guest does not start with {vlans.text(vlans.of_guest(network))} as trunks"
+            )
+            problems.setdefault((problem, "Set bridge_vlan_aware"), []).append(node)
+    for (problem, hint), affected in problems.items():
+        yield Finding(place, f"{name} on {listed(affected)} {problem}", hint, warning=True)

@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The state that a run would leave, for the checks of settings that defeat each other (C(Resource.cautions)).
+
+A check is written once. The validation gives it what the inventory declares, and a module what exists plus what is declared.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Protocol
+
+from ...api.connection import Api
+from ...core.changes import Wanted, read_present
+from ...core.errors import ProxmoxError
+from ...core.resource import Item, Resource
+from ..cluster import Guest, Node
+from .equipment import Equipment
+
+
+class State(Protocol):
+    """A check says nothing about what the state does not know."""
+
+    def items(self, resource: type[Resource]) -> Mapping[str, Item]:
+        """Return the items in the format of C(config), by identity."""
+
+    def nodes(self) -> set[str]: ...
+
+    def guest(self, vmid: str) -> Equipment | None: ...
+
+    def homes(self, vmid: str) -> set[str]:
+        """Return the node of a guest, or all that it may be on."""
+
+    def interfaces(self, node: str) -> Mapping[str, Item]:
+        """Return the network interfaces of a node by name."""
+
+
+class Forecast:
+    """What the modules of one run leave behind."""
+
+    def __init__(self) -> None:
+        self.items: dict[type[Resource], dict[str, Item]] = {}
+        self.guests: dict[str, Item] = {}
+        # An earlier step of the plan may change them on any node, so only the validation can judge them
+        self.declared_interfaces: set[str] = set()
+        self._due: dict[Resource, tuple[Api, dict[str, str]]] = {}
+
+    def record(self, resource: Resource, api: Api, wanted: Sequence[Wanted], items: dict[str, Item]) -> None:
+        if isinstance(resource, Guest):
+            self.guests.update(items)
+        else:
+            self.items[type(resource)] = items
+        places = {item.key: item.where for item in wanted if item.key in items}
+        if places and api.installed:
+            self._due[resource] = api, places
+
+    def caution(self, warn: Callable[[str], None]) -> None:
+        """Warn of the items that were recorded since the last call."""
+        for resource, (api, places) in self._due.items():
+            # advice never fails a run, for example that of a token which may not read the other side
+            with contextlib.suppress(ProxmoxError):
+                for finding in resource.cautions(LiveState(api, self), places):
+                    warn(f"{finding}.")
+        self._due.clear()
+
+
+class LiveState:
+    """Asks the API only for what a check needs, and what the run has not read already."""
+
+    def __init__(self, api: Api, forecast: Forecast) -> None:
+        self._api = api
+        self._forecast = forecast
+        self._items = dict(forecast.items)
+        self._answers: dict[str, Any] = {}
+
+    def items(self, resource: type[Resource]) -> Mapping[str, Item]:
+        if (resource.since or resource.until) and not resource.known_in(self._api.client.version):
+            return {}
+        if resource not in self._items:
+            definition = resource()
+            present = read_present(definition, definition.rows(self._api))
+            self._items[resource] = {key: one.config(definition) for key, one in present.items()}
+        return self._items[resource]
+
+    def nodes(self) -> set[str]:
+        return {str(row["node"]) for row in self._get(Node.path)}
+
+    def guest(self, vmid: str) -> Equipment | None:
+        if vmid in self._forecast.guests:
+            return Equipment.of_item(self._forecast.guests[vmid])
+        row = self._row(vmid)
+        config = row and self._ask_node(row["node"], f"{row['type']}/{vmid}/config")
+        return Equipment.of_config(config) if config else None
+
+    def homes(self, vmid: str) -> set[str]:
+        known = self._row(vmid) or self._forecast.guests.get(vmid, {})
+        return {known["node"]} if known.get("node") else self.nodes()
+
+    def interfaces(self, node: str) -> Mapping[str, Item]:
+        rows = self._ask_node(node, "network") or ()
+        return {row["iface"]: row for row in rows if row["iface"] not in self._forecast.declared_interfaces}
+
+    def _row(self, vmid: str) -> Item | None:
+        for row in self._get(Guest.path, type="vm"):
+            if str(row["vmid"]) == vmid:
+                return dict(row)
+        return None
+
+    def _ask_node(self, node: str, path: str) -> Any:
+        """Return None if the node does not answer, so that the others are still checked."""
+        if not any(row["node"] == node and row["status"] != "offline" for row in self._get(Node.path)):
+            return None
+        try:
+            return self._get(f"/nodes/{node}/{path}")
+        except ProxmoxError:
+            self._answers[f"/nodes/{node}/{path}"] = None
+            return None
+
+    def _get(self, path: str, **params: str) -> Any:
+        if path not in self._answers:
+            self._answers[path] = self._api.get(path, **params)
+        return self._answers[path]

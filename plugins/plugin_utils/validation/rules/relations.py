@@ -1,0 +1,101 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Settings that are each valid and defeat each other, as far as the inventory tells. Modules repeat this with what exists."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ....module_utils.core.findings import Finding
+from ....module_utils.node.interfaces import terms
+from ....module_utils.resources.jobs import BackupJob
+from ....module_utils.resources.pbs.jobs import PruneJob
+from ....module_utils.resources.relations import backup_jobs, guest_vlans, pruning
+from ....module_utils.resources.sdn.objects import Vnet, Zone
+from ....module_utils.resources.storage import Storage
+from ..declared import DeclaredState
+from ..inventory import Host, Inventory
+from ..resources import HELD, readable
+from . import guests
+
+
+def of_cluster(inventory: Inventory) -> Iterator[Finding]:
+    """These variables are the same on all nodes, so the first one speaks for the cluster."""
+    first = next(iter(inventory), None)
+    if first is None:
+        return
+    items, short_places = guests.declared(first)
+    state = DeclaredState(inventory, first, items)
+    findings = [
+        *_cautions(state, first, of_server=False),
+        *guest_vlans.findings(state, short_places),
+        *_vnets(state),
+        *_pruned_twice(inventory, state, first),
+    ]
+    for host in inventory:
+        yield from (replace(finding, host=host.name) for finding in (*findings, *_own_vlans(state, host)))
+
+
+def of_servers(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory.servers.values():
+        for finding in _cautions(DeclaredState(inventory, host, {}), host, of_server=True):
+            yield replace(finding, host=host.name)
+
+
+def _cautions(state: DeclaredState, host: Host, *, of_server: bool) -> Iterator[Finding]:
+    for resource in (one() for one in HELD if (one.part == "backup_server") == of_server):
+        if not host.get(resource.variable) or host.get(resource.state_variable) == "deleted":
+            continue
+        places = {key: f"{resource.variable}[{key}]" for key in readable(host, resource)}
+        yield from resource.cautions(state, places)
+
+
+def _vnets(state: DeclaredState) -> Iterator[Finding]:
+    """The VNets of a VLAN zone are VLANs on its bridge."""
+    for name, vnet in state.items(Vnet).items():
+        zone = state.items(Zone).get(vnet.get("zone", ""), {})
+        if zone.get("type") == "vlan":
+            nodes = state.nodes().intersection(zone.get("nodes") or state.nodes())
+            network = {"bridge": zone.get("bridge"), "tag": vnet.get("tag")}
+            yield from guest_vlans.of_network(state, nodes, network, f"{Vnet.variable}[{name}].tag")
+
+
+def _own_vlans(state: DeclaredState, host: Host) -> Iterator[Finding]:
+    node = str(host.get("pve_host_name"))
+    for name, interface in state.interfaces(node).items():
+        if interface["type"] == "vlan":
+            network = {"bridge": terms.parent_of(interface), "tag": terms.vlan_id(interface)}
+            yield from guest_vlans.of_network(state, [node], network, f"pve_network_interfaces[{name}]")
+
+
+def _pruned_twice(inventory: Inventory, state: DeclaredState, host: Host) -> Iterator[Finding]:
+    """Check the storages of pve_storage_definitions. For those of pve_backup_storages, this is an error of its own."""
+    for name, item in state.items(BackupJob).items():
+        storage = readable(host, Storage()).get(item.get("storage", ""), {})
+        server = _server(inventory, storage.get("server"))
+        job = backup_jobs.as_run(item, storage)
+        if not (server and job.keep and item.get("enabled", True)):
+            continue
+        prune_jobs = readable(server, PruneJob())
+        group = [
+            job,
+            *pruning.on_server(prune_jobs, storage.get("datastore", ""), storage.get("namespace", "")).values(),
+        ]
+        if pruning.defeat(group, group):
+            problem = f"{' and '.join(map(str, group))} prune the same backups on {server.name}"
+            if left := pruning.remains(group):
+                problem += f". Of a guest's backups, {left}"
+            yield Finding(f"{BackupJob.variable}[{name}]", problem, "Keep only one of them", warning=True)
+
+
+def _server(inventory: Inventory, address: str | None) -> Host | None:
+    for host in inventory.servers.values():
+        if address and address in (host.name, host.get("pbs_server_address"), host.connection.get("ansible_host")):
+            return host
+    return None
+
+
+RULES = (of_cluster, of_servers)
