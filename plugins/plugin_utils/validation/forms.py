@@ -66,6 +66,8 @@ _FORMS: dict[str, Option] = {
         for name in ("pve_install_ssh_keys", "pve_security_ssh_keys", "pve_security_revoked_ssh_keys")
     },
 }
+# YAML has joined a comment and the keys below it
+_FOLDED_COMMENT = re.compile(r"#.*\w.* (ssh|ecdsa|sk)-\S+ AAAA.*")
 
 
 def converted(name: str, option: Option, value: object) -> object:
@@ -74,6 +76,10 @@ def converted(name: str, option: Option, value: object) -> object:
     if isinstance(value, str) and kind in _STRUCTURE:
         value = value.removeprefix("\ufeff")
         text = re.sub(r"(?m)^[ \t]*#.*", "", value).strip()
+        if name == "pve_security_revoked_ssh_keys" and _FOLDED_COMMENT.fullmatch(value.strip()):
+            raise Invalid(
+                "its keys are part of a comment, so none would be revoked", "Begin the text with | instead of >"
+            )
         if kind == "list" and _QUOTED.fullmatch(text):
             value = text = f"[{text}]"
         if _STRUCTURE[kind].match(text):

@@ -251,3 +251,12 @@ def test_the_validation_judges_keys_too(tmp_path):
     given = dict.fromkeys(("pve_install_ssh_keys", "pve_security_revoked_ssh_keys"), f"{key(1)} {key(2)}\n")
     found = {one.path: one.warning for one in judge(tmp_path / "hosts.yml", given).findings if "several" in one.problem}
     assert found == {"pve_install_ssh_keys[0]": True, "pve_security_revoked_ssh_keys[0]": False}
+
+
+@pytest.mark.parametrize(
+    ("comment", "refused"), [("# former staff ", True), ("# former staff\n", False), ("# ", False)]
+)
+def test_revoked_keys_that_are_folded_into_a_comment(tmp_path, comment, refused):
+    (tmp_path / "hosts.yml").write_text("pve: {hosts: {pve1: {}}}")
+    errors = judge(tmp_path / "hosts.yml", {"pve_security_revoked_ssh_keys": f"{comment}{key(1)}\n"}).errors
+    assert any("part of a comment" in one for one in errors) is refused
