@@ -45,6 +45,8 @@ class Original:
         for slot, entry in volumes.items():
             if re.match(r"[^/:]+:", entry.get("file", "")):
                 found.isos[slot] = entry["file"]
+            elif entry.get("file", "none") != "none":
+                found.devices.append(slot)
             elif "storage" in entry and media(entry) == "cloudinit":
                 found.cloud_init[slot] = entry["storage"]
             elif "storage" in entry:
@@ -52,6 +54,9 @@ class Original:
         for slot, entry in (given(values.get("pci")) | given(values.get("usb"))).items():
             if entry.get("host", "spice") != "spice":
                 found.devices.append(slot)
+        for name, value in values.items():
+            if re.fullmatch(r"(serial|parallel)\d", name) and value not in (None, "socket"):
+                found.devices.append(name)
         return found
 
     @property
@@ -61,8 +66,9 @@ class Original:
 
 @dataclass(frozen=True)
 class Route:
-    """C(wanted): the options of the clone. C(storages): the rows of C(/storage) by name."""
+    """C(kind): V(qemu) or V(lxc). C(wanted): the options of the clone. C(storages): the rows of C(/storage) by name."""
 
+    kind: str
     original: Original
     wanted: Item
     storages: Mapping[str, Mapping[str, Any]]
@@ -88,7 +94,9 @@ class Route:
         if self.target == self.original.node:
             return False
         involved = list(self.original.volumes.values())
-        if self.storage:
+        if self.storage and self.kind == "lxc":
+            involved = [self.storage]
+        elif self.storage:
             involved.append(self.storage)
         return bool(self._local(involved) or self._moves_later)
 
@@ -99,14 +107,38 @@ class Route:
 
     @property
     def first_format(self) -> str | None:
-        """The format for the call that clones a VM."""
-        if not self.storage:
+        """The format for the call that clones a VM, which applies to all its volumes."""
+        if self._travels_raw:
+            return "raw"
+        if self._type(self.storage or "") == "lvm" and self.original.cloud_init:
+            # Proxmox cannot copy that drive to LVM as qcow2 (clone_disk in PVE/QemuServer.pm)
             return None
-        if self._moves_later and self.stranded:
-            # raw is the only format that files and LVM can exchange
-            on_files = self._type(self.storage) == "dir"
-            return formats.preferred(self.storages[self.storage]) if on_files else "raw"
+        return self._disk_format
+
+    def moved_format(self, slot: str) -> str | None:
+        """Return the format for a volume of a VM that moves to its storage after the migration."""
+        if slot in self.original.cloud_init and self._type(self.storage or "") == "lvm":
+            return "raw"
+        return self._disk_format
+
+    @property
+    def _disk_format(self) -> str | None:
+        stated = {disk["format"] for disk in given(self.wanted.get("disks")).values() if "format" in disk}
+        if not self.storage or len(stated) > 1:
+            return None
+        if stated:
+            return str(stated.pop())
         return formats.preferred(self.storages.get(self.storage, {}))
+
+    @property
+    def _travels_raw(self) -> bool:
+        """A migration copies qcow2 only from one directory to another."""
+        if not (self.detour and self.full):
+            return False
+        if self._moves_later and self.stranded and self._type(self.storage or "") != "dir":
+            return True
+        first = [self.first_storage] if self.first_storage else list(self.original.disks.values())
+        return any(self._type(name) == "lvm" for name in self._local(first))
 
     @property
     def stranded(self) -> list[str]:
@@ -117,6 +149,7 @@ class Route:
     def obstacles(self) -> Iterator[Finding]:
         home = self.original.node
         if self.target == home:
+            yield from self._storage_obstacles() if self.storage else ()
             return
         for slot, volume in self.original.isos.items():
             if self._local([volume.partition(":")[0]]):

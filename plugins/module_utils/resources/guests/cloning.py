@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 
 from ...api import guest_locks
@@ -19,12 +20,14 @@ from ...core.kinds import TAGS
 from ...core.resource import Item
 from ...lease.away import HOME_TAG
 from ..storage import Storage
-from . import creation, formats, located
+from . import cloud_init, creation, located
 from .active_storages import ActiveStorages
 from .clone_routes import Original, Route
 from .drained import own_tags
 from .reading import ExistingGuests
 from .slots import given
+
+_LINKED = re.compile(r"[^,]*base(vol)?-\d+-disk-")
 
 
 class Cloning:
@@ -34,26 +37,38 @@ class Cloning:
         self._guest = guest
         self._api = api
 
-    def obstacles(self, new: Sequence[Change]) -> Iterator[Finding]:
-        """Find what keeps clones from their nodes, also if the same run creates their source."""
-        planned = {change.key: change.goal.values for change in new}
-        for change in new:
-            values = change.goal.values
-            if not values.get("clone"):
+    def obstacles(self, changes: Sequence[Change]) -> Iterator[Finding]:
+        """Find what stands against the new clones, with their sources as this run leaves them."""
+        planned = {change.key: change for change in changes}
+        for change in changes:
+            if change.action != "create" or not change.goal.values.get("clone"):
                 continue
-            vmid = str(values["clone"])
-            home = self._homes.get(vmid)
+            values = change.goal.values
+            home = self._homes.get(str(values["clone"]))
             if home in self._offline:
                 yield change.finding("clone", f"its source is on the node {home}, which is offline")
-            elif values.get("node") in self._offline:
+                continue
+            if values.get("node") in self._offline:
                 yield change.finding("node", f"{values['node']} is offline")
-            elif values.get("node") and not self._api.expected(Storage):
-                source = self._read(vmid, home).values if home else planned.get(vmid, {})
-                route = self._route(home or source.get("node") or values["node"], source, values)
+                continue
+            source = self._as_planned(str(values["clone"]), planned)
+            yield from cloud_init.hidden_drives(change, source)
+            if source.get("node") and not self._api.expected(Storage):
+                route = self._route(source["node"], source, values)
                 yield from (one.inside(change.where) for one in route.obstacles())
 
-    def create(self, change: Change, *, marked: bool) -> None:
-        """Make the clone. C(marked): note it as unfinished, as one that takes a detour always is."""
+    def _as_planned(self, vmid: str, planned: Mapping[str, Change]) -> Item:
+        """Return the options of a guest after its own change, with its C(node) if that is known."""
+        change, home = planned.get(vmid), self._homes.get(vmid)
+        if home is None:
+            return change.goal.values if change else {}
+        values = self._read(vmid, home).values
+        if change:
+            values |= {**change.to_set, **dict.fromkeys(change.to_unset)}
+        return {**values, "node": home}
+
+    def create(self, change: Change) -> None:
+        """Make the clone. Its notes call it unfinished if the next run could not tell otherwise what it lacks."""
         values, name = change.goal.values, change.to_set.get(self._guest.title)
         vmid = str(values["clone"])
         home = self._homes[vmid]
@@ -63,11 +78,13 @@ class Cloning:
         options = {self._guest.title: name, "full": values.get("full"), "storage": route.first_storage}
         if self._guest.type == "qemu":
             options["format"] = route.first_format
+        if route.full and route.original.template:
+            options["full"] = True
         if route.detour:
-            options |= {"full": route.full, "description": creation.sent(source.raw.get("description"), name)}
+            options["description"] = creation.sent(source.raw.get("description"), name)
         else:
             options["target"] = values.get("node")
-            if marked:
+            if values.get("create_only") or values.get("cipassword"):
                 options["description"] = creation.marked(source.raw.get("description"), name)
         if source.raw["lock"] == guest_locks.BACKUP:
             guest_locks.await_backup(self._api, self._path(home, vmid))
@@ -86,14 +103,14 @@ class Cloning:
             storage = route.storage if route.stranded else None
             self._api.post(f"{self._path(node, vmid)}/migrate", target=route.target, **{option: storage})
         clone = self._read(vmid, route.target)
-        linked = any("base-" in text or "basevol-" in text for text in clone.raw["texts"].values())
+        linked = any(_LINKED.match(text) for text in clone.raw["texts"].values())
         if route.storage and not linked:
-            self._move_volumes(clone, route.storage)
+            self._move_volumes(clone, route)
         self._set(self._path(route.target, vmid), "description", creation.arrived(clone.raw.get("description")))
 
-    def _move_volumes(self, clone: Present, storage: str) -> None:
+    def _move_volumes(self, clone: Present, route: Route) -> None:
         """The volumes that they leave are this run's own copies."""
-        node = clone.raw["location"]
+        node, storage = route.target, route.storage
         path = self._path(node, clone.key)
         for slot, now in self._original(node, clone.values).volumes.items():
             if now == storage:
@@ -101,7 +118,7 @@ class Cloning:
             if self._guest.type == "lxc":
                 self._api.post(f"{path}/move_volume", volume=slot, storage=storage, delete=True)
             else:
-                chosen = formats.preferred(self._storages.get(storage, {}))
+                chosen = route.moved_format(slot)
                 self._api.post(f"{path}/move_disk", disk=slot, storage=storage, format=chosen, delete=True)
 
     def _after_tasks(self, vmid: str) -> str:
@@ -136,7 +153,7 @@ class Cloning:
         return ActiveStorages(self._api, self._rows)
 
     def _route(self, node: str, source: Item, wanted: Item) -> Route:
-        return Route(self._original(node, source), wanted, self._storages, self._active)
+        return Route(self._guest.type, self._original(node, source), wanted, self._storages, self._active)
 
     def _original(self, node: str, values: Item) -> Original:
         volumes = {}

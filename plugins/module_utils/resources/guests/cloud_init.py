@@ -17,7 +17,7 @@ from ...core.changes import Change
 from ...core.findings import Finding
 from ...core.resource import Item
 from .hardware import free_drive, media
-from .slots import given
+from .slots import given, merged
 
 CONSEQUENCE = "cloud-init will regenerate the SSH host keys at the next start"
 _SOURCES = {
@@ -68,13 +68,22 @@ def drive_slot(values: Mapping[str, Any], taken: Collection[str]) -> str:
     return free_drive("ide2", taken)
 
 
-def hidden_drives(change: Change) -> Iterator[Finding]:
-    """Warn of a drive on an AHCI controller, which on q35 also has the IDE slots."""
-    values = change.goal.values
+def hidden_drives(change: Change, before: Item) -> Iterator[Finding]:
+    """Warn of a drive on an AHCI controller, which on q35 also has the IDE slots. C(before): the VM, or the source of a clone."""
+    values = {**before, **change.to_set}
+    if change.action == "create":
+        values["disks"] = merged(change.to_set.get("disks") or {}, given(before.get("disks")))
+    known = set(_on_ahci(before)) if change.present else set()
+    for slot in _on_ahci(values):
+        if slot not in known:
+            problem = "cloud kernels may have no driver for this bus, and then get no address or keys"
+            yield change.finding(f"disks.{slot}", problem, "Put the cloud-init drive in scsi30", warning=True)
+
+
+def _on_ahci(values: Item) -> Iterator[str]:
     if str(values.get("ostype")).startswith("w"):
         return
     buses = ("sata", "ide") if "q35" in str(values.get("machine")) else ("sata",)
     for slot, drive in given(values.get("disks")).items():
         if media(drive) == "cloudinit" and slot.startswith(buses):
-            problem = "cloud kernels may have no driver for this bus, and then get no address or keys"
-            yield change.finding(f"disks.{slot}", problem, "Put the cloud-init drive in scsi30", warning=True)
+            yield slot

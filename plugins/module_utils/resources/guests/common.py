@@ -260,7 +260,7 @@ class ManagedGuest(ExistingGuests):
             creation.drop_options(values, paths, self.parts)
         elif not self.copied(values):
             # the first call has set all the rest
-            creation.drop_options(values, paths - {"running", passwords.OPTION}, self.parts)
+            creation.drop_options(values, paths - {"running", "template", passwords.OPTION}, self.parts)
         if unfinished:
             values.setdefault("description", creation.unmarked(present["description"]))
         actual = hardware.actual_slots(values, present)
@@ -455,7 +455,7 @@ class ManagedGuest(ExistingGuests):
         files = Files(api, {volume_id(one) for one in api.expected(GuestImage)})
         yield from drained.divert_clones(new, rows)
         yield from newcomers.place(self, api, new, Placement(rows, drained.reasons), files, ActiveStorages(api, rows))
-        yield from Cloning(self, api).obstacles(new)
+        yield from Cloning(self, api).obstacles(changes)
         yield from newcomers.outside_next_id(api, [one for one in new if one.key not in guests])
         yield from newcomers.clones_to_older_nodes(api, new, rows)
         own = {vmid for vmid, row in guests.items() if row["type"] == self.type} | {change.key for change in new}
@@ -531,7 +531,9 @@ class ManagedGuest(ExistingGuests):
     def mark(self, values: Item, notes: str | None) -> dict[str, str]:
         """The parameter that marks a new guest as unfinished, if later calls apply options of C(create_only)."""
         paths = values.get("create_only") or ()
-        follows = any(name in paths and values.get(name) for name in ("running", passwords.OPTION))
+        follows = "running" in paths and values.get("running")
+        if passwords.is_clear(values.get(passwords.OPTION)):
+            follows = follows or passwords.OPTION in paths or "template" in paths
         later = paths and (self.copied(values) or follows)
         return {"description": creation.marked(notes, values.get(self.title))} if later else {}
 
@@ -540,7 +542,7 @@ class ManagedGuest(ExistingGuests):
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         if change.goal.values.get("clone"):
-            Cloning(self, api).create(change, marked=bool(change.goal.values.get("create_only")))
+            Cloning(self, api).create(change)
             self.complete(api, change)
             return
         path = f"/nodes/{self._node(api, change)}/{self.type}"

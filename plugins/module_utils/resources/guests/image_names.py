@@ -9,6 +9,7 @@ To Proxmox, C(.img) is an ISO image, and the endings of compressed files mean no
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -29,7 +30,12 @@ def stored_name(image: Mapping[str, Any]) -> str:
     return name
 
 
-def compression_of(name: str) -> str | None:
-    """Return the compression that the ending of a file name or URL stands for."""
-    ending = name.partition("?")[0].partition("#")[0].rpartition(".")[2].lower()
-    return ending if ending in COMPRESSIONS else None
+def compression_of(url: str) -> str | None:
+    """Return the compression that the ending of a URL's path or query stands for."""
+    found = re.search(rf"\.({'|'.join(COMPRESSIONS)})($|[?&#])", url.lower())
+    return found[1] if found else None
+
+
+def is_archive(url: str) -> bool:
+    """Return whether a URL names a file that holds other files."""
+    return bool(re.search(r"\.(zip|7z|tgz|tar(\.\w+)?)($|[?&#])", url.lower()))

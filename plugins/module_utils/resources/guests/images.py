@@ -211,31 +211,34 @@ class GuestImage(Resource):
         return self.named(api, None if identity is None else [identity])
 
     def named(self, api: Any, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:
-        storages = Storages(api)
+        storages = Storages(api, self._inactive)
         wanted = None if identities is None else {volume_id(one).partition("/")[0] for one in identities}
         for storage, kind in ((storage, kind) for storage in sorted(storages.rows) for kind in _ENDINGS):
             if not storages.accepts(storage, kind) or (wanted is not None and f"{storage}:{kind}" not in wanted):
                 continue
             places: dict[str, list[str]] = {}
-            for node in storages.nodes(storage):
-                for name in self._listed(api, storages, node, storage, kind):
+            for node, names in self._by_node(api, storages, storage, kind).items():
+                for name in names:
                     places.setdefault(name, []).append(node)
             for name, nodes in places.items():
                 if identities is None or f"{storage} {name}" in identities:
                     row = {"storage": storage, "name": name, "type": kind, "places": nodes}
                     yield row if storages.shared(storage) else {**row, "nodes": nodes}
 
-    def _listed(self, api: Any, storages: Storages, node: str, storage: str, kind: str) -> set[str]:
-        """A node that lacks the disk of a local storage does not keep the others from their files."""
-        try:
-            return _files(api, node, storage, kind)
-        except ApiError:
-            if storages.shared(storage) or not active_storages.is_inactive(api, node, storage):
-                raise
-            self._inactive.add((node, storage))
-            if all((one, storage) in self._inactive for one in storages.nodes(storage)):
-                raise
-        return set()
+    def _by_node(self, api: Any, storages: Storages, storage: str, kind: str) -> dict[str, set[str]]:
+        """A node on which the storage is not active does not keep the others from their files."""
+        found = {}
+        for node in storages.nodes(storage):
+            try:
+                found[node] = _files(api, node, storage, kind)
+            except ApiError:
+                if not active_storages.is_inactive(api, node, storage):
+                    raise
+                self._inactive.add((node, storage))
+                if not storages.nodes(storage):
+                    raise
+                return self._by_node(api, storages, storage, kind)
+        return found
 
     # -- planning
 
@@ -293,9 +296,8 @@ class GuestImage(Resource):
         templates: dict[str, set[str]] = {}
         for change in changes:
             storage, name = change.key.split(" ")
-            if api.host and change.action != "delete" and unpacking.is_ours(change.label, change.goal.values):
-                hint = "Run the task as root on a node, without api_host"
-                yield change.finding("url", "the image is compressed, and the API cannot unpack it", hint)
+            if change.action != "delete":
+                yield from unpacking.obstacles(change, remote=bool(api.host))
             if change.action == "delete" or storage not in storages.rows or storage in expected:
                 continue
             if not storages.accepts(storage, change.label):

@@ -14,6 +14,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...api.connection import Api
+from ...core.changes import Change
 from ...core.findings import Finding
 from ...node.machine import Machine
 
@@ -24,6 +25,13 @@ _HASH = re.compile(r"\$(1|2[aby]|5|6|y)\$.+\$.")
 
 def is_clear(password: object) -> bool:
     return bool(password) and not _HASH.match(str(password))
+
+
+def hashed_again(change: Change) -> Iterator[Finding]:
+    """Warn of a hash that an update is about to spoil."""
+    if str(change.to_set.get(OPTION)).startswith(("$2b$", "$y$")):
+        problem = "Proxmox does not know this kind of hash, and takes it for the password itself"
+        yield change.finding(OPTION, problem, "Use a SHA-512 hash", warning=True)
 
 
 def stored_in_clear(api: Api, row: Mapping[str, Any]) -> Iterator[Finding]:

@@ -11,12 +11,14 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ...core.changes import Change
 from ...core.errors import ProxmoxError
-from .image_names import compression_of
+from ...core.findings import Finding
+from .image_names import compression_of, is_archive
 from .node_files import NodeFiles
 
 _PROGRAMS = {
@@ -50,6 +52,17 @@ def is_ours(kind: str | None, values: Mapping[str, Any]) -> bool:
     """Return whether an image is compressed in a way that Proxmox does not undo."""
     found = compression(kind, values)
     return found is not None and (kind == "import" or found == "xz")
+
+
+def obstacles(change: Change, *, remote: bool) -> Iterator[Finding]:
+    """Refuse a download that would stay packed."""
+    values = change.goal.values
+    is_tar_itself = change.label == "vztmpl" or change.key.endswith(".ova")
+    if is_archive(values.get("url") or "") and not is_tar_itself:
+        yield change.finding("url", "ZIP, 7z and tar archives are not unpacked", "Serve the image itself")
+    elif remote and is_ours(change.label, values):
+        hint = "Run the task as root on a node, without api_host"
+        yield change.finding("url", "the image is compressed, and the API cannot unpack it", hint)
 
 
 def download_name(name: str, kind: str | None, values: Mapping[str, Any]) -> str:

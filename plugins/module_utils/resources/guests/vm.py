@@ -171,6 +171,13 @@ def _imports(disks: Mapping[str, Entry] | None) -> bool:
     return any("import_from" in disk for disk in given(disks).values())
 
 
+def _imported_isos(change: Any) -> Iterator[Finding]:
+    for slot, disk in given(change.to_set.get("disks")).items():
+        if re.match(r"[^/:]+:iso/", disk.get("import_from", "")):
+            hint = "Download it with type: import, or under a name that ends in .qcow2"
+            yield change.finding(f"disks.{slot}.import_from", "Proxmox imports no volume of the type iso", hint)
+
+
 def _media(disks: Mapping[str, Entry] | None) -> bool:
     """Whether there are CD drives, which Proxmox adds to the boot order when they change."""
     return any(disk.get("media") == "cdrom" for disk in given(disks).values())
@@ -550,8 +557,14 @@ class VirtualMachine(ManagedGuest):
                 yield from cloud_init.warnings(change)
         for change in (one for one in changes if one.action == "create" and one.goal.values.get("source")):
             yield from foreign.findings(api, self._node(api, change), change)
-        for change in (one for one in changes if one.action == "create"):
-            yield from cloud_init.hidden_drives(change)
+        for change in (one for one in changes if one.action != "delete"):
+            yield from _imported_isos(change)
+            if change.present or self.copied(change.goal.values):
+                yield from passwords.hashed_again(change)
+            if change.present:
+                yield from cloud_init.hidden_drives(change, change.present.values)
+            elif not change.goal.values.get("clone"):
+                yield from cloud_init.hidden_drives(change, {})
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         values = change.goal.values

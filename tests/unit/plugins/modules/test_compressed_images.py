@@ -25,7 +25,7 @@ FILES = {
     "latest": lzma.compress(RAW),
     "cloud.img": QCOW2,
     "cut.raw.xz": lzma.compress(RAW)[:-20],
-    "chr.zip": b"PK\x03\x04 and more",
+    "zipped": b"PK\x03\x04 and more",
 }
 
 
@@ -83,7 +83,8 @@ def test_img_becomes_a_qcow2_image(node, server, name, more):
     ("file", "message"),
     [
         ("cut.raw.xz", "Unexpected end of input"),
-        ("chr.zip", "it is a zip file"),
+        ("zipped", "it is a zip file"),
+        ("disk.tar.xz", "tar archives are not unpacked"),
         ("home.qcow2.xz", "a name that ends in .qcow2"),
         ("cloud.img", "a name that ends in .qcow2"),
     ],
@@ -102,9 +103,10 @@ def test_next_run_unpacks_the_download_of_a_killed_one(node, server):
     assert (node.apply(GuestImage, wanted), stored(node)) == ([], {"metal.raw": RAW})
 
 
-def test_remote_run_refuses_a_compressed_disk_image(node, server):
+@pytest.mark.parametrize("file", ["metal.raw.xz?v=2", "get?file=metal.raw.XZ"])
+def test_remote_run_refuses_a_compressed_disk_image(node, server, file):
     login = {"api_host": "pve.example.org", "api_token_id": "root@pam!ci", "api_token_secret": "unused"}
-    result = node.module(GuestImage, config=[image(server, "metal.raw", "metal.raw.xz?v=2")], **login)
+    result = node.module(GuestImage, config=[image(server, "metal.raw", file)], **login)
     assert ("the API cannot unpack it" in result["msg"], node.writes) == (True, [])
 
 

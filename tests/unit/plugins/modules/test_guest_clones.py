@@ -20,6 +20,7 @@ STORAGES = "".join(
         ("dir", "one", "\n\tpath /srv/one\n\tnodes pve1"),
         ("dir", "two", "\n\tpath /srv/two\n\tnodes pve2"),
         ("dir", "nvme", ",iso\n\tpath /mnt/nvme\n\tcreate-base-path 0"),
+        ("lvm", "chain", "\n\tvgname chain\n\tsnapshot-as-volume-chain 1"),
         ("zfspool", "tank", "\n\tpool tank\n\tnodes pve2"),
     )
 )
@@ -36,7 +37,7 @@ def cluster(tmp_path, monkeypatch):
 
 
 def template(cluster, storage, more="", cloud_init=None):
-    text = f"#Golden\nscsi0: {storage}:800/base-800-disk-0.qcow2,size=1G\ntemplate: 1\n{more}"
+    text = f"#Golden\nscsi0: {storage}:800/base-800-disk-0.qcow2,serial=database-1,size=1G\ntemplate: 1\n{more}"
     text += f"scsi30: {cloud_init or storage}:800/vm-800-cloudinit.qcow2,media=cdrom\n"
     cluster.write("nodes/pve1/qemu-server/800.conf", text)
 
@@ -117,6 +118,8 @@ def test_template_and_its_clones_in_one_run(cluster):
         ("local", "", {"full": False}, "a linked clone on a local storage cannot leave pve1"),
         ("nas", "ide2: local:iso/a.iso,media=cdrom\n", {}, "the local image local:iso/a.iso in ide2"),
         ("local", "usb0: host=1-2\n", {}, "usb0 of its source only exists on pve1"),
+        ("local", "ide2: cdrom,media=cdrom\nserial0: /dev/ttyS0\n", {}, "ide2, serial0 of its source only exists"),
+        ("local", "", {"node": None, "full": True, "storage": "two"}, "two is not available on pve1"),
         ("one", "", {}, "storage one of its source is not available on pve2"),
         ("nvme", "", {}, "storage nvme of its source is not available on pve2"),
         ("local", "", {"storage": "one"}, "one is not available on pve2"),
@@ -128,6 +131,30 @@ def test_impossible_clone_is_refused_beforehand(cluster, source, line, options, 
     template(cluster, source, line)
     cluster.set_offline("pve3")
     assert message in cluster.refusal(VirtualMachine, CLONE | options)
+
+
+@pytest.mark.parametrize(
+    ("options", "chosen"),
+    [
+        ({"storage": "nas", "disks": {"scsi0": {"format": "raw"}}}, "raw"),
+        ({"storage": "chain"}, "raw"),
+        ({"storage": "chain", "node": "pve1"}, None),
+    ],
+)
+def test_clone_that_cannot_be_qcow2(cluster, options, chosen):
+    template(cluster, "local")
+    assert cluster.apply(VirtualMachine, CLONE | {"full": True, **options})[0][1].get("format") == chosen
+
+
+def test_source_is_judged_as_the_run_leaves_it(cluster):
+    template(cluster, "nas", "ide2: local:iso/a.iso,media=cdrom\n")
+    writes = cluster.apply(VirtualMachine, CLONE, {"vmid": "800", "disks": {"ide2": None}})
+    assert names(writes) == "config clone config start"
+
+
+def test_container_needs_no_detour_to_a_shared_storage(cluster):
+    cluster.write("nodes/pve1/lxc/800.conf", "rootfs: local:800/base-800-disk-0.raw,size=1G\ntemplate: 1\n")
+    assert names(cluster.apply(Container, CLONE | {"storage": "nas"})) == "clone config start"
 
 
 ON_NVME = {"vmid": "320", "disks": {"scsi0": {"storage": "nvme", "size": "1G"}}}

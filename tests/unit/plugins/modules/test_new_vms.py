@@ -104,7 +104,7 @@ def test_password_is_hashed_before_the_first_start(node):
     passwords.check("canary-horse", node.config(330)["cipassword"])
 
 
-@pytest.mark.parametrize("options", [{}, {"create_only": ["cipassword"]}, {"clone": 800, "create_only": ["running"]}])
+@pytest.mark.parametrize("options", [{}, {"create_only": ["cipassword"]}, {"clone": 800}])
 def test_password_is_set_after_a_killed_creation(node, options):
     node.write("nodes/pve1/qemu-server/800.conf", "cipassword: of-the-template\ntemplate: 1\n")
     node.fuse = 1
@@ -132,3 +132,25 @@ def test_existing_password_in_clear_is_reported_until_it_is_written_again(node):
     assert "canary" not in str(node.result["warnings"])
     assert node.module(VirtualMachine, config=[LOGIN | {"update_password": "always"}])["changed"]
     assert node.module(VirtualMachine, config=[LOGIN])["warnings"] == []
+
+
+@pytest.mark.parametrize("password", ["canary-horse", "$6$salt$digest"])
+def test_template_with_a_password_and_options_for_the_creation(node, password):
+    item = {"vmid": "330", "cipassword": password, "template": True, "create_only": ["template", "cipassword"]}
+    node.apply(VirtualMachine, item)
+    assert (node.config(330)["template"], "description" in node.config(330)) == (1, False)
+
+
+@pytest.mark.parametrize("item", [{"vmid": "800"}, {"vmid": "330", "clone": 800}])
+@pytest.mark.parametrize(
+    ("change", "warning"),
+    [({"machine": "q35"}, "no driver"), ({"cipassword": "$y$j9T$salt$digest"}, "Use a SHA-512 hash")],
+)
+def test_clone_and_existing_vm_get_warnings_too(node, item, change, warning):
+    node.write("nodes/pve1/qemu-server/800.conf", "ide2: tank:vm-800-cloudinit,media=cdrom\n")
+    assert warning in str(node.module(VirtualMachine, config=[item | change], check=True)["warnings"])
+
+
+def test_img_among_the_iso_images_is_refused_with_the_cure(node):
+    item = {"vmid": "330", "disks": {"scsi0": {"storage": "tank", "import_from": "files:iso/cloud.img"}}}
+    assert "type: import" in node.module(VirtualMachine, config=[item], check=True)["msg"]

@@ -26,11 +26,18 @@ def replace(draft: Draft) -> None:
     for storage, content, name in sorted({one for text in texts(present) for one in _VOLUME.findall(text)}):
         variable = "pve_guest_snippets" if content == "snippets" else "pve_guest_images"
         listed = draft.items(variable)
-        if not any((one.get("storage"), one.get("name")) == (storage, name) for one in listed):
+        if not any(one.get("storage") == storage and name in _names(one) for one in listed):
             origin = {"content": "#!/bin/sh\n"} if content == "snippets" else {"url": url}
             note = f"{storage}:{content}/{name}, which the inventory expects to exist, is a placeholder"
             item = {"name": name, "storage": storage, **origin}
             draft.set(variable, [*listed, item], "" if storage == STORAGE else note)
+
+
+def _names(image: Item) -> set[str]:
+    """The names that a listed file may get on its storage."""
+    given = str(image.get("name"))
+    unpacked = re.sub(r"\.(bz2|gz|lzo|xz|zst)$", "", given)
+    return {given, unpacked, f"{unpacked}.qcow2"}
 
 
 def _template(guest: Guest) -> guests.Change:

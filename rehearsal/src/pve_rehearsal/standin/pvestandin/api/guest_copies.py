@@ -75,7 +75,9 @@ def _register(sort: Sort) -> None:
         if sort is CONTAINER and not full:
             _require_linked_clones(guest.current)
         if target != ctx.node:
-            _require_shared(sort, guest.current, target)
+            # of a container, only the storage of the copy counts
+            if sort is MACHINE or not params.get("storage"):
+                _require_shared(sort, guest.current, target)
             identities.require_support(target)
         vmids.take(new)
         _require_free(sort, new)
