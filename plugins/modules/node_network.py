@@ -88,7 +88,8 @@ options:
             V(lacp-balance-tcp).
         type: str
       bond_miimon:
-        description: Interval of link checks in milliseconds. The default is 100.
+        description: Interval of link checks in milliseconds. The default is 100. An existing bond without
+          link checks only gets them if you set this.
         type: int
       bond_lacp_rate:
         description: Rate of LACP packets for V(802.3ad). The default is V(slow).

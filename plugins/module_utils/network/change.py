@@ -16,7 +16,7 @@ from ..core import wording
 from ..core.effects import INTERRUPTS, Change, Declared
 from ..core.errors import InputError
 from ..core.findings import Finding
-from ..node.interfaces import stack
+from ..node.interfaces import stack, vlans
 from ..node.interfaces.file import parse
 from ..node.machine import Machine, require_root
 from . import connectivity, cutoff, guest_ports
@@ -109,6 +109,7 @@ class NetworkChange:
         cuts = self._cuts(plan, config, planner) if changed else []
         if changed and not self.overridden:
             self._warn_of_dropped(plan, config)
+        self._warn_of_missing_vids(plan, config)
         if changed and "ifupdown2" not in missing:
             self._refuse([Finding("", f"ifupdown2: {line}") for line in self.node.syntax_errors(plan.text)])
         result = {
@@ -133,12 +134,13 @@ class NetworkChange:
             return []
         included = items(parse(self.node.included()))
         before = included | plan.before
-        losses = cutoff.losses(ports, before, included | plan.after)
+        dropped = {entry["name"]: dropped_options(plan, entry) for entry in config}
+        losses = cutoff.losses(ports, before, cutoff.without_mismatched_bonds(included | plan.after, dropped))
         running = [loss for loss in losses if loss.port.running]
         omitted: list[str] = []
         completed = []
         for entry in config:
-            kept = {name: value for name, value in dropped_options(plan, entry).items() if name in cutoff.CARRYING}
+            kept = {name: value for name, value in dropped[entry["name"]].items() if name in cutoff.CARRYING}
             omitted += [f"{name} of {entry['name']}" for name in kept]
             completed.append(kept | entry)
         if running and omitted:
@@ -158,8 +160,18 @@ class NetworkChange:
         for entry in config:
             if dropped := dropped_options(plan, entry):
                 problem = f"given as a whole, so it loses {', '.join(dropped)}"
-                path = f"{self.variable}[{entry['name']}]"
-                self.warnings.append(f"{Finding(path, problem, 'List every option that should stay', self.host)}.")
+                self._warn(entry["name"], problem, "List every option that should stay")
+
+    def _warn_of_missing_vids(self, plan: InterfacesPlan, config: list[dict[str, Any]]) -> None:
+        """The validation of the guests' VLANs assumes the default, which an existing bridge does not get."""
+        for entry in config:
+            item = plan.after[entry["name"]]
+            if vlans.passes_none(item, plan.after):
+                self._warn(entry["name"], "VLAN-aware, but passes no VLAN to its ports", "Set bridge_vids")
+
+    def _warn(self, interface: str, problem: str, hint: str) -> None:
+        finding = Finding(f"{self.variable}[{interface}]", problem, hint, self.host)
+        self.warnings.append(f"{finding}.")
 
     def _missing_nics(
         self, before: str, after: str, listed: Collection[str], names: Collection[str], physical: Collection[str]

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -18,7 +19,16 @@ Interfaces = Mapping[str, Mapping[str, Any]]
 # The VLAN tags of a frame, the outer one last
 Tags = tuple[int, ...]
 # The options on which the traffic of guests depends
-CARRYING = (*terms.PORT_FIELDS, "bridge_vlan_aware", "bridge_vids", "ovs_bridge", "ovs_tag", "addresses")
+CARRYING = (
+    *terms.PORT_FIELDS,
+    "bridge_vlan_aware",
+    "bridge_vids",
+    "ovs_bridge",
+    "ovs_tag",
+    "ovs_options",
+    "bond_mode",
+    "addresses",
+)
 
 
 @dataclass(frozen=True)
@@ -42,6 +52,16 @@ def losses(ports: Iterable[Port], before: Interfaces, after: Interfaces) -> list
     return found
 
 
+def without_mismatched_bonds(after: Interfaces, omitted: Interfaces) -> Interfaces:
+    """Take the NICs from each bond that falls back to a default mode for which its switch is not set up."""
+    found = dict(after)
+    for name, options in omitted.items():
+        mode = options.get("bond_mode")
+        if mode and (after[name]["type"] == "bond" or mode.startswith("lacp-")):
+            found[name] = {**after[name], "slaves": [], "ovs_bonds": []}
+    return found
+
+
 def guests_by_loss(found: Sequence[Loss]) -> dict[str, str]:
     guests: dict[str, set[str]] = {}
     for loss in found:
@@ -59,7 +79,9 @@ def _lost(port: Port, before: Interfaces, after: Interfaces) -> str | None:
     untagged_before, untagged_after = (_exits(name, {()}, interfaces) for interfaces in (before, after))
     if not untagged_before and not untagged_after and old["addresses"] and not new["addresses"]:
         return f"the node's address on {name}"
-    if (port.untagged and untagged_before - untagged_after) or (untagged_before and not untagged_after):
+    # unlike a Linux bridge, OVS can pass VLANs without passing untagged frames
+    isolated = untagged_before and not untagged_after and new["type"] != "OVSBridge"
+    if isolated or (port.untagged and untagged_before - untagged_after):
         return f"the uplink of {name}"
     frames: set[Tags] = {(tag,) for tag in port.tags}
     lost = {frame[0] for frame, _wire in _exits(name, frames, before) - _exits(name, frames, after)}
@@ -85,7 +107,11 @@ def _exits(bridge: str, frames: set[Tags], interfaces: Interfaces) -> set[tuple[
 
 
 def _below(one: Mapping[str, Any], interfaces: Interfaces) -> list[str]:
-    names = [port for field in terms.PORT_FIELDS for port in one.get(field, ())]
+    # a port joins an OVS bridge by its own stanza, not by ovs_ports
+    names = [*one.get("bridge_ports", ()), *one.get("slaves", ()), *one.get("ovs_bonds", ())]
+    if one.get("type") == "OVSIntPort" and one["ovs_bridge"]:
+        # such a port connects a VNet to the bridge of its zone
+        names.append(one["ovs_bridge"])
     for name, other in interfaces.items():
         if other.get("ovs_bridge") == one["name"] or f"bond-master {one['name']}" in other["options"]:
             names.append(name)
@@ -98,7 +124,24 @@ def _through(one: Mapping[str, Any], frames: set[tuple[Tags, Tags]], interfaces:
     """Return the frames that pass an interface towards the NICs, each as it was sent and as it is now."""
     if terms.type_of(one) == "vlan":
         return {(sent, (*now, terms.vlan_id(one))) for sent, now in frames}
-    if one.get("ovs_tag"):
-        return {(sent, now[:-1]) for sent, now in frames if now[-1:] == (one["ovs_tag"],)}
+    if one.get("type") == "OVSIntPort" and one["ovs_tag"]:
+        return {(sent, (*now, one["ovs_tag"])) for sent, now in frames}
+    if one.get("type") in ("OVSPort", "OVSBond"):
+        return _out_of_ovs(one, frames)
     blocked = vlans.blocked({now[-1] for _sent, now in frames if now}, one, interfaces)
     return {(sent, now) for sent, now in frames if not now or now[-1] not in blocked}
+
+
+def _out_of_ovs(port: Mapping[str, Any], frames: set[tuple[Tags, Tags]]) -> set[tuple[Tags, Tags]]:
+    """Open vSwitch has untagged frames in VLAN 0. A port without C(trunks) carries all VLANs, unless it is an access port."""
+    options = dict(re.findall(r"(\S+?)=(\S+)", port["ovs_options"]))
+    mode = options.get("vlan_mode", "access" if port["ovs_tag"] else "trunk")
+    trunks = vlans.expanded(options.get("trunks", "").strip("[]"))
+    passed = set()
+    for sent, now in frames:
+        vlan = now[-1] if now else 0
+        if mode != "trunk" and vlan == (port["ovs_tag"] or 0):
+            passed.add((sent, now if mode == "native-tagged" else now[:-1]))
+        elif mode != "access" and (not trunks or vlan in trunks):
+            passed.add((sent, now))
+    return passed

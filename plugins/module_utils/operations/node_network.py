@@ -75,7 +75,8 @@ options:
             V(balance-tlb) and V(balance-alb).
           - Mode of an OVSBond, one of V(active-backup) (default), V(balance-slb), V(lacp-balance-slb) and V(lacp-balance-tcp).
       bond_miimon:
-        description: Interval of link checks in milliseconds. The default is 100.
+        description: Interval of link checks in milliseconds. The default is 100. An existing bond without link checks only gets
+          them if you set this.
       bond_lacp_rate:
         description: Rate of LACP packets for V(802.3ad). The default is V(slow).
       bond_xmit_hash_policy:

@@ -63,6 +63,8 @@ DEFAULTS: dict[str, dict[str, Any]] = {
     "bridge": {"bridge_vlan_aware": False, "bridge_stp": False},
     "OVSBond": {"bond_mode": "active-backup"},
 }
+# In these modes, the kernel checks the links every 100 ms without being asked (bond_option_mode_set in bond_options.c)
+MONITORED_MODES = ("802.3ad", "balance-tlb", "balance-alb")
 RATES = {"0": "slow", "1": "fast"}
 
 
@@ -210,9 +212,11 @@ def from_stanzas(interface: Interface, physical: Collection[str] = ()) -> dict[s
         value = " ".join(value) if isinstance(value, list) else value
         found["options"] += [f"{field.replace('_', '-')} {value}"] if value else []
     item = normalize(found)
+    # Proxmox's writer has defaults for these lines, but ifupdown2 has none
     if kind == "bridge" and not found.get("bridge_vids"):
-        # Proxmox's writer has a default for this line, but ifupdown2 has none
         item["bridge_vids"] = None
+    if kind == "bond" and not found.get("bond_miimon") and item["bond_mode"] not in MONITORED_MODES:
+        item["bond_miimon"] = None
     return item
 
 

@@ -102,9 +102,7 @@ def plan_interfaces(
     wanted = {str(entry["name"]): dict(entry) for entry in config}
     listed = {name: _kept(entry, before.get(name), overridden) for name, entry in wanted.items()}
     for name, item in listed.items():
-        if _lacks_vids(before.get(name, {})) and "bridge_vids" in item and not terms.given(wanted[name], "bridge_vids"):
-            # the default would open an existing bridge to all VLANs
-            item["bridge_vids"] = None
+        _keep_unset(item, wanted[name], before.get(name, {}))
     nics = {name: _nic(name) for name in document.interfaces if name in physical}
     after = nics if overridden else _moved(before, moved or {})
     after = {name: item for name, item in after.items() if not _drops(item, listed)}
@@ -133,8 +131,15 @@ def dropped_options(plan: InterfacesPlan, entry: Mapping[str, Any]) -> Item:
     return {option: old[option] for option in sorted(omitted) if old[option] != new.get(option)}
 
 
-def _lacks_vids(item: Item) -> bool:
-    return bool(item.get("bridge_vlan_aware")) and not item["bridge_vids"]
+def _keep_unset(item: Item, entry: Item, old: Item) -> None:
+    """The defaults would open an existing bridge to all VLANs, and end the ARP monitoring of a bond."""
+    if old.get("type") != item["type"]:
+        return
+    if old.get("bridge_vlan_aware") and not old["bridge_vids"] and not terms.given(entry, "bridge_vids"):
+        item["bridge_vids"] = None
+    same_bond = item["type"] == "bond" and item["bond_mode"] == old["bond_mode"]
+    if same_bond and old["bond_miimon"] is None and entry.get("bond_miimon") in (None, ""):
+        item["bond_miimon"] = None
 
 
 def _nic(name: str) -> Item:
@@ -218,7 +223,7 @@ def _complete(
                 after[port] = _ovs_port(after.get(port), port, item["name"])
         for port in (*item.get("slaves", ()), *item.get("ovs_bonds", ())):
             if (port in after or port in known) and not settled(port, item["name"]):
-                after[port] = normalize(after.get(port) or {"name": port, "type": "eth"}) | {"autostart": True}
+                after[port] = (after.get(port) or _nic(port)) | {"autostart": True}
 
 
 def _ovs_port(item: Item | None, port: str, bridge: str) -> Item:

@@ -73,11 +73,10 @@ def _bridge(item: Item) -> list[str]:
 
 
 def _bond(item: Item) -> list[str]:
-    lines = [
-        f"bond-slaves {' '.join(sorted(item['slaves'])) or 'none'}",
-        f"bond-miimon {item['bond_miimon']}",
-        f"bond-mode {item['bond_mode']}",
-    ]
+    lines = [f"bond-slaves {' '.join(sorted(item['slaves'])) or 'none'}"]
+    if item["bond_miimon"] is not None:
+        lines.append(f"bond-miimon {item['bond_miimon']}")
+    lines.append(f"bond-mode {item['bond_mode']}")
     if item["bond_xmit_hash_policy"]:
         lines.append(f"bond-xmit-hash-policy {item['bond_xmit_hash_policy']}")
     if item["bond_primary"]:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -18,13 +19,18 @@ _GREATEST = 4094
 _LINES = ("bridge-vids", "bridge-pvid", "bridge-access")
 
 
-def expanded(ranges: object) -> set[int]:
+def expanded(ranges: object) -> frozenset[int]:
     """Return the VLANs of a list such as C(10 20-29), without its invalid words."""
+    return _expanded(" ".join(terms.name_list(ranges)))
+
+
+@functools.cache
+def _expanded(ranges: str) -> frozenset[int]:
     found: set[int] = set()
-    for word in terms.name_list(" ".join(terms.name_list(ranges))):
+    for word in terms.name_list(ranges):
         if match := re.fullmatch(r"(\d{1,4})(?:-(\d{1,4}))?", word):
             found.update(range(int(match[1]), min(int(match[2] or match[1]), _GREATEST) + 1))
-    return found
+    return frozenset(found)
 
 
 def text(vlans: Iterable[int]) -> str:
@@ -39,7 +45,7 @@ def text(vlans: Iterable[int]) -> str:
 
 
 def of_guest(network: Mapping[str, Any]) -> set[int]:
-    return expanded(network.get("tag")) | expanded(network.get("trunks"))
+    return {*expanded(network.get("tag")), *expanded(network.get("trunks"))}
 
 
 def is_aware(bridge: Interface) -> bool:
@@ -54,10 +60,17 @@ def blocked(vlans: set[int], bridge: Interface, interfaces: Mapping[str, Interfa
     """Return the VLANs that reach no port. Without C(bridge-vids), ifupdown2 only passes the untagged VLAN 1."""
     if not (vlans and is_aware(bridge) and ports(bridge)):
         return set()
-    carried = {1}
+    carried = [frozenset({1})]
     for one in (bridge, *(interfaces.get(name, {}) for name in ports(bridge))):
-        carried |= expanded(one.get("bridge_vids")) | expanded(one.get("extra", one).get("bridge-access"))
+        carried += [expanded(one.get("bridge_vids")), expanded(one.get("extra", one).get("bridge-access"))]
         for line in one.get("options") or ():
             if line.replace("_", "-").startswith(_LINES):
-                carried |= expanded(line)
-    return vlans - carried
+                carried.append(expanded(line))
+    for some in carried:
+        vlans = vlans - some
+    return vlans
+
+
+def passes_none(bridge: Interface, interfaces: Mapping[str, Interface]) -> bool:
+    tagged = set(range(2, _GREATEST + 1))
+    return not bridge.get("bridge_vids") and blocked(tagged, bridge, interfaces) == tagged

@@ -22,13 +22,22 @@ auto vmbr3\niface vmbr3 inet static\n  address 10.9.0.1/24\n  bridge-ports none\
 auto vmbr4\niface vmbr4 inet manual\n  bridge-ports ens18.7
 """
 SDN = "auto office\niface office\n\tbridge_ports vmbr2.40\n"
+OVS = """
+auto ens19\niface ens19 inet manual\n  ovs_type OVSPort\n  ovs_bridge vmbr2\n
+auto vmbr2\niface vmbr2 inet manual\n  ovs_type OVSBridge\n  ovs_ports ens19
+"""
+SDN_ON_OVS = """
+auto ln_office\niface ln_office\n  ovs_type OVSIntPort\n  ovs_bridge vmbr2\n  ovs_options tag=40\n
+auto office\niface office\n  bridge_ports ln_office
+"""
+BOND = {"name": "bond0", "slaves": ["ens19", "ens20"]}
 BRIDGE = {"name": "vmbr2", "bridge_ports": ["bond0"], "bridge_vlan_aware": True, "bridge_vids": [30, 40]}
 
 
-def node(root, network, *, running=True):
+def node(root, network, *, running=True, stanzas=STANZAS, sdn=SDN):
     world = World(root)
-    world.write("etc/network/interfaces", FILE + STANZAS)
-    world.write("etc/network/interfaces.d/sdn", SDN)
+    world.write("etc/network/interfaces", FILE + stanzas)
+    world.write("etc/network/interfaces.d/sdn", sdn)
     config = f"hostname: git\nnet0: name=eth0,bridge={network}\n\n[old]\nnet0: name=eth0,bridge=vmbr9\n"
     world.write(f"etc/pve/nodes/{world.node.machine.hostname}/lxc/205.conf", config)
     devices = [{"ifname": "veth205i0", "master": "fwbr205i0"}, {"ifname": "fwpr205p0", "master": "vmbr2"}]
@@ -49,6 +58,7 @@ def check(world, entry, state="merged"):
         ("vmbr2", BRIDGE | {"bridge_ports": None}, "the uplink of vmbr2, because the list omits bridge_ports of vmbr2"),
         ("vmbr2,tag=30", {"name": "vmbr2", "bridge_ports": ["bond0"]}, "VLAN 30 on vmbr2"),
         ("office", BRIDGE | {"bridge_ports": None}, "the uplink of office"),
+        ("vmbr2", BOND, "the uplink of vmbr2, because the list omits bond_mode of bond0"),
         ("vmbr3", {"name": "vmbr3", "mtu": 1400}, "the node's address on vmbr3"),
     ],
 )
@@ -83,6 +93,7 @@ def test_overridden_names_the_guests_of_a_removed_bridge(tmp_path):
     "entry",
     [
         BRIDGE | {"bridge_vids": "20-30"},
+        BOND | {"bond_mode": "802.3ad"},
         BRIDGE | {"bridge_ports": ["ens18"]},
         {"name": "bond0", "slaves": ["ens19"], "bond_mode": "active-backup"},
     ],
@@ -116,3 +127,41 @@ def test_missing_vids_are_only_added_on_request(tmp_path):
     assert not world.change([BRIDGE | {"bridge_vids": None}], check_mode=True)["changed"]
     (diff,) = world.change([BRIDGE | {"bridge_vids": "2-4094"}], check_mode=True)["diff"]
     assert diff["after"] == FILE + STANZAS.replace("30 40", "2-4094")
+
+
+def test_a_listed_bridge_that_stays_without_vids_is_named(tmp_path):
+    world = node(tmp_path, "vmbr2,tag=30", stanzas=STANZAS.replace("  bridge-vids 30 40\n", ""))
+    warning = "pve1: config[vmbr2]: VLAN-aware, but passes no VLAN to its ports. Set bridge_vids."
+    assert check(world, BRIDGE | {"bridge_vids": None}) == ([], [warning])
+
+
+@pytest.mark.parametrize(("mode", "added"), [("active-backup", True), ("802.3ad", False)])
+def test_missing_link_checks_are_only_added_on_request(tmp_path, mode, added):
+    stanzas = STANZAS.replace("active-backup", mode)
+    world, bond = node(tmp_path, "vmbr2", stanzas=stanzas), BOND | {"bond_mode": mode}
+    assert not world.change([bond], check_mode=True)["changed"]
+    assert not world.change(gather_interfaces(FILE + stanzas)[0], check_mode=True)["changed"]
+    result = world.change([bond | {"bond_miimon": "100"}], check_mode=True)
+    assert ("bond-miimon 100" in str(result["diff"])) == added
+
+
+@pytest.mark.parametrize("network", ["vmbr2", "office"])
+def test_a_nic_that_omits_its_ovs_bridge_is_refused(tmp_path, network):
+    (finding,) = node(tmp_path, network, stanzas=OVS, sdn=SDN_ON_OVS).findings([{"name": "ens19", "mtu": 1400}])
+    assert f"would lose the uplink of {network}, because the list omits ovs_bridge of ens19" in finding
+
+
+@pytest.mark.parametrize(
+    ("network", "options", "lost"),
+    [
+        ("vmbr2,tag=30", {"ovs_options": "trunks=40,50"}, ["VLAN 30 on vmbr2"]),
+        ("vmbr2,tag=40", {"ovs_options": "trunks=40,50"}, []),
+        ("vmbr2,tag=30", {"ovs_tag": 5}, ["VLAN 30 on vmbr2"]),
+        ("vmbr2,tag=30", {"ovs_tag": 5, "ovs_options": "vlan_mode=native-untagged"}, []),
+        ("office", {"ovs_options": "trunks=30"}, ["the uplink of office"]),
+    ],
+)
+def test_the_vlans_of_an_ovs_port(tmp_path, network, options, lost):
+    world = node(tmp_path, network, stanzas=OVS, sdn=SDN_ON_OVS)
+    lines, _warnings = check(world, {"name": "ens19", "ovs_bridge": "vmbr2", **options})
+    assert lines == [f"disconnect container 205 git from {what}" for what in lost]
