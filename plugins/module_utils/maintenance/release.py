@@ -61,6 +61,9 @@ _HARMFUL = (
     r"lxc\.cgroup|'ostype'|^failed to .*\bCTs?\b",
 )
 _SERIOUS = re.compile("|".join(_HARMFUL), re.IGNORECASE)
+# A guest of the node may serve a storage, so these can be the result of draining it
+_AFTER_DRAIN = re.compile(r"but not active|^activating '|mount CT")
+_NO_GUESTS = "no running guest"
 # The only notice about something that changes for guests
 _MTU = re.compile(r"NOTICE: (.*\bmtu\b.*)")
 _ACCEPT = "Repair it, or put a part of this text in accept (pve_upgrade_accept, pbs_server_upgrade_accept)"
@@ -106,9 +109,9 @@ class Switch:
             disable_additional(self.sources)
         self.due = self.begun or bool(self.sources.changed())
 
-    def findings(self, accept: Sequence[str]) -> Iterator[Finding]:
-        """C(accept): texts of failures that do not matter."""
-        return iter(()) if self.begun else self._checked(accept)
+    def findings(self, accept: Sequence[str], *, check_mode: bool) -> Iterator[Finding]:
+        """C(accept): texts of failures that do not matter. The role asks in check mode before it drains the node."""
+        return iter(()) if self.begun else self._checked(accept, check_mode=check_mode)
 
     def require_boot_loader(self, accept: Sequence[str]) -> None:
         """On a machine that boots with systemd-boot, Proxmox's check only judges the boot loader after the upgrade."""
@@ -117,7 +120,7 @@ class Switch:
             text = "\n".join(["The packages are upgraded, but this machine must not be rebooted yet.", *problems])
             raise ProxmoxError(text, hint=f"{_ACCEPT}, and run the upgrade again.", changed=True)
 
-    def _checked(self, accept: Sequence[str]) -> Iterator[Finding]:
+    def _checked(self, accept: Sequence[str], *, check_mode: bool = False) -> Iterator[Finding]:
         for package, version in self.machine.packages(list(self.release.checks)).items():
             if version is None:
                 continue
@@ -131,8 +134,11 @@ class Switch:
                 raise ProxmoxError(f"{command.words[0]} has not finished.", stderr=output[-4000:])
             for notice in _MTU.findall(output):
                 yield Finding(command.words[0], notice, "Set mtu=1500 on it to keep its MTU", warning=True)
+            drained = not check_mode and _NO_GUESTS in output
             for level, text in messages(output):
                 accepted = any(" ".join(part.split()) in " ".join(text.split()) for part in accept)
+                if drained and level == "WARN" and _AFTER_DRAIN.search(text):
+                    accepted = True
                 if not _KNOWN.search(text):
                     outdated = "is too old, please upgrade" in text
                     serious = level == "WARN" and bool(_SERIOUS.search(text)) and not accepted

@@ -134,7 +134,7 @@ def _next_release(module: Options, machine: Machine, apt: Apt) -> PackageChanges
     if not switch.due:
         return None
     accept = [text for text in module.params["accept"] if text.strip()]
-    judge(module, switch.findings(accept))
+    judge(module, switch.findings(accept, check_mode=module.check_mode))
     try:
         switch.prepare()
         apt.update(TRY_UPDATE)

@@ -243,6 +243,19 @@ class TestNextRelease:
         result = run(old, monkeypatch, *calls, release="trixie", _ansible_check_mode=True)
         assert not result["failed"] and line.partition(": ")[2] in result["warnings"][0]
 
+    def test_a_storage_that_a_stopped_guest_serves_does_not_stop_a_drained_node(self, old, monkeypatch):
+        check = Call("pve8to9 --full", stdout="WARN: 'nas' is on but not active\nPASS: no running guest\n= SUMMARY =\n")
+        before = run(old, monkeypatch, *self.calls(check)[1:], release="trixie", _ansible_check_mode=True)
+        assert before["failed"] and "'nas'" in before["msg"]
+        rest = [
+            Call(UPDATE + self.TRY),
+            Call(SIMULATE + self.TRY, stdout=PLAN),
+            Call(UPDATE),
+            Call(f"{APT} dist-upgrade"),
+        ]
+        result = run(old, monkeypatch, *self.calls(check, *rest), release="trixie")
+        assert result["changed"] and "'nas'" in result["warnings"][0]
+
     def test_a_backup_server_needs_no_kernel_of_proxmox(self, old: Machine, monkeypatch: Any) -> None:
         """Like all that the role pbs_server installs."""
         versions = Call(self.VERSIONS.argv, stdout="proxmox-backup-server\t3.4.8-1\tinstalled\n")
