@@ -106,3 +106,15 @@ def test_ceph_pools(warnings, pools, text):
         pve_ceph_pools=pools,
     )
     assert [text in one for one in found] == [True] * bool(text), found
+
+
+def test_glusterfs_is_shared(warnings):
+    site = {"pve_guests": [GUEST | {"storage": "gfs"}], "pve_ha_guests": [{"sid": "vm:300"}]}
+    storage = {"storage": "gfs", "type": "glusterfs", "server": "192.0.2.30", "volume": "vms"}
+    assert warnings("recover", pve_storage_definitions=[storage], **site) == []
+
+
+def test_a_list_as_the_name_of_a_pool_is_an_error(tmp_path):
+    host = {"ansible_host": "192.0.2.11", "pve_ceph_mons": ["pve1"], "pve_ceph_pools": [{"name": ["db"]}]}
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"pve": {"hosts": {"pve1": host}}}))
+    assert any("pve_ceph_pools" in one and "name" in one for one in judge(tmp_path / "hosts.yml").errors)

@@ -10,11 +10,12 @@ the state first.
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import os
 import re
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Protocol
 from urllib.parse import quote, unquote
 
@@ -160,6 +161,16 @@ class Client:
     def remember(self) -> None:
         """Ask everything only once, in a run that changes nothing."""
         self._answers = {}
+
+    @contextlib.contextmanager
+    def limited_to(self, seconds: float) -> Iterator[None]:
+        """Shorten the time for each call and its repetitions."""
+        usual = self._timeout
+        self._timeout = min(usual, seconds)
+        try:
+            yield
+        finally:
+            self._timeout = usual
 
     def get(self, path: str, /, **params: Any) -> Any:
         if self._answers is None or "/tasks" in path:

@@ -450,6 +450,10 @@ class Resource:
         """An existing item without the settings that are not understood as a whole."""
         return {name: value for name, value in present.config(self).items() if name not in present.unknown}
 
+    def in_inventory(self, row: Mapping[str, Any]) -> bool:
+        """Whether a gathered inventory lists an existing item. No note mentions the others."""
+        return not (self.built_in(row) or self.foreign(row))
+
     def not_adopted(self, row: Mapping[str, Any]) -> str | None:
         """Why a gathered inventory must not have an existing item."""
         return None

@@ -61,7 +61,7 @@ def _items(api: Any, resource: Resource, found: Found, screen: Screen) -> list[I
         if reason := resource.not_adopted(one.raw):
             others.setdefault(reason, []).append(one.key)
             continue
-        if resource.built_in(one.raw) or resource.foreign(one.raw):
+        if not resource.in_inventory(one.raw):
             continue
         found.notes += unsupported(resource.variable, resource, one)
         if not one.known(resource) or one.opaque(resource):

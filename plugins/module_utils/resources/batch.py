@@ -88,7 +88,7 @@ class Connections:
         # in check mode, what the batches so far would create or change
         self.planned: list[tuple[type, str]] = []
         self.skipped: set[tuple[type, str]] = set()
-        self.forecast = Forecast()
+        self.forecast = Forecast(of_batch=True)
 
     def __enter__(self) -> Connections:
         return self

@@ -11,7 +11,7 @@ plugin has no use for is left out though the schema knows it: the format of Ceph
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -109,6 +109,7 @@ _TYPES: dict[str | None, Variant] = {
         fixed="volume path",
         optional=f"{_MOUNTED} server server2 transport format preallocation",
         choices={"format": _IMAGE_FILES},
+        implied=_SHARED,
         until=(9, 0),
     ),
     "iscsi": _variant(
@@ -510,6 +511,8 @@ class Storage(Resource):
             "default": [],
         }
     }
+    # The storages whose retention a batch changes. On its own, the module does not read the backup jobs.
+    new_retention: Collection[str] = ()
 
     def has_secret(self, secret: Field, item: Item, row: Mapping[str, Any]) -> bool:
         if secret.name == "password" and item["type"] != "esxi":
@@ -553,6 +556,9 @@ class Storage(Resource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         """Proxmox activates a new storage, which fails for a directory without a content type (Storage/Plugin.pm)."""
         yield from super().problems(api, changes)
+        if api.forecast and api.forecast.of_batch:
+            updates = [change for change in changes if change.action == "update"]
+            self.new_retention = {one.key for one in updates if "prune-backups" in (*one.to_set, *one.to_unset)}
         for change in changes:
             useless = change.action == "create" and "none" in change.to_set.get("content", ())
             if useless and change.label in ("dir", "btrfs") and not change.to_set.get("disable"):
@@ -566,6 +572,17 @@ class Storage(Resource):
                 one for one in content_types.GENERIC if one in change.to_set.get("content", ()) and one not in before
             ):
                 yield from on_all_nodes(api, change, "content", f"the content type {part}", content_types.SINCE)
+
+    def cautions(self, state: Any, places: Mapping[str, str]) -> Iterable[Finding]:
+        """Backup jobs inherit the retention, also those that nobody has listed."""
+        if not self.new_retention:
+            return ()
+        # both import this file
+        from .jobs import BackupJob
+        from .relations import backup_jobs
+
+        changed = {name: f"{place}.prune_backups" for name, place in places.items() if name in self.new_retention}
+        return backup_jobs.of_storages(state, state.items(BackupJob), changed)
 
     def references(self, item: Item) -> Iterator[Reference]:
         yield from super().references(item)

@@ -38,13 +38,20 @@ def _uses(state: State, name: str, pool: Item) -> Iterator[_Use]:
     if has_no_metadata:
         return
     rule_name = pool.get("crush_rule", _DEFAULT_RULE)
-    if rule_name == _DEFAULT_RULE:
-        yield _Use(name, "default", None)
-    elif (rule := state.items(CrushRule).get(rule_name, {})).get("type") == "replicated":
+    rule = state.items(CrushRule).get(rule_name, {})
+    if rule.get("type") == "replicated":
         yield _Use(name, rule.get("root", "default"), rule.get("device_class"), rule_name)
+    elif rule_name == _DEFAULT_RULE:
+        yield _Use(name, "default", None)
+
+
+def has_own_rule(pool: Mapping[str, object]) -> bool:
+    return pool.get("crush_rule") not in (None, _DEFAULT_RULE)
 
 
 def overlaps(state: State, pools: Mapping[str, Item], places: Mapping[str, str]) -> Iterator[Finding]:
+    if not any(has_own_rule(pool) or pool.get("erasure_coding") for pool in pools.values()):
+        return
     uses = [use for name, pool in sorted(pools.items()) for use in _uses(state, name, pool)]
     for root in sorted({use.root for use in uses}):
         with_class = [use for use in uses if use.root == root and use.device_class]

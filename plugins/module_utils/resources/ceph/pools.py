@@ -357,6 +357,12 @@ class CephPool(CephResource):
         """CephFS, the manager and the object gateway create their own pools."""
         return bool(row["applications"]) and "rbd" not in row["applications"]
 
+    def in_inventory(self, row: Mapping[str, Any]) -> bool:
+        """Unlisted, the pools of the manager and of CephFS would get the default rule, and could stop the autoscaler."""
+        if row["name"] == ".mgr" or row["application"] == "cephfs":
+            return autoscaler.has_own_rule(row)
+        return super().in_inventory(row)
+
     def not_adopted(self, row: Mapping[str, Any]) -> str | None:
         others = sorted(set(row["applications"]) - _OF_DAEMONS) if self.foreign(row) else []
         return f"the application {listed(others)} is not supported by this collection" if others else None

@@ -27,6 +27,8 @@ _LOCATION = {
     "dir": ("path", "nodes", "content_dirs"),
 }
 _MOST_NAMED = 5
+# A forecast over several years takes up to a second
+_MOST_FORECASTS = 3
 
 
 @dataclass(frozen=True)
@@ -51,15 +53,30 @@ def _vmids(item: Item, option: str) -> list[int]:
 
 
 def findings(state: State, jobs: Mapping[str, Item], places: Mapping[str, str]) -> Iterator[Finding]:
+    for name, place in sorted(places.items()):
+        storage = state.items(Storage).get(_target(jobs[name]), {})
+        # a storage without this content type has a finding of its own
+        if jobs[name].get("enabled", True) and "backup" in storage.get("content", ["backup"]):
+            yield from (one.inside(place) for one in _failures(state, jobs[name], storage))
+    yield from _all_conflicts(state, jobs, places)
+
+
+def of_storages(state: State, jobs: Mapping[str, Item], places: Mapping[str, str]) -> Iterator[Finding]:
+    """Judge the jobs that inherit their retention from the storages in C(places)."""
+    heirs = {}
+    for name, job in jobs.items():
+        if job.get("storage") in places and not job.get("prune_backups"):
+            heirs[name] = places[job["storage"]]
+    return _all_conflicts(state, jobs, heirs)
+
+
+def _all_conflicts(state: State, jobs: Mapping[str, Item], places: Mapping[str, str]) -> Iterator[Finding]:
     storages = state.items(Storage)
     by_location: dict[str, dict[str, Item]] = {}
     for name, job in sorted(jobs.items()):
         if not job.get("enabled", True):
             continue
         storage = storages.get(_target(job))
-        # a storage without this content type has a finding of its own
-        if name in places and "backup" in (storage or {}).get("content", ["backup"]):
-            yield from (one.inside(places[name]) for one in _failures(state, job, storage or {}))
         # /etc/vzdump.conf decides for a job that names neither
         inherits = "storage" in job and storage is not None
         if inherits or "prune_backups" in job:
@@ -141,6 +158,7 @@ def _groups(state: State, jobs: Mapping[str, Item]) -> dict[tuple[str, ...], lis
 
 def _conflicts(state: State, jobs: Mapping[str, Item], places: Mapping[str, str]) -> Iterator[Finding]:
     runs = {name: as_run(job, state.items(Storage).get(_target(job), {})) for name, job in jobs.items()}
+    conflicts = 0
     for names, guests in _groups(state, jobs).items():
         own = [name for name in names if name in places]
         group = [runs[name] for name in names]
@@ -151,7 +169,8 @@ def _conflicts(state: State, jobs: Mapping[str, Item], places: Mapping[str, str]
             f"{' and '.join(map(str, group))} back up {_named(guests)} to {targets},"
             " and Proxmox prunes by guest, not by job"
         )
-        if left := pruning.remains(group):
+        conflicts += 1
+        if conflicts <= _MOST_FORECASTS and (left := pruning.remains(group)):
             problem += f". Of a guest's backups, {left}"
         hint = f"Give the jobs one retention, such as {pruning.combined(group)}, or separate guests or storages"
         yield Finding(places[own[0]], problem, hint, warning=True)

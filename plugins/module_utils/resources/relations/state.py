@@ -11,14 +11,18 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Mapping, Sequence
+from http import HTTPStatus
 from typing import Any, Protocol
 
 from ...api.connection import Api
 from ...core.changes import Wanted, read_present
-from ...core.errors import ProxmoxError
+from ...core.errors import ApiError, ProxmoxError
 from ...core.resource import Item, Resource
 from ..cluster import Guest, Node
 from .equipment import Equipment
+
+# How long a run waits for a node that it only asks for the sake of a warning
+_PATIENCE = 5.0
 
 
 class State(Protocol):
@@ -39,9 +43,10 @@ class State(Protocol):
 
 
 class Forecast:
-    """What the modules of one run leave behind."""
+    """What the modules of one run leave behind. C(of_batch): the run is not that of a single module."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, of_batch: bool = False) -> None:
+        self.of_batch = of_batch
         self.items: dict[type[Resource], dict[str, Item]] = {}
         self.guests: dict[str, Item] = {}
         # An earlier step of the plan may change them on any node, so only the validation can judge them
@@ -75,6 +80,7 @@ class LiveState:
         self._forecast = forecast
         self._items = dict(forecast.items)
         self._answers: dict[str, Any] = {}
+        self._silent: set[str] = set()
 
     def items(self, resource: type[Resource]) -> Mapping[str, Item]:
         if (resource.since or resource.until) and not resource.known_in(self._api.client.version):
@@ -111,11 +117,17 @@ class LiveState:
 
     def _ask_node(self, node: str, path: str) -> Any:
         """Return None if the node does not answer, so that the others are still checked."""
+        if node in self._silent:
+            return None
         if not any(row["node"] == node and row["status"] != "offline" for row in self._get(Node.path)):
             return None
         try:
-            return self._get(f"/nodes/{node}/{path}")
-        except ProxmoxError:
+            with self._api.client.limited_to(_PATIENCE):
+                return self._get(f"/nodes/{node}/{path}")
+        except ProxmoxError as error:
+            has_answered = isinstance(error, ApiError) and error.status <= HTTPStatus.NOT_IMPLEMENTED
+            if not has_answered:
+                self._silent.add(node)
             self._answers[f"/nodes/{node}/{path}"] = None
             return None
 

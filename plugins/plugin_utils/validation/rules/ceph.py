@@ -276,7 +276,7 @@ def removed_names(inventory: Inventory) -> Iterator[Finding]:
     """Pools and file systems are not both defined and removed."""
     for host in inventory:
         for variable in (POOLS, FILESYSTEMS):
-            listed = {item["name"] for _place, item in _named(host, variable)}
+            listed = {str(item["name"]) for _place, item in _named(host, variable)}
             for place, name in host.items(f"{variable}_remove"):
                 if name in listed:
                     yield place.finding(f"`{name}` is still listed in {variable}")

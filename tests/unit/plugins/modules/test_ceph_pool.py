@@ -6,11 +6,13 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
+from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import resources as gathering
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ceph.pools import CephPool
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_pool
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import Then
@@ -522,17 +524,22 @@ def test_every_option_is_documented() -> None:
         assert options[name].get("choices", []) == list(rules.get("choices", []))
 
 
-@pytest.mark.parametrize(("rule_of_mgr", "warned"), [(0, True), (2, False)])
-def test_overlapping_roots_of_existing_pools(monkeypatch: Any, rule_of_mgr: int, warned: bool) -> None:
+@pytest.mark.parametrize(
+    ("rule_of_mgr", "default_root", "warned"), [(0, "default", True), (2, "default", False), (0, "default~hdd", False)]
+)
+def test_overlapping_roots_of_existing_pools(
+    monkeypatch: Any, rule_of_mgr: int, default_root: str, warned: bool
+) -> None:
     steps = [
         {"op": "take", "item_name": "default~ssd"},
         {"op": "chooseleaf_firstn", "num": 0, "type": "host"},
         {"op": "emit"},
     ]
+    default_steps = [{"op": "take", "item_name": default_root}, *steps[1:]]
     answers = {
         "osd dump": {"pools": [{**MGR, "crush_rule": rule_of_mgr}, pool("vm", crush_rule=2)]},
         "osd crush rule dump": [
-            {"rule_id": 0, "rule_name": "replicated_rule"},
+            {"rule_id": 0, "rule_name": "replicated_rule", "type": 1, "steps": default_steps},
             {"rule_id": 2, "rule_name": "on_ssd", "type": 1, "steps": steps},
         ],
     }
@@ -545,3 +552,18 @@ def test_the_pool_of_the_manager_is_never_created(monkeypatch: Any) -> None:
     result = empty.run(monkeypatch, config=[{"name": ".mgr", "crush_rule": "on_ssd"}])
     assert not result["changed"]
     assert result["warnings"] == ["Ceph pool .mgr is postponed, because Ceph's manager has not created it yet."]
+
+
+@pytest.mark.parametrize(("rule", "names"), [(0, ["vm"]), (2, [".mgr", "cephfs_data", "vm"])])
+def test_an_inventory_has_the_pools_of_daemons_with_their_own_rule(
+    monkeypatch: Any, rule: int, names: list[str]
+) -> None:
+    manager = {**MGR, "options": {"pg_num_min": 1}}
+    pools = [{**one, "crush_rule": rule} for one in (manager, FS, VM)]
+    cluster = world([STORAGES], [], **{"osd dump": {"pools": pools}})
+    api = SimpleNamespace(command=cluster.ceph.command, get=lambda _path: [], client=SimpleNamespace(version=(9, 2)))
+    monkeypatch.setattr(gathering, "of", lambda _part: [CephPool()])
+    config = gathering.read(api, "ceph", gathering.Found()).variables["pve_ceph_pools"]
+    assert [one["name"] for one in config] == names
+    result = cluster.run(monkeypatch, config=config)
+    assert (result["failed"], result["changed"], result["warnings"]) == (False, False, [])

@@ -15,6 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datace
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob, ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.relations import state as live
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import FILES, fixture_api  # noqa: F401
 
@@ -205,3 +206,38 @@ def test_a_dict_that_drops_a_key(api, state, text):
     api.write("datacenter.cfg", "migration: secure,network=198.51.100.0/24\n")
     assert_warns(api.module(DatacenterOptions, config={"migration": {"type": "insecure"}}, state=state), text)
     assert api.writes == [("PUT", "/cluster/options", {"migration": "type=insecure"})]
+
+
+@pytest.mark.parametrize(
+    ("retention", "text"),
+    [("keep-last=2", "storage[backup].prune_backups: job byhand"), (None, "(keeps all)"), ("keep-weekly=8", "")],
+)
+def test_a_new_retention_of_a_storage_beside_unlisted_jobs(api, monkeypatch, retention, text):
+    weekly = "\nvzdump: weekly\n\tschedule sat\n\tpool web\n\tstorage backup\n\tprune-backups keep-weekly=8\n"
+    api.write("jobs.cfg", BY_HAND + weekly)
+    result = plan(api, monkeypatch, {"storage": {"config": [{"storage": "backup", "prune_backups": retention}]}})
+    result["warnings"] = [one for one in result["warnings"] if "as a whole" not in one]
+    assert_warns(result, text)
+
+
+def test_only_the_first_conflicts_get_a_forecast(api):
+    api.write("jobs.cfg", BY_HAND)
+    jobs = [ARCHIVE | {"id": f"only{vmid}", "vmid": [vmid]} for vmid in range(200, 205)]
+    warnings = api.module(BackupJob, config=jobs, check=True)["warnings"]
+    assert ["will be kept" in one for one in warnings] == [True, True, True, False, False]
+
+
+@pytest.mark.parametrize(("status", "attempts"), [(595, 1), (403, 2)])
+def test_a_node_whose_api_is_down_is_asked_once(api, monkeypatch, status, attempts):
+    send, asked = api.send, []
+
+    def failing(method, path, params, timeout):
+        if path.endswith("/config"):
+            asked.append(path)
+            raise ApiError(status, method, path, "refused")
+        return send(method, path, params, timeout)
+
+    api.send = failing
+    monkeypatch.setattr(live, "_PATIENCE", 0)
+    assert_warns(api.module(HaResource, config=[{"sid": "vm:110"}, {"sid": "ct:120"}], check=True), "")
+    assert len(asked) == attempts
