@@ -10,7 +10,7 @@ Proxmox stops a running guest for it, and only starts it again if the snapshot h
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -21,6 +21,7 @@ from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import read_bool
 from .actions import Named, each, named
+from .rollback_start import await_start
 
 ARGUMENTS: dict[str, Any] = {
     "guests": {
@@ -57,8 +58,10 @@ class Rollback:
         values = {"vmid": row["vmid"], "name": row.get("name"), "snapshot": self.guest.item["snapshot"]}
         return wording.guest(values, "roll back", effects)
 
-    def carry_out(self, api: Api) -> None:
-        api.post(f"{self.guest.path}/snapshot/{self.guest.item['snapshot']}/rollback", start=self.start or None)
+    def carry_out(self, api: Api, warn: Callable[[str], None]) -> None:
+        upid = api.post(f"{self.guest.path}/snapshot/{self.guest.item['snapshot']}/rollback", start=self.start or None)
+        if self.start and (reason := await_start(api, upid)):
+            warn(f"{self.guest.title} was rolled back, but has not started: {reason}")
 
 
 def converge(module: Any, api: Api) -> dict[str, Any]:
@@ -74,7 +77,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
     judge(module, findings)
     work = [_plan(api, guest) for guest in ready]
     if not module.check_mode:
-        each(work, lambda one: one.carry_out(api))
+        each(work, lambda one: one.carry_out(api, module.warn))
     return {
         "changed": bool(work),
         "changes": [one.summary() for one in work],
