@@ -28,6 +28,7 @@ def node(tmp_path, monkeypatch):
 def test_vm_that_only_runs_for_its_backup_is_off(node, line, wanted):
     node.write(FILE, f"lock: backup\n{line}")
     assert node.call("GET", "/nodes/pve1/qemu")[0]["status"] == "running"
+    assert node.call("GET", "/cluster/resources", type="vm")[0]["status"] == "prelaunch"
     assert node.apply(VirtualMachine, {"vmid": "340", **wanted}) == []
     assert node.result["warnings"] == []
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from . import guests, paths, peers, pvefiles
+from . import guests, paths, peers, pvefiles, states
 from .section import Section
 from .text import hash_order, truth
 
@@ -75,6 +75,11 @@ def guest(vmid: str, known: dict[str, Any]) -> dict[str, Any]:
 
 def _status(vmid: str, known: dict[str, Any]) -> str:
     if known["node"] == paths.node_name():
-        return "running" if guests.running(vmid) else "stopped"
-    rows = peers.ask(f"/{known['type']}").get(known["node"], [])
-    return next((row["status"] for row in rows if row["vmid"] == int(vmid)), "stopped")
+        row = states.current(known["type"], vmid, guests.read(known["node"], vmid, known["type"]).current)
+    else:
+        rows = peers.ask(f"/{known['type']}").get(known["node"], [])
+        row = next((row for row in rows if row["vmid"] == int(vmid)), {"status": "stopped"})
+        if row.get("lock") == "backup":
+            row = peers.ask(f"/{known['type']}/{vmid}/status/current").get(known["node"], row)
+    # pvestatd prefers what QEMU says
+    return str(row.get("qmpstatus") or row["status"])
