@@ -161,7 +161,10 @@ def test_there_and_back(cluster: Cluster, port: int, tmp_path: Path) -> None:
     assert listed == set(rich_cluster.vault(cluster.release))
 
     verdict = judge(tmp_path / "inventory", arguments=["--skip-tags=cluster"])
-    assert (verdict.errors, verdict.warnings) == ([], [])
+    assert verdict.errors == []
+    # this cluster has jobs that prune each other, and HA guests on local disks
+    warned = [one.split(": ")[1] for one in verdict.warnings]
+    assert warned == ["pve_backup_jobs[nightly]", "pve_ha_guests[ct:102]", "pve_ha_guests[vm:101]"]
 
     # without what is in the vault, and with it
     for vault in ({}, rich_cluster.vault(cluster.release)):

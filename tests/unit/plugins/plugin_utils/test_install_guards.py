@@ -99,6 +99,6 @@ def test_reinstallation_needs_both_switches(machine, switch):
     [("on", False, {}, True), ("off", False, {}, False), ("on", True, {}, False), ("on", False, BOTH, False)],
 )
 def test_silent_machine_that_is_on_is_not_turned_off(machine, power, our_image, switches, refused):
-    found = {"__pve_install_machine": {"machine": {"power": power}, "already_inserted": our_image}}
+    found = {"__pve_install_machine": {"machine": {"power": power}, "already_inserted": our_image, "identified": True}}
     problems = task(machine.run(**switches, **found), "install.check").problems
     assert ["pve1 is on, but does not answer on SSH" in one for one in problems] == [True] * refused

@@ -166,7 +166,7 @@ def test_a_server_is_only_installed_from_its_own_image(tmp_path):
     assert decided(given, "install.takes_part")
     (offer,) = arguments(given, "install.offer")
     assert (offer["image"], offer["product"], offer["variables"]["pve_host_name"]) == ("pbs.iso", "pbs", "vault")
-    assert "media" not in arguments(given, "install.machine")[0]
+    assert arguments(given, "install.machine")[0]["media"] == "https://controller.invalid/unprepared.iso"
 
 
 def test_tags_keep_the_run_off_disks_and_servers():
