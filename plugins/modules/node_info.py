@@ -504,7 +504,7 @@ def _api(module: AnsibleModule, machine: Machine, asked: set[str]) -> dict[str, 
     # Not at the top: the bare-machine part must not pay for the client, nor need its libraries
     from ..module_utils.api import disk_health, guest_keys, status
 
-    keys = functools.partial(guest_keys.read, machine.cli, module.params["guests"], module.warn)
+    keys = functools.partial(guest_keys.read, machine, module.params["guests"], module.warn)
     readers = {**status.READERS, "guest_keys": keys, "disks": functools.partial(disk_health.read, machine)}
     found = status.read_status(machine, {part: readers[part] for part in asked})
     return {name: part for name, part in found.items() if name != "api" or "api" in asked}

@@ -6,12 +6,14 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
 from ..core.errors import ProxmoxError
 from ..node.commands import Cli, Command
+from ..node.machine import Machine
 from .client import Client
 from .guest_locks import listed_as_running
 
@@ -20,13 +22,15 @@ FILE = "/etc/ssh/ssh_host_ed25519_key.pub"
 READ = Command(("lxc-attach", "--clear-env", "--name"), ("vmid",), rest="argv")
 
 
-def read(cli: Cli, vmids: Collection[int], warn: Callable[[str], None], client: Client, node: str) -> dict[str, Any]:
+def read(
+    machine: Machine, vmids: Collection[int], warn: Callable[[str], None], client: Client, node: str
+) -> dict[str, Any]:
     """Of those that run on this node. The key is None if a guest does not reveal it."""
     keys = []
-    for vmid, kind in _running(client, node, vmids):
+    for vmid, kind in _running(machine, client, node, vmids):
         found = None
         try:
-            text = _of_vm(client, node, vmid) if kind == "qemu" else _of_container(cli, vmid)
+            text = _of_vm(client, node, vmid) if kind == "qemu" else _of_container(machine.cli, vmid)
             found = re.match(r"ssh-ed25519 [A-Za-z0-9+/]+=*", text)
         except ProxmoxError as error:
             warn(f"The SSH host key of guest {vmid} is unknown: {error}")
@@ -34,11 +38,28 @@ def read(cli: Cli, vmids: Collection[int], warn: Callable[[str], None], client: 
     return {"guest_keys": keys}
 
 
-def _running(client: Client, node: str, vmids: Collection[int]) -> Iterator[tuple[int, str]]:
-    for kind in ("lxc", "qemu") if vmids else ():
+def _running(machine: Machine, client: Client, node: str, vmids: Collection[int]) -> Iterator[tuple[int, str]]:
+    for kind in _kinds(machine, node, vmids):
         for row in listed_as_running(client, node, kind):
             if int(row["vmid"]) in vmids:
                 yield int(row["vmid"]), kind
+
+
+def _kinds(machine: Machine, node: str, vmids: Collection[int]) -> list[str]:
+    """Return the kinds of guests that are worth a call on this node. A guest that pmxcfs does not list may be of either."""
+    if not vmids:
+        return []
+    try:
+        known = json.loads(machine.read("/etc/pve/.vmlist") or "{}").get("ids", {})
+    except ValueError:
+        known = {}
+    kinds = set()
+    for vmid in map(str, vmids):
+        if vmid not in known:
+            return ["lxc", "qemu"]
+        if known[vmid]["node"] == node:
+            kinds.add(known[vmid]["type"])
+    return sorted(kinds)
 
 
 def _of_container(cli: Cli, vmid: int) -> str:

@@ -394,5 +394,16 @@ def test_host_keys_of_the_running_guests(world: World, monkeypatch: pytest.Monke
     transport.finished()
 
 
+def test_only_the_kinds_of_the_wanted_guests_are_listed(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    ids = {"120": {"node": "pve2", "type": "lxc"}, "140": {"node": "pve1", "type": "qemu"}}
+    world.write("etc/pve/.vmlist", json.dumps({"ids": ids}))
+    transport = FakeTransport([VERSION, ("GET", "/nodes/pve2/lxc", {}, [guest(120, "stopped")])])
+    monkeypatch.setattr(status, "local_session", lambda: None)
+    monkeypatch.setattr(status, "Client", lambda _session, **options: FakeClient(transport, **options))
+    result = run(monkeypatch, node_info, world, {"gather": ["guest_keys"], "guests": [120, 140]})
+    assert result["node"]["guest_keys"] == []
+    transport.finished()
+
+
 def guest(vmid: int, state: str = "running") -> dict[str, object]:
     return {"vmid": str(vmid), "status": state}
