@@ -29,7 +29,10 @@ build_ignore:
   - examples
   - execution-environment.yml
   - inventories/rack
-  - molecule
+  - molecule/default
+  - molecule/eight
+  - molecule/metal
+  - molecule/shared
   - pyproject.toml
   - rehearsal
   - tests

@@ -1,13 +1,15 @@
 ---
 # Molecule itself never reads the user's inventory, whose addresses are those of real machines.
-# examples/rehearsal has the scenario for these playbooks.
+# The scenarios of generated projects and of examples/rehearsal use these playbooks.
 - name: Rehearse
   hosts: localhost
   gather_facts: false
+  vars:
+    of_clone: "{{ playbook_dir }}/../../tools/rehearse"
   tasks:
     - name: Run the stages
       ansible.builtin.command:
-        argv: ["{{ playbook_dir }}/../../tools/rehearse", "{{ item }}"]
+        argv: ["{{ of_clone if of_clone is file else 'pve-rehearse' }}", "{{ item }}"]
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       environment:
         # That of Molecule

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import os
 from pathlib import Path
 from typing import Any
 
@@ -15,7 +16,7 @@ from ..module_utils.core import installed
 from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.node.files import write
 from ..plugin_utils.gather import inventory_files as inventory
-from ..plugin_utils.gather import new_inventory
+from ..plugin_utils.gather import new_inventory, project, route, source
 from ..plugin_utils.validation import gathered
 from ..plugin_utils.validation.raw import plain
 
@@ -26,6 +27,9 @@ SPEC = {
     "keep": {"type": "list", "elements": "str", "default": []},
     "new": {"type": "bool", "default": False},
     "overwrite": {"type": "bool", "default": False},
+    "project": {"type": "bool", "default": False},
+    "collection_url": {"type": "str", "default": ""},
+    "collection_version": {"type": "str", "default": "HEAD"},
 }
 
 
@@ -50,6 +54,7 @@ class ActionModule(ActionBase):
                 f"pve_gather_directory: {directory} is {installed.INSIDE}. Choose another directory."
             )
         lost = _lost(task_vars or {})
+        around = _project(arguments)
         if arguments["new"]:
             groups, refused = {}, []
             made = self._new(hostvars, arguments)
@@ -60,13 +65,20 @@ class ActionModule(ActionBase):
             }
             draft = inventory.Draft(groups)
             refused = gathered.make_valid(draft, self._loader, (task_vars or {}).get("omit"))
-            made = draft.files()
+            made = draft.files(project=bool(around))
         if outside := [name for name in made if has_dot_segment(name)]:
             raise AnsibleActionFail(f"The name of a host or group is not usable in a path: {', '.join(outside)}.")
+        pattern = "**/*" if arguments["new"] else "*_vars/**/*"
+        if around:
+            made, pattern = project.placed(made), f"{project.INVENTORY}/{pattern}"
+        # the files around the inventory are the user's once they exist
+        missing = {name: text for name, text in around.items() if _is_free(directory, name)}
+        kept = [name for name in around if name not in missing and not _has(directory / name, around[name])]
+        made |= missing
         present = {name: _read(directory / name) for name in made}
         changed = [name for name, text in made.items() if present[name] != text]
         # a new inventory does not mix with another one
-        others = _others(directory, set(made), "**/*" if arguments["new"] else "*_vars/**/*")
+        others = _others(directory, {*made, *around}, pattern)
         existing = [name for name in changed if present[name] is not None] + (others if arguments["new"] else [])
         if existing and (arguments["new"] or not arguments["overwrite"]):
             raise AnsibleActionFail(
@@ -87,6 +99,8 @@ class ActionModule(ActionBase):
             for scope in ("host", "cluster")
             for note in inventory.notes(machine, scope)
         ]
+        if kept:
+            result["warnings"] = [f"pve_gather_directory: {directory} keeps its own in place of {', '.join(kept)}."]
         result |= {
             "changed": bool(changed),
             "files": changed,
@@ -112,12 +126,37 @@ class ActionModule(ActionBase):
             found = _data(hostvars[name].get(arguments["found"], {}))
             if "facts" not in found:
                 raise AnsibleActionFail(f"{name}: cannot be read: {found.get('msg', 'unknown reason')}")
-            connection = {"ansible_user": user} if user else {}
+            connection = ({"ansible_user": user} if user else {}) | _route(arguments)
             machines.append(new_inventory.Machine(name, found["facts"], connection | _known(hostvars[name])))
         try:
             return new_inventory.files(machines)
         except new_inventory.Unusable as error:
             raise AnsibleActionFail(str(error)) from error
+
+
+def _project(arguments: dict[str, Any]) -> dict[str, str]:
+    if not arguments.get("project"):
+        return {}
+    try:
+        return project.files(source.pinned(arguments["collection_url"] or "", arguments["collection_version"] or ""))
+    except new_inventory.Unusable as error:
+        raise AnsibleActionFail(str(error)) from None
+
+
+def _route(arguments: dict[str, Any]) -> dict[str, Any]:
+    return dict(_data(route.of_configuration() if arguments.get("project") else route.of_command_line()))
+
+
+def _is_free(directory: Path, name: str) -> bool:
+    """A new directory group_vars/all would make Ansible ignore a file group_vars/all.yml."""
+    path = directory / name
+    if path.parent.parent.name == "group_vars" and not path.parent.is_dir():
+        return not any(path.parent.with_suffix(suffix).exists() for suffix in ("", ".yml", ".yaml", ".json"))
+    return not os.path.lexists(path)
+
+
+def _has(path: Path, text: str) -> bool:
+    return os.path.isfile(path) and os.access(path, os.R_OK) and path.read_bytes() == text.encode()
 
 
 def _lost(variables: dict[str, Any]) -> list[str]:
@@ -140,7 +179,8 @@ def _machine(name: str, variables: Any, arguments: dict[str, Any]) -> inventory.
             " Nothing was written."
         )
     secret = [one for one in inventory.CONNECTION_SECRETS if one in variables]
-    return inventory.Machine(name, found, _known(variables), secret, _known(variables, arguments["keep"]))
+    connection = _route(arguments) | _known(variables)
+    return inventory.Machine(name, found, connection, secret, _known(variables, arguments["keep"]))
 
 
 def _data(value: Any) -> Any:

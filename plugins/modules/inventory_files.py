@@ -47,6 +47,23 @@ options:
     description: Replace existing files with other content. By default, the module fails without writing anything.
     type: bool
     default: false
+  project:
+    description:
+      - Write a whole project to O(directory), with the inventory in C(inventory).
+      - Existing files around the inventory are always kept, with a warning if they differ.
+    type: bool
+    default: false
+    version_added: 0.4.0
+  collection_url:
+    description: Git repository from which the project installs this collection. Required with O(project=true).
+    type: str
+    default: ''
+    version_added: 0.4.0
+  collection_version:
+    description: Commit that the project pins, or a branch or tag, whose commit is then read from O(collection_url).
+    type: str
+    default: HEAD
+    version_added: 0.4.0
 extends_documentation_fragment:
   - baremetal.proxmox.node
 attributes:

@@ -6,8 +6,11 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Mapping
 from pathlib import Path
+
+from . import project
 
 VARIABLE = "pve_task_hooks"
 MOMENTS = ("before", "after")
@@ -15,4 +18,8 @@ MOMENTS = ("before", "after")
 
 def path(hook: Mapping[str, str], inventory_dir: object) -> Path:
     """A host that is named on the command line has no C(inventory_dir)."""
-    return (Path(str(inventory_dir or "")) / Path(hook["tasks"]).expanduser()).absolute()
+    name = Path(hook["tasks"]).expanduser()
+    usual = (Path(str(inventory_dir or "")) / name).absolute()
+    if os.path.lexists(usual):
+        return usual
+    return project.find(name) or usual

@@ -20,7 +20,7 @@ from ...module_utils.node.settings import OF_BACKUP_SERVER
 CONNECTION = (
     "ansible_host", "ansible_port", "ansible_user", "ansible_connection", "ansible_python_interpreter",
     "ansible_ssh_private_key_file", "ansible_ssh_common_args", "ansible_ssh_extra_args", "ansible_ssh_executable",
-    "ansible_control_path_dir", "ansible_become", "ansible_become_method", "ansible_become_user",
+    "ansible_control_path_dir", "ansible_become", "ansible_become_method", "ansible_become_user", "ansible_ssh_args",
 )  # fmt: skip
 CONNECTION_SECRETS = ("ansible_password", "ansible_ssh_pass", "ansible_ssh_password", "ansible_become_password")
 # Lists of inventory names; the hosts report node names
@@ -148,7 +148,7 @@ class Draft:
         places: list[_Host | _Group] = [*own, *(group for group in self._groups if host in group.hosts)]
         return next((one for one in places if variable in one.values), None)
 
-    def files(self) -> dict[str, str]:
+    def files(self, project: bool = False) -> dict[str, str]:
         """The contents by path."""
         made = {"hosts.yml": self._hosts}
         for group in self._groups:
@@ -157,7 +157,7 @@ class Draft:
                 about = [note for note in group.notes if _phase(note.partition(":")[0]) == phase]
                 made[f"group_vars/{group.name}/{phase}.yml"] = _file(phases.get(phase, {}), about)
             if group.secrets:
-                made[f"group_vars/{group.name}/{VAULT}"] = _vault(group)
+                made[f"group_vars/{group.name}/{VAULT}"] = _vault(group, project)
         for host, one in sorted(self._own.items()):
             if one.values or one.notes:
                 made[f"host_vars/{host}.yml"] = _file(one.values, one.notes)
@@ -320,13 +320,15 @@ def _hosts(machines: Mapping[str, Machine], groups: Sequence[_Group]) -> str:
     return f"---\n{HEADER}\n" + dump(inventory).replace(": null\n", ":\n")
 
 
-def _vault(group: _Group) -> str:
-    lines = [
-        "---",
-        "# Secrets are not gathered. Copy this file to vault.yml, fill them in, and encrypt it:",
-        "#   ansible-vault encrypt vault.yml",
-        "# Existing hosts keep their secrets without it. New or reinstalled hosts need them.",
-    ]
+def _vault(group: _Group, project: bool) -> str:
+    if project:
+        advice = ["# Secrets are not gathered. Add these to ../all/secrets.yml, as README.md shows."]
+    else:
+        advice = [
+            "# Secrets are not gathered. Copy this file to vault.yml, fill them in, and encrypt it:",
+            "#   ansible-vault encrypt vault.yml",
+        ]
+    lines = ["---", *advice, "# Existing hosts keep their secrets without it. New or reinstalled hosts need them."]
     for one in sorted(group.secrets, key=lambda one: one.variable):
         lines += [f"# {line}" for line in _one_line([one.description, f"{one.variable}:"])]
     return "\n".join(lines) + "\n"

@@ -15,7 +15,8 @@ PHASE = Phase("gather")
 
 @PHASE.decision
 def options(host: Host) -> Data:
-    found = host.values.pick(**{name: f"pve_gather_{name}" for name in ("directory", "keep", "overwrite")})
+    names = ("directory", "keep", "overwrite", "project", "collection_url", "collection_version")
+    found = host.values.pick(**{name: f"pve_gather_{name}" for name in names})
     return {**found, "groups": tidied({"each": {"type": "list"}}, host.values["pve_gather_groups"])}
 
 

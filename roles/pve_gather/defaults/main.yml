@@ -1,6 +1,8 @@
 ---
 pve_gather_directory: gathered
 pve_gather_overwrite: false
+pve_gather_project: false
+pve_gather_collection_version: HEAD
 pve_gather_groups: "{{ {'pve': ansible_play_hosts_all} }}"
 pve_gather_keep:
   - pve_networks

@@ -14,6 +14,17 @@ argument_specs:
         type: bool
         default: false
         description: Overwrite existing files that differ. Otherwise the role fails without writing anything.
+      pve_gather_project:
+        type: bool
+        default: false
+        description: Write a whole project for a shell, Molecule and AWX, with the inventory in its directory C(inventory).
+      pve_gather_collection_url:
+        type: str
+        description: Git repository from which the project installs this collection. Required for a project.
+      pve_gather_collection_version:
+        type: str
+        default: HEAD
+        description: Branch, tag or commit in that repository. The project pins the commit.
       pve_gather_groups:
         type: dict
         description: Hosts of the new inventory by group (C(pve) and C(pbs)). Defaults to all hosts of the play in C(pve).

@@ -16,6 +16,9 @@
     found: __pve_gather_found
     keep: "{{ __pve_gather_options.keep }}"
     overwrite: "{{ __pve_gather_options.overwrite }}"
+    project: "{{ __pve_gather_options.project }}"
+    collection_url: "{{ __pve_gather_options.collection_url | default(omit) }}"
+    collection_version: "{{ __pve_gather_options.collection_version | default(omit) }}"
   register: __pve_gather_written
   run_once: true
 

@@ -1,0 +1,50 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Settings by which this run reaches its hosts, and which are in no variable. A jump host is one of them."""
+
+from __future__ import annotations
+
+import re
+import shlex
+
+from ansible import constants, context
+from ansible.plugins.loader import connection_loader
+
+# Options of the connection plugin ssh, and their variables
+_ARGUMENTS = {"ssh_common_args": "ansible_ssh_common_args", "ssh_extra_args": "ansible_ssh_extra_args"}
+_LOGIN = {"remote_user": "ansible_user", "port": "ansible_port", "private_key_file": "ansible_ssh_private_key_file"}
+_ROUTE = re.compile(r"-[JF]|-o(?i:Proxy(Jump|Command))")
+
+
+def of_command_line() -> dict[str, object]:
+    return {variable: context.CLIARGS[name] for name, variable in _ARGUMENTS.items() if context.CLIARGS.get(name)}
+
+
+def of_configuration() -> dict[str, object]:
+    """With those of the environment and of ansible.cfg, which a project replaces by its own."""
+    found = {}
+    for name, variable in (_ARGUMENTS | _LOGIN).items():
+        if value := _setting(name):
+            found[variable] = value
+    if route := _route(str(_setting("ssh_args") or "")):
+        found["ansible_ssh_common_args"] = f"{route} {found.get('ansible_ssh_common_args', '')}".strip()
+    return found
+
+
+def _setting(name: str) -> object:
+    connection_loader.get("ssh", class_only=True)
+    configured = constants.config.get_config_value(name, plugin_type="connection", plugin_name="ssh")
+    return context.CLIARGS.get(name) or configured
+
+
+def _route(arguments: str) -> str:
+    """Return those arguments of ssh that may name a jump host."""
+    words = iter(shlex.split(arguments))
+    kept = []
+    for word in words:
+        option = [word, next(words, "")] if word in ("-J", "-F", "-o") else [word]
+        if _ROUTE.match("".join(option)):
+            kept += option
+    return shlex.join(kept)
