@@ -11,6 +11,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.core import lasting
 from ..plugin_utils.common import awx, login
 
 SPEC = {
@@ -36,6 +37,9 @@ class ActionModule(ActionBase):
         if not system and awx.disposable():
             system = "a job in an execution environment does not remember which machines were installed"
         install = not system or given["reinstall"]
+        if install and (reason := lasting.why_lost(given["known_hosts"])):
+            problem = f"{given['known_hosts']} gets the SSH host keys of new machines, but {reason}"
+            result["warnings"] = [f"pve_install_known_hosts: {problem}. Add them to your own known_hosts."]
         return result | {"changed": False, "system": system, "install": install, "members": self.members}
 
     def _answer(self, interrupted: bool) -> str | None:

@@ -31,7 +31,7 @@ HARMLESS = {
     *("node_info", "node_facts", "node_probe", "usage_info", "pbs_info", "storage_pbs_info", "cluster_join_info"),
     *("planned_changes", "preflight_verdict", "firewall_confirm", "pbs_backup_info", "access_info", ""),
 }
-# Modules that can write, with options that only read. The report is a file on the controller.
+# Modules that can write, with options that only read. The report is a file on the controller and in its archive.
 QUESTIONS = {"backup_server.mounted", "gateways.monitors", "release.remaining", "templates.converted", "report.files"}
 QUESTIONS |= {"backup_server.copies", "server_settings.idle"}
 # Only on request, and never in site.yml

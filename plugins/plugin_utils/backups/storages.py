@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible.parsing.vault import is_encrypted
 
-from ...module_utils.core import installed, master_key
+from ...module_utils.core import installed, lasting, master_key
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
 from ...module_utils.core.kinds import PRUNE, option_name
@@ -263,6 +263,12 @@ def _of_storage(host: str, one: Storage, defined: Iterable[str]) -> Iterator[Fin
         yield place.inside("encryption_key_file").finding(
             f"{one.key_file} does not exist, and this job cannot keep a copy of the key",
             f"If the cluster has /etc/pve/priv/storage/{one.name}.enc, put it in a vault now. See docs/backup.md",
+            warning=True,
+        )
+    elif one.key_to_save and os.path.isabs(one.key_file) and lasting.is_temporary(one.key_file):
+        yield place.inside("encryption_key_file").finding(
+            f"{one.key_file} is in a temporary directory, and without this key no backup can be restored",
+            "Choose a directory that lasts, or put the key in a vault. See docs/backup.md",
             warning=True,
         )
 

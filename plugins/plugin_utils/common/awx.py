@@ -12,6 +12,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Mapping
 
+from ...module_utils.core import lasting
 from .switches import read_switch
 
 # In the order of precedence of the connection plugin ssh
@@ -20,7 +21,7 @@ _HOST_KEY_VARIABLES = ("ansible_ssh_host_key_checking", "ansible_host_key_checki
 
 def disposable() -> bool:
     """Whether this run is in a container of AWX or ansible-runner, whose files are deleted afterwards."""
-    return "AWX_PRIVATE_DATA_DIR" in os.environ or os.environ.get("AWX_ISOLATED_DATA_DIR", "").startswith("/runner/")
+    return lasting.in_job()
 
 
 def ignores_host_keys(hosts: Iterable[Mapping[str, object]]) -> bool:

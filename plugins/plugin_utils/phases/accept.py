@@ -16,7 +16,7 @@ from ...module_utils.node.hardware.serials import is_distinctive
 from ..accept import earlier, junit, segments, stages
 from ..accept.model import Limits, Node, Rack, Settings, error_of
 from ..report import page
-from . import gate, guest, power, verify
+from . import gate, guest, power, result_files, verify
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
 
@@ -176,6 +176,7 @@ def _problems(host: Host) -> Iterator[str]:
         yield f"--tags selects no stage. The stages are {listed(stages.STAGES)}"
     for path in (one for one in _files(host) if not one.parent.is_dir()):
         yield f"{host.name}: pve_accept_files: there is no directory {path.parent}"
+    yield from result_files.problems(host)
     if not _answering(host):
         yield from (f"{name}: {why}" for name, why in _absent(host, {}))
         return
@@ -287,16 +288,21 @@ def summary(host: Host) -> Work:
     yield from map(Note, stages.summary(host.answer("accept.verdict")["result"]))
 
 
-def _write(path: Path, text: str) -> Call:
-    return Call({"content": text, "dest": str(path), "mode": "0644"})
+def _write(host: Host, texts: dict[Path, str], label: str) -> Work:
+    moment = host.answer("accept.verdict")["result"]["time"]
+    return result_files.calls(host, texts, label, "proxmox_acceptance", moment)
 
 
 @PHASE.step("ansible.builtin.copy", reads=True)
 def data_files(host: Host) -> Work:
     found = host.answer("accept.verdict")["result"]
-    for path in (one for one in _files(host) if one.suffix in (".json", ".xml")):
-        yield _write(path, junit.render(found) if path.suffix == ".xml" else f"{json.dumps(found, indent=2)}\n")
-        yield Note(f"Result: {path}")
+    texts = {}
+    for path in _files(host):
+        if path.suffix == ".xml":
+            texts[path] = junit.render(found)
+        elif path.suffix == ".json":
+            texts[path] = f"{json.dumps(found, indent=2)}\n"
+    return _write(host, texts, "Result")
 
 
 @PHASE.decision
@@ -307,9 +313,8 @@ def pages(host: Host) -> list[str]:
 @PHASE.step("ansible.builtin.copy", reads=True)
 def page_files(host: Host) -> Work:
     report = {**verify.report_data(host), "acceptance": host.answer("accept.verdict")["result"], "since": None}
-    for path in map(Path, pages(host)):
-        yield _write(path, page.render(report, path.suffix[1:]))
-        yield Note(f"Page: {path}")
+    texts = {path: page.render(report, path.suffix[1:]) for path in map(Path, pages(host))}
+    return _write(host, texts, "Page")
 
 
 @PHASE.step(reads=True)

@@ -98,6 +98,11 @@ def page(host: Host) -> Work:
 
 
 @PHASE.step(reads=True)
+def data(host: Host) -> Work:
+    yield Call(returns={"drills": _results(host)})
+
+
+@PHASE.step(reads=True)
 def verdict(host: Host) -> Work:
     for one in (one for one in _results(host) if one["error"]):
         yield Problem(f"The drill of guest {one['vmid']} {one['name']} failed: {one['error']}")

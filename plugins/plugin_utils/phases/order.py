@@ -247,6 +247,7 @@ ORDER = (
     "templates.finish",
     "after_guest_system.tasks",
     "report.accounts",
+    "report.data",
     "report.files",
     "verify.result",
 )

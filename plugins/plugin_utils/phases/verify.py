@@ -20,7 +20,7 @@ from ..report.change_summary import plan_summary
 from ..report.document import Readings, report_text
 from ..verify.findings import cluster_problems, degraded_bonds
 from ..verify.summary import summary_lines
-from . import backup, guest_system, verify_servers
+from . import backup, guest_system, result_files, verify_servers
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -224,11 +224,26 @@ def accounts(host: Host) -> Work:
         yield Call()
 
 
+def _changes(host: Host) -> list[str]:
+    return plan_summary([one for one in host.result("__pve_plan").get("lines", ()) if one["kind"] == "change"])
+
+
+@REPORT.step(reads=True)
+def data(host: Host) -> Work:
+    yield from map(Problem, result_files.problems(host))
+    yield Call(returns={"report": _readings(host).data(_findings(host), _changes(host))})
+
+
+@REPORT.decision
+def destinations(host: Host) -> list[str]:
+    return result_files.places(host)
+
+
 @REPORT.step("ansible.builtin.copy", reads=True)
 def files(host: Host) -> Work:
-    changes = plan_summary([one for one in host.result("__pve_plan").get("lines", ()) if one["kind"] == "change"])
+    texts = {}
     # Ansible would take the directory of the playbook
     for path in (Path(name).expanduser().resolve() for name in host.values["pve_report_files"]):
         previous = path.read_text(errors="replace") if path.is_file() else ""
-        text = report_text(_readings(host), path.suffix[1:], _findings(host), changes, previous)
-        yield Call({"content": text, "dest": str(path), "mode": "0644"})
+        texts[path] = report_text(_readings(host), path.suffix[1:], _findings(host), _changes(host), previous)
+    return result_files.calls(host, texts, "Report", "proxmox_report", time.time())

@@ -8,19 +8,22 @@
   baremetal.proxmox.step: {name: accept.summary}
   run_once: true
 
-# First, so that nothing is lost if the cluster is too ill for a report
-- name: Write the result as JSON and XML
-  baremetal.proxmox.step: {name: accept.data_files}
-  diff: false
-  delegate_to: localhost
-  become: false
-  run_once: true
-
 # An artifact in AWX
 - name: Return the result
   ansible.builtin.set_stats:
     data:
       proxmox_acceptance: "{{ __pve_accept_verdict.result }}"
+  run_once: true
+
+# Before the page, so that nothing is lost if the cluster is too ill for a report
+- name: Write the result as JSON and XML
+  baremetal.proxmox.step: {name: accept.data_files, item: "{{ __pve_destination }}"}
+  loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
+  loop_control:
+    loop_var: __pve_destination
+  diff: false
+  delegate_to: "{{ __pve_destination }}"
+  become: "{{ __pve_destination != 'localhost' }}"
   run_once: true
 
 - name: Write the page
@@ -33,10 +36,13 @@
         apply: {tags: [always]}
 
     - name: Write the report with the tests
-      baremetal.proxmox.step: {name: accept.page_files}
+      baremetal.proxmox.step: {name: accept.page_files, item: "{{ __pve_destination }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
+      loop_control:
+        loop_var: __pve_destination
       diff: false
-      delegate_to: localhost
-      become: false
+      delegate_to: "{{ __pve_destination }}"
+      become: "{{ __pve_destination != 'localhost' }}"
       run_once: true
 
 - name: Check that all tests have passed

@@ -25,3 +25,15 @@
 - name: Show the results
   baremetal.proxmox.step: {name: drill.page}
   run_once: true
+
+- name: Collect the results
+  baremetal.proxmox.step: {name: drill.data}
+  register: __pve_drills
+  run_once: true
+
+# An artifact in AWX
+- name: Return the results
+  ansible.builtin.set_stats:
+    data:
+      proxmox_drills: "{{ __pve_drills.drills }}"
+  run_once: true

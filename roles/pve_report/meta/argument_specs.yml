@@ -11,3 +11,17 @@ argument_specs:
         description: >-
           Files on the controller. The suffix selects the format, C(.html), C(.md) or C(.json). Defaults to C(report.html), or to
           no report in C(site.yml).
+      pve_report_archive:
+        type: dict
+        version_added: 0.4.0
+        description: >-
+          Where to keep a copy of each report and of the files of C(accept.yml), if the controller does not keep its own, as in AWX.
+        options:
+          host:
+            type: str
+            required: true
+            description: A host of the inventory, or C(localhost) for the controller.
+          path:
+            type: path
+            required: true
+            description: Directory on that host. Each run adds a subdirectory that is named after its time in UTC.

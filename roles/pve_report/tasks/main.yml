@@ -5,9 +5,25 @@
     - name: Gather what the report shows
       ansible.builtin.import_tasks: gather.yml
 
+    - name: Compile the report
+      baremetal.proxmox.step: {name: report.data}
+      register: __pve_report_data
+      run_once: true
+
+    # An artifact in AWX
+    - name: Return the report
+      ansible.builtin.set_stats:
+        data:
+          proxmox_report: "{{ __pve_report_data.report }}"
+        aggregate: false
+      run_once: true
+
     - name: Write the files
-      baremetal.proxmox.step: {name: report.files}
+      baremetal.proxmox.step: {name: report.files, item: "{{ __pve_destination }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
+      loop_control:
+        loop_var: __pve_destination
       diff: false
-      delegate_to: localhost
-      become: false
+      delegate_to: "{{ __pve_destination }}"
+      become: "{{ __pve_destination != 'localhost' }}"
       run_once: true

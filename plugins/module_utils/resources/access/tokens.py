@@ -16,7 +16,7 @@ from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
 
-from ...core import installed
+from ...core import installed, lasting
 from ...core.effects import DESTROYS
 from ...core.errors import ConnectionLost, InputError
 from ...core.findings import Finding, Invalid
@@ -102,6 +102,8 @@ class ApiToken(Held):
                 yield change.finding("secret_file", refusal)
             elif file and not os.path.isdir(os.path.dirname(file)):
                 yield change.finding("secret_file", f"no directory {os.path.dirname(file)}", pending=True)
+            elif file and lasting.ends_with_job(file):
+                yield change.finding("secret_file", f"{file} {lasting.WITH_THE_JOB}", warning=True)
             if change.key == api.user and "regenerate" in change.to_set:
                 yield change.finding("regenerate", "this connection uses the token and would lose access")
 

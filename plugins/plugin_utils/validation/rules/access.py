@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ....module_utils.core import lasting
 from ....module_utils.core.findings import Finding, did_you_mean, missing
 from ....module_utils.core.kinds import SET
 from ....module_utils.resources.access.common import ROOT
@@ -98,6 +99,20 @@ def secret_files(inventory: Inventory) -> Iterator[Finding]:
                 yield place.inside("secret_file").finding(f"{file} is already the secret file of {other}")
 
 
+def lost_secrets(inventory: Inventory) -> Iterator[Finding]:
+    """Proxmox reveals a secret once, and the result that has it ends with the job."""
+    if not lasting.in_job():
+        return
+    for host in inventory.all():
+        for variable, directory in (("pve_access_tokens", "/etc/pve/priv"), ("pbs_server_tokens", "/root")):
+            tokens = [item for _place, item in _items(host, variable, "tokenid")]
+            names = [str(item.get("tokenid")) for item in tokens if not item.get("secret_file")]
+            if names:
+                problem = f"if this job creates or regenerates {listed(names)}, nobody gets the secret"
+                hint = f"Give each new token a secret_file, such as {directory}/NAME.token"
+                yield host.place(variable).finding(problem, hint, warning=True)
+
+
 def token_permissions(inventory: Inventory) -> Iterator[Finding]:
     """A token has the permissions that both it and its user were granted (PVE/RPCEnvironment.pm)."""
     for host in inventory:
@@ -126,4 +141,4 @@ def token_permissions(inventory: Inventory) -> Iterator[Finding]:
                 )
 
 
-RULES = (directories, revoked, roles, secret_files, token_permissions)
+RULES = (directories, revoked, roles, secret_files, lost_secrets, token_permissions)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Files on the controller that would be written into the installed collection.
+"""Files on the controller that would be lost: in the installed collection, or with a job.
 
 In an imported playbook, C(playbook_dir) is that of the collection, and lookups take relative paths from there.
 """
@@ -14,8 +14,9 @@ import re
 from collections.abc import Iterator, Mapping
 from functools import partial
 
-from ....module_utils.core import installed
+from ....module_utils.core import installed, lasting
 from ....module_utils.core.findings import Finding, Invalid
+from ...report import archive
 from ..inventory import Inventory, Memory
 from ..raw import survey
 
@@ -30,6 +31,7 @@ _WRITTEN = (
     "pve_report_files",
     "pve_accept_files",
 )
+_ARTIFACTS = {"pve_plan_file": "proxmox_plan", "pve_preflight_artifact": "proxmox_preflight"}
 _PASSWORD = re.compile(
     r"""\b(?:lookup|query|q)\s*\(\s*['"](?:ansible\.(?:builtin|legacy)\.)?password['"]\s*,[\s(\[]*"""
 )
@@ -47,6 +49,22 @@ def written(inventory: Inventory) -> Iterator[Finding]:
                     yield host.place(variable).finding(f"{path} is {installed.INSIDE}", installed.HINT, warning=True)
 
 
+def of_jobs(inventory: Inventory) -> Iterator[Finding]:
+    """Pages get their warning when they are written, because most playbooks write none."""
+    for host in inventory.all():
+        for variable, artifact in _ARTIFACTS.items():
+            path = host.get(variable)
+            if path and lasting.ends_with_job(path):
+                hint = f"Use the job's artifact {artifact}"
+                yield host.place(variable).finding(f"{path} {lasting.WITH_THE_JOB}", hint, warning=True)
+
+
+def archives(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory:
+        if given := host.get(archive.VARIABLE):
+            yield from archive.Archive(**given).findings(host.name, inventory.everyone)
+
+
 def password_lookups(variables: Mapping[str, Variables]) -> Iterator[Finding]:
     """C(variables): by host, not templated yet. Those of the user count, too, because ours may refer to them."""
     problem = f"the lookup `password` keeps its file {installed.INSIDE}"
@@ -57,6 +75,11 @@ def password_lookups(variables: Mapping[str, Variables]) -> Iterator[Finding]:
             arguments = once("lookups", [value], partial(_arguments, value))
             if any(_leads_inside(argument, own) for argument in arguments):
                 yield Finding(name, problem, hint, host, warning=True)
+                continue
+            for argument in arguments:
+                if reason := _why_forgotten(argument, own):
+                    lost = f"the lookup `password` generates a password, and its file {reason}"
+                    yield Finding(name, lost, "Put the password in a vault", host, warning=True)
 
 
 def _arguments(value: object) -> list[str]:
@@ -76,6 +99,17 @@ def _leads_inside(argument: str, own: Variables) -> bool:
     return installed.is_inside(os.path.join(str(own.get("playbook_dir", "")), os.path.expanduser(start)))
 
 
+def _why_forgotten(argument: str, own: Variables) -> str | None:
+    """A file that exists has come with the project. Of a name that only Jinja could complete, the directory counts."""
+    path = re.split(r" \w+=", _beginning(argument, own, _DEEPEST))[0]
+    if "{" in path:
+        path = os.path.dirname(path.partition("{")[0])
+    if not path or path.startswith(("%", "$")):
+        return None
+    path = os.path.join(str(own.get("playbook_dir", "")), os.path.expanduser(path))
+    return None if os.path.exists(path) else lasting.why_lost(path)
+
+
 def _beginning(expression: str, own: Variables, depth: int) -> str:
     """Join the texts and variables with which an expression starts. A brace stands for what only Jinja could tell."""
     found = ""
@@ -90,4 +124,4 @@ def _beginning(expression: str, own: Variables, depth: int) -> str:
     return found + "{"
 
 
-RULES = (written,)
+RULES = (written, of_jobs, archives)

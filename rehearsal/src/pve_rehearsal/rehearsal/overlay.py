@@ -23,7 +23,7 @@ from pve_rehearsal.rehearsal.model import Host, Note, Replaced
 SSH_ARGS = "-o ControlMaster=auto -o ControlPersist=120s -o ServerAliveInterval=10 -o ServerAliveCountMax=60"
 LOGIN = "login.yml"
 # For real runs only
-_PLAN = ("pve_plan_approved", "pve_plan_fail", "pve_plan_file")
+_PLAN = ("pve_plan_approved", "pve_plan_fail", "pve_plan_file", "pve_report_archive")
 
 
 def login(rack_dir: Path) -> dict[str, Any]:
