@@ -313,7 +313,7 @@ $(OTHER)/ready: requirements.txt tests/requirements-scenario.txt | $(STATE)/pack
 	  python=$(OTHER)/python/bin/python3
 	fi
 	$$python -m venv $(OTHER)/venv
-	$(OTHER)/venv/bin/pip install -q --no-compile -r tests/requirements-scenario.txt 'ansible-core==$(ANSIBLE).*'
+	$(OTHER)/venv/bin/pip install -q --no-compile -r tests/requirements-scenario.txt ansible-runner 'ansible-core==$(ANSIBLE).*'
 	touch $@
 
 OTHER_PARTS := test-ansible-secrets test-ansible-scenario
@@ -343,6 +343,7 @@ exit $$code
 endef
 
 OTHER_TESTS := tests/unit/test_ansible_internals.py tests/conformance/test_secrets.py tests/conformance/test_lying_node.py
+OTHER_TESTS += tests/unit/test_awx_workflow.py
 test-ansible-secrets:
 	@export RES_OPTIONS='timeout:1 attempts:1' SSL_CERT_FILE=/dev/null
 	$(call without_deprecations,python3 -m pytest -q $(OTHER_TESTS))

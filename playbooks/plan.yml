@@ -83,7 +83,10 @@
 
     - name: Show the plan
       ansible.builtin.debug:
-        msg: "{{ __pve_plan.lines | baremetal.proxmox.plan_page(values=true) + [__pve_plan.last_line] }}"
+        msg: "{{ item.lines }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'outlook.messages') }}"
+      loop_control:
+        label: "{{ item.label }}"
       run_once: true
 
     - name: Write the plan to a file
@@ -91,13 +94,12 @@
       delegate_to: localhost
       run_once: true
 
-    # AWX keeps this as an artifact of the job, and passes it to site.yml in a workflow
+    # AWX keeps proxmox_plan and proxmox_plan_text as artifacts of the job, and passes them to site.yml in a workflow
     - name: Return the plan
       ansible.builtin.set_stats:
-        data:
-          proxmox_plan: "{{ __pve_plan.lines }}"
+        data: "{{ lookup('baremetal.proxmox.decided', 'outlook.returned') }}"
       run_once: true
 
-    - name: Fail if a host is missing, or with pve_plan_fail if there is something to do
+    - name: Fail if a host is missing, in AWX if site.yml would fail, or with pve_plan_fail if there is something to do
       baremetal.proxmox.step: {name: compare.verdict}
       run_once: true

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import subprocess
 import sys
@@ -11,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from awx_job import WORKFLOW, Job, extra_vars
 from site_under_test import ROOT, Site, site
 
 CRITICAL = ("FAILED", "[DEPRECATION WARNING]")
@@ -47,26 +47,32 @@ def _environment(top: Path) -> dict[str, str]:
     return {**kept, "PATH": f"{top / 'venv/bin'}:{kept['PATH']}", "ANSIBLE_COLLECTIONS_PATH": str(top / "collections")}
 
 
-def run(made: Site, job: Path, playbook: str, **variables: Any) -> dict[str, Any]:
+def run(made: Site, job: Path, playbook: str, *, code: int = 0, **variables: Any) -> Job:
     """What the job returns to AWX, and its output."""
     environment = {**_environment(job.parent), "RACK_NAME": made.rack.name}
     (job / "env").mkdir(exist_ok=True)
-    (job / "env/extravars").write_text(json.dumps(variables))
+    (job / "env/extravars").write_text(extra_vars({**WORKFLOW, **variables}))
     artifacts = job / "artifacts" / str(len(list(job.glob("artifacts/*"))))
     words = ["ansible-runner", "run", job, "--ident", artifacts.name, "-p", f"playbooks/{playbook}.yml"]
     done = subprocess.run(
         [*words, "--cmdline", "--skip-tags ceph"], env=environment, capture_output=True, text=True, check=False
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert not [word for word in CRITICAL if word in done.stdout + done.stderr], done.stdout + done.stderr
-    events = [json.loads(file.read_text()) for file in artifacts.glob("job_events/*-*.json")]
-    (end,) = (one["event_data"] for one in events if one["event"] == "playbook_on_stats")
-    return {"artifacts": end["artifact_data"], "changed": end["changed"]}
+    assert done.returncode == code, done.stdout + done.stderr
+    if code == 0:
+        assert not [word for word in CRITICAL if word in done.stdout + done.stderr], done.stdout + done.stderr
+    return Job.read(artifacts)
 
 
 def test_plan_deploy_and_report(made: Site, job: Path, tmp_path: Path) -> None:
-    assert run(made, job, "plan", pve_plan_fail="false")["artifacts"]["proxmox_plan"]
-    assert run(made, job, "site")["artifacts"]["proxmox_findings"] == []
-    assert run(made, job, "report", pve_report_files=[str(tmp_path / "report.html")])["changed"] == {}
+    plan = run(made, job, "plan", pve_plan_fail="false")
+    assert plan.artifacts["proxmox_plan"]
+    page = plan.output.partition("TASK [Show the plan]")[2]
+    assert page.index("site.yml would not fail") < page.index(" on pve1")
+    assert "…\n" not in page
+    refused = run(made, job, "site", code=2, pve_access_groups=[{"groupid": "unapproved"}], **plan.artifacts)
+    assert "create group unapproved" in refused.output
+    assert refused.stats["changed"] == {}
+    assert run(made, job, "site", **plan.artifacts).artifacts["proxmox_findings"] == []
+    assert run(made, job, "report", pve_report_files=[str(tmp_path / "report.html")]).stats["changed"] == {}
     assert "pve1" in (tmp_path / "report.html").read_text()
-    assert run(made, job, "plan", pve_plan_fail="true")["artifacts"]["proxmox_plan"] == []
+    assert run(made, job, "plan", pve_plan_fail="true").artifacts["proxmox_plan"] == []

@@ -4,11 +4,12 @@
 
 """How a job of AWX differs from a run on a controller.
 
-Sources: build_env in awx/main/tasks/jobs.py, and ansible_runner/config/_base.py.
+Sources: build_env in awx/main/tasks/jobs.py, JobEventSerializer in awx/api/serializers.py, and ansible_runner/config/_base.py.
 """
 
 from __future__ import annotations
 
+import json
 import os
 from collections.abc import Iterable, Mapping
 
@@ -17,6 +18,39 @@ from .switches import read_switch
 
 # In the order of precedence of the connection plugin ssh
 _HOST_KEY_VARIABLES = ("ansible_ssh_host_key_checking", "ansible_host_key_checking")
+# AWX shows 1,024 characters of an event. The rest is for what a callback prints around a message.
+_EVENT = 850
+# Color, indentation and line end
+_AROUND_A_LINE = 24
+
+
+def is_job(variables: Mapping[str, object]) -> bool:
+    """Whether AWX has launched this run."""
+    return "AWX_PRIVATE_DATA_DIR" in os.environ or "awx_job_id" in variables or in_workflow(variables)
+
+
+def in_workflow(variables: Mapping[str, object]) -> bool:
+    return "awx_workflow_job_id" in variables
+
+
+def has_events(variables: Mapping[str, object]) -> bool:
+    """Whether ansible-runner turns the output into events, for AWX or another program."""
+    return is_job(variables) or "AWX_ISOLATED_DATA_DIR" in os.environ
+
+
+def events(lines: Iterable[str]) -> list[list[str]]:
+    """Group short lines into messages that AWX shows in full."""
+    messages: list[list[str]] = []
+    room = 0
+    for line in lines:
+        # JSON escapes one kind of quote, and YAML the other
+        size = len(json.dumps(line, ensure_ascii=False)) + line.count("'") + _AROUND_A_LINE
+        if size > room:
+            messages.append([])
+            room = _EVENT
+        messages[-1].append(line)
+        room -= size
+    return messages
 
 
 def disposable() -> bool:

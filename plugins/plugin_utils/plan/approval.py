@@ -16,14 +16,12 @@ from ...module_utils.resources.guests import creation
 from ..phases import guest, guest_system, inner_servers, server_guest
 from ..phases.context import Host
 from ..phases.registry import STEPS
-from ..validation.raw import plain
-from . import pending
+from . import artifacts, handover, pending
 from .lines import Line, complete
 from .page import page
 
 VARIABLE = "pve_plan_approved"
-# AWX passes the artifact of plan.yml to the later jobs of a workflow
-ARTIFACT = "proxmox_plan"
+ARTIFACT = artifacts.LIST
 SET_UP = "set up"
 SERVER_GUEST = "server_guest.create"
 # What an interrupted run leaves to the next one
@@ -41,7 +39,7 @@ def required(host: Host) -> bool:
 
 def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
     """The lines of the error, if there is one."""
-    extra = unapproved(lines, [one for one in _read(host) if not _outdated(host, one)])
+    extra = unapproved(lines, [one for one in _read(host, lines) if not _outdated(host, one)])
     heading = f"{VARIABLE}: the approved plan does not have the following. Nothing was changed."
     return [heading, *page(extra), "Run plan.yml again, and approve the new plan."] if extra else []
 
@@ -50,19 +48,25 @@ def _outdated(host: Host, one: Line) -> bool:
     """The line for a new guest stands for all changes inside it, as long as the inventory says the same."""
     if one["id"] == SERVER_GUEST:
         entry = inner_servers.entry_of(host.run, one["host"])
-        return not entry or server_guest.summary(host.run, one["host"], entry) != one["new"]
+        return not entry or _differs(one["new"], server_guest.summary(host.run, one["host"], entry))
     if (one["id"], one["action"]) != ("guest_system.system", SET_UP):
         return False
     wanted = {guest.host_name(system): guest_system.content(system) for system in guest.items(host).hosts}
-    return bool(wanted.get(one["host"]) != one["new"])
+    return _differs(one["new"], wanted.get(one["host"]))
 
 
-def _read(host: Host) -> list[Line]:
-    from_file = VARIABLE in host.run.variables
+def _differs(approved: object, wanted: object) -> bool:
+    """A resumed run has no line from which the texts of an artifact could have been restored."""
+    return bool(handover.restored(approved, wanted) != wanted)
+
+
+def _read(host: Host, now: Sequence[Line]) -> list[Line]:
+    variables = host.run.variables
+    from_file = VARIABLE in variables
     path = host.values.get(VARIABLE, "")
     source = f"{VARIABLE}: '{path}'" if from_file else ARTIFACT
     try:
-        found = json.loads(Path(path).expanduser().read_bytes()) if from_file else plain(host.run.variables[ARTIFACT])
+        found = json.loads(Path(path).expanduser().read_bytes()) if from_file else artifacts.read(variables, now)
     except OSError as error:
         raise InputError(f"{source} cannot be read: {error.strerror}.") from None
     except ValueError:

@@ -15,6 +15,7 @@ from ansible.errors import AnsibleError
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.node import shutdown_record
+from ..common import awx
 from ..phases import debian, guest, guest_system, inner_servers, registry, resources, server_guest, survivors
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
@@ -325,3 +326,6 @@ def verdict(host: Host) -> Work:
     elif host.values.get("pve_plan_fail") and set(kinds) - {"unknown"}:
         problems = f" and {kinds.count('problem')} problems" if "problem" in kinds else ""
         yield Problem(f"The plan has {kinds.count('change')} changes{problems}.")
+    elif "problem" in kinds and awx.is_job(host.run.variables):
+        # a workflow would go on to the approval
+        yield Problem("site.yml would fail. Solve the problems that are marked with x, and plan again.")

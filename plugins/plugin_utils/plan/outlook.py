@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ..common import awx
 from ..phases import preflight, server_preflight, verify
 from ..phases.context import SEEN, Host, Run
 from ..phases.model import Call, Phase, Work
-from . import comparison
+from . import artifacts, comparison
 from .lines import Line, remark
+from .page import for_approval, page
 from .schedule import PLAN
 
 PHASE = Phase("outlook")
@@ -99,3 +101,19 @@ def plan(host: Host) -> Work:
     unread = [name for name in comparison.silent(run) if not run.host(name).result(SEEN).get("unreachable")]
     verified = "findings" in _registered(run, _HEALTH)
     yield Call(returns={"lines": lines, "last_line": last_line(lines, unread, verified=verified)})
+
+
+@PHASE.decision
+def messages(host: Host) -> list[dict[str, object]]:
+    """The page of the plan. A terminal shows the end of a message, and AWX only its beginning."""
+    result = host.result(PLAN)
+    if awx.has_events(host.run.variables):
+        parts = awx.events(for_approval(result["lines"], result["last_line"]))
+    else:
+        parts = [[*page(result["lines"]), result["last_line"]]]
+    return [{"label": f"{number} of {len(parts)}", "lines": part} for number, part in enumerate(parts, 1)]
+
+
+@PHASE.decision
+def returned(host: Host) -> dict[str, object]:
+    return artifacts.of(host.result(PLAN)["lines"], host.run.variables)

@@ -42,6 +42,16 @@ def page(lines: Sequence[Line]) -> list[str]:
     return [*found, *filter(None, ["   ".join(text for mark, text in LEGEND.items() if mark in marks)])]
 
 
+def for_approval(lines: Sequence[Line], verdict: str) -> list[str]:
+    """Return a page that is read from the top: the verdict, all that fails, destroys or interrupts, and then the rest."""
+    grave = [one for one in lines if _mark(one) in "x!"]
+    rest = [one for one in lines if _mark(one) not in "x!"]
+    found = [*_wrapped(verdict, ""), *page(grave)]
+    if grave and rest:
+        found.append("The rest of the plan:")
+    return [*found, *page(rest)]
+
+
 def _mark(one: Line) -> str:
     grave = "!" if {DESTROYS, INTERRUPTS} & set(one["effects"]) else " "
     return {"problem": "x", "unknown": "?" if one["action"] in ("", pending.ACTION) else " "}.get(one["kind"], grave)
