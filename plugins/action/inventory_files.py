@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.core import installed
+from ..module_utils.core import installed, lasting
 from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.node.files import write
 from ..plugin_utils.gather import inventory_files as inventory
@@ -73,7 +74,7 @@ class ActionModule(ActionBase):
             made, pattern = project.placed(made), f"{project.INVENTORY}/{pattern}"
         # the files around the inventory are the user's once they exist
         missing = {name: text for name, text in around.items() if _is_free(directory, name)}
-        kept = [name for name in around if name not in missing and not _has(directory / name, around[name])]
+        result["warnings"] = list(_warnings(directory, around))
         made |= missing
         present = {name: _read(directory / name) for name in made}
         changed = [name for name, text in made.items() if present[name] != text]
@@ -99,8 +100,6 @@ class ActionModule(ActionBase):
             for scope in ("host", "cluster")
             for note in inventory.notes(machine, scope)
         ]
-        if kept:
-            result["warnings"] = [f"pve_gather_directory: {directory} keeps its own in place of {', '.join(kept)}."]
         result |= {
             "changed": bool(changed),
             "files": changed,
@@ -145,6 +144,14 @@ def _project(arguments: dict[str, Any]) -> dict[str, str]:
 
 def _route(arguments: dict[str, Any]) -> dict[str, Any]:
     return dict(_data(route.of_configuration() if arguments.get("project") else route.of_command_line()))
+
+
+def _warnings(directory: Path, around: dict[str, str]) -> Iterator[str]:
+    if reason := lasting.why_lost(directory):
+        yield f"pve_gather_directory: {directory} {reason}."
+    taken = [name for name in around if not _is_free(directory, name)]
+    if kept := [name for name in taken if not _has(directory / name, around[name])]:
+        yield f"pve_gather_directory: {directory} keeps its own in place of {', '.join(kept)}."
 
 
 def _is_free(directory: Path, name: str) -> bool:

@@ -43,7 +43,8 @@ class ActionModule(ActionBase):
         variables = task_vars or {}
         hostvars = variables["hostvars"]
         extra = load_extra_vars(self._loader)
-        of_play = {name: variables[name] for name in self._task.get_play().vars} if partial else {}
+        imported = {name: variables[name] for name in self._task.get_play().vars}
+        of_play = imported if partial else {}
         limited = "ansible_limit" in variables and bool(extra)
         verdict = validate(
             Source(
@@ -55,6 +56,7 @@ class ActionModule(ActionBase):
                 loader=self._loader,
                 extra={*extra, *of_play},
                 partial=partial,
+                imported={} if partial else imported,
                 left_out=set(arguments["hosts"]) - set(variables["ansible_play_hosts_all"]) if limited else (),
                 arguments=context.CLIARGS.get("extra_vars") or (),
                 skipped=variables.get("ansible_skip_tags") or (),

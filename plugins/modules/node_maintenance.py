@@ -47,7 +47,7 @@ options:
     default: false
   guests:
     description:
-      - What may happen to running guests, by VMID, name, tag, or C(*) for all others. The first entry that fits a guest
+      - What may happen to running guests, by VMID, name, tag, or C(*) for all others. The first entry that names a guest
         counts.
       - With V(migrate), the default, a guest must not be interrupted. If it cannot be migrated live, such as a container
         or a VM with a PCI device, the module changes nothing.

@@ -118,8 +118,10 @@ def test_a_secret_a_hook_and_a_file_work_in_a_shell_and_in_a_job(made, tmp_path)
     certificate = "req -x509 -newkey ed25519 -nodes -subj /CN=site -keyout inventory/ca.key -out files/site-ca.pem"
     run(made, "openssl", *certificate.split())
     file = made / "inventory/group_vars/all/project.yml"
-    enabled = re.sub(r"(?m)^# (?=pve_|ansible_|  )", "", file.read_text())
-    file.write_text(enabled + 'pve_install_root_password: "{{ vault_example }}"\n')
+    file.write_text(file.read_text().replace("# ansible_host_key_checking", "ansible_host_key_checking"))
+    with (made / "inventory/group_vars/pve.yml").open("a") as settings:
+        settings.writelines(re.findall(r"(?m)^    (pve_.*\n)", (made / "README.md").read_text()))
+        settings.write('pve_install_root_password: "{{ vault_example }}"\n')
     shell = run(made, "ansible-playbook", "playbooks/validate.yml", **vault)
 
     # AWX reads the inventory without a password, and gives a job a script in another directory

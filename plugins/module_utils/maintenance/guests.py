@@ -61,8 +61,8 @@ class Guests:
         self.rules = {str(name): rule for name, rule in rules.items()}
 
     def rule(self, row: Mapping[str, Any]) -> str:
-        names = {str(row["vmid"]), str(row.get("name")), *tags(row), "*"}
-        return next((rule for name, rule in self.rules.items() if name in names), MIGRATE)
+        names = {str(row["vmid"]), str(row.get("name")), *tags(row)}
+        return next((rule for name, rule in self.rules.items() if name in names), self.rules.get("*", MIGRATE))
 
     def running(self) -> list[dict[str, Any]]:
         """As the node itself says it at this moment."""

@@ -53,7 +53,7 @@ options:
       - With O(state=absent), only such a maintenance is ended. What an administrator has begun stays.
   guests:
     description:
-      - What may happen to running guests, by VMID, name, tag, or C(*) for all others. The first entry that fits a guest counts.
+      - What may happen to running guests, by VMID, name, tag, or C(*) for all others. The first entry that names a guest counts.
       - With V(migrate), the default, a guest must not be interrupted. If it cannot be migrated live, such as a container or a VM
         with a PCI device, the module changes nothing.
       - With V(interrupt), such a guest is restarted on another node. If it cannot move, it is shut down until the end of the

@@ -90,6 +90,10 @@ pve_networks:
 
 # Name of the cluster, at most 15 letters, digits and hyphens. It cannot be changed later.
 pve_cluster_name: cluster
+{% if hosts[0].name != hosts | map(attribute="name") | min %}
+# It creates the cluster, also in AWX, which sorts the hosts
+pve_cluster_first_node: << hosts[0].name >>
+{% endif %}
 {% if main[0].nics and not main[1:] %}
 
 # Guests need a bridge. This one takes over the address of each node. Without these lines, the network stays as it is.

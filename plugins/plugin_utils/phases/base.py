@@ -27,7 +27,7 @@ PHASE = Phase("base", hosts="machines", applies=machines.wanted(options))
 
 def of_guest(host: Host) -> Data:
     """A guest of the cluster gets those of the first node."""
-    source = host.run.host(host.run.nodes[0]) if host.run.nodes else host
+    source = host.run.host(host.run.in_order(host.run.nodes)[0]) if host.run.nodes else host
     return options(source) if source.values["pve_base_guests"] else {}
 
 

@@ -25,7 +25,7 @@ def _plan(host: Host) -> ClusterPlan:
     run = host.run
     if "pve_cluster_name" not in host.values:
         return ClusterPlan()
-    peers = [run.host(name) for name in host.values["pve_cluster_members"]]
+    peers = [run.host(name) for name in run.in_order(host.values["pve_cluster_members"])]
     # only a host itself sees the variables of the play and of the role
     wanted = {
         one.name: one.result(READ).get("links") or one.values["pve_cluster_links"]

@@ -89,6 +89,14 @@ class Run:
     def servers(self) -> list[str]:
         return self._group("pbs")
 
+    def in_order(self, nodes: Sequence[str]) -> list[str]:
+        """With C(pve_cluster_first_node) ahead of the others."""
+        if not nodes:
+            return []
+        asked = self.own if self.own.name in nodes else self.host(nodes[0])
+        first = asked.values.get("pve_cluster_first_node")
+        return sorted(nodes, key=lambda name: name != first)
+
     def _group(self, name: str) -> list[str]:
         groups, pattern = self.variables["groups"], self.own.values.get(f"{name}_hosts", name)
         if pattern == name or pattern in groups:

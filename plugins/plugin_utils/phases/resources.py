@@ -86,7 +86,7 @@ def _owner(host: Host) -> str:
     """Files below /etc/pve/priv exist on all nodes. Any other file must be on the same node regardless of --limit."""
     files = [one["secret_file"] for one in host.values.get("pve_access_tokens", ()) if one.get("secret_file")]
     shared = all(file.startswith("/etc/pve/priv/") for file in files)
-    return str(host.name if shared else host.values["pve_access_members"][0])
+    return str(host.name if shared else host.run.in_order(host.values["pve_access_members"])[0])
 
 
 @CLUSTER.decision

@@ -66,6 +66,8 @@ _FORMS: dict[str, Option] = {
         for name in ("pve_install_ssh_keys", "pve_security_ssh_keys", "pve_security_revoked_ssh_keys")
     },
 }
+# Dictionaries whose order counts. They may be lists of their entries, which AWX does not sort.
+ORDERED = ("pve_guest_storages", "pve_upgrade_guests")
 # YAML has joined a comment and the keys below it
 _FOLDED_COMMENT = re.compile(r"#.*\w.* (ssh|ecdsa|sk)-\S+ AAAA.*")
 
@@ -92,7 +94,20 @@ def converted(name: str, option: Option, value: object) -> object:
             value = _pairs(text)
         else:
             value = [] if not text and option.get("elements") in ("str", "path", "int") else text
+    if name in ORDERED and isinstance(value, list):
+        value = _in_order(value)
     return tidied(_FORMS.get(name, {}), value)
+
+
+def _in_order(entries: list[object]) -> dict[object, object]:
+    found: dict[object, object] = {}
+    for entry in entries:
+        if not isinstance(entry, dict) or len(entry) != 1:
+            raise Invalid("expected a dictionary, or a list with one key and its value in each entry")
+        if found.keys() & entry.keys():
+            raise Invalid(f"`{next(iter(entry))}` is listed twice", "Merge the two")
+        found |= entry
+    return found
 
 
 def _structure(text: str) -> object:

@@ -54,6 +54,8 @@ class Host:
     skipped: frozenset[str] = frozenset()
     # of its inventory
     directory: object = None
+    # variables that are written as dictionaries
+    unordered: frozenset[str] = frozenset()
 
     def get(self, variable: str, default: Any = None) -> Any:
         value = self.values.get(variable)
@@ -132,6 +134,7 @@ class Reader:
             once=self._once,
             skipped=self.skipped,
             directory=variables.get("inventory_dir"),
+            unordered=frozenset(variable for variable in given if isinstance(variables[variable], Mapping)),
         )
 
     def without_secrets(self, findings: Sequence[Finding]) -> list[Finding]:

@@ -16,7 +16,7 @@ from ...module_utils.core.findings import Finding, did_you_mean
 from ..common import ip
 from ..common.findings import sentences
 from ..preflight.limits import Rules
-from . import placement, renamed, resources
+from . import placement, renamed, resources, surroundings
 from .files import ambiguous, orphans
 from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
@@ -38,6 +38,7 @@ from .rules import (
     hooks,
     install,
     networks,
+    order,
     relations,
     restore,
     sdn,
@@ -46,7 +47,7 @@ from .rules import (
     values,
 )
 from .specs import Specs
-from .values import SPECS
+from .values import SPECS, Values
 
 PREFIXES = ("pve_", "pbs_")
 SERVER = "pbs_server"
@@ -85,6 +86,8 @@ class Source:
     # hosts that --limit leaves out
     left_out: Collection[str] = ()
     arguments: Sequence[str] = ()
+    # variables of the play that are not among those of the hosts
+    imported: Mapping[str, Any] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -105,12 +108,14 @@ def validate(source: Source) -> Verdict:
     specs = SPECS
     reader = Reader(source.loader, _common(source), [f"pve_{tag}" for tag in source.skipped])
     findings = [
+        *surroundings.mixed_versions(source.variables),
         *_group(source),
         *_misplaced(source),
         *_outside(source),
         *_cached(source),
         *orphans(source.variables, source.groups),
         *_without_effect(source),
+        *_imported(source),
         *controller_files.password_lookups(source.variables),
     ]
     misread = list(ambiguous(source.variables, source.arguments, {*specs.options, *VARIABLES}, source.loader))
@@ -228,11 +233,18 @@ def _without_effect(source: Source) -> Iterator[Finding]:
     files = placement.Files(source.variables, source.groups, source.loader)
     yield from files.findings
     yield from placement.replaced(files.settings)
+    yield from surroundings.beside_playbooks(source.variables, source.groups, source.loader)
     if source.hosts:
         yield from placement.unused(files.settings, source.variables, source.groups, _readers(source))
     if "_raw_params" in source.extra:
         problem = "a word without = is ignored, so a value with a space loses its end"
         yield Finding("", problem, """Write -e "NAME='A B'" or use JSON""", "-e", warning=True)
+
+
+def _imported(source: Source) -> Iterator[Finding]:
+    for name in source.hosts[:1]:
+        variables = {**_common(source), **source.variables[name], **source.imported}
+        yield from surroundings.on_import(source.imported, Values(name, variables, source.loader), source.prefixes)
 
 
 def _readers(source: Source) -> dict[str, set[str]]:
@@ -261,6 +273,7 @@ RULES = (
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *relations.RULES, *controller_files.RULES,
     *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
+    *order.RULES,
 )  # fmt: skip
 
 

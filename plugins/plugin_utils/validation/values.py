@@ -34,6 +34,9 @@ _READ = {"unsafe": True, **_TRUSTED}
 SPECS = load_specs(Path(__file__).parents[3] / "roles", lambda path: DataLoader().load_from_file(path, **_READ))
 # From this number of values on, comparing a variable's templates is cheaper than evaluating it for each host
 _LARGE = 200
+# As the lookups file and template say it
+_RELATIVE_FILE = re.compile(r"(?:access(?:ing)? the file '|locate file in lookup: |the template file )[^/~]")
+_FROM_INVENTORY = "A relative path starts in the collection, not beside your playbook. Begin it with inventory_dir"
 _OWN_DEFAULT = re.compile(r"\b(p\w+)\s*\|\s*(?:default|d)\b")
 
 
@@ -126,7 +129,8 @@ class Values(Mapping[str, Any]):
                 reason = " ".join(str(error.message).split()).rstrip(".")
                 # the rest depends on where Python's stack was full
                 reason = re.sub(r"(?<=recursion depth exceeded).*", "", reason)
-                found = Reading(findings=(Finding(name, f"templating failed: {reason}", pending=True),))
+                hint = _FROM_INVENTORY if _RELATIVE_FILE.search(reason) else ""
+                found = Reading(findings=(Finding(name, f"templating failed: {reason}", hint, pending=True),))
             self._read[name] = found
         return self._read[name]
 

@@ -17,6 +17,11 @@ argument_specs:
         description: >-
           Inventory names of all cluster nodes, in order. The playbooks pass the whole group, regardless of C(--limit).
           Defaults to the hosts of the play.
+      pve_cluster_first_node:
+        type: str
+        description: >-
+          Inventory name of the node that creates the cluster, keeps the files of tokens, and passes its proxy and CAs on to guests.
+          Defaults to the first one of the inventory.
       pve_cluster_links:
         type: list
         elements: dict

@@ -52,7 +52,7 @@ argument_specs:
         default: {}
         description: >-
           Storages that guests may use, as lists by tag. V(*) applies to all guests. In O(pve_guests), the first one is the
-          default.
+          default. A list of these entries keeps its order in AWX.
       pve_guest_pairs:
         type: list
         elements: dict

@@ -22,7 +22,7 @@ argument_specs:
         default: {}
         description: >-
           What may happen to running guests, by VMID, name, tag, or C(*) for all others: V(migrate), V(interrupt) or V(keep), as
-          in O(baremetal.proxmox.node_maintenance#module:guests).
+          in O(baremetal.proxmox.node_maintenance#module:guests). A list of these entries keeps its order in AWX.
       pve_upgrade_quorum:
         type: bool
         default: true

@@ -29,6 +29,7 @@ MANY = 32
 COMMON = (
     "pve_cluster_name",
     "pve_cluster_join",
+    "pve_cluster_first_node",
     "pve_cluster_members",
     "pve_networks",
     "pve_backup_storages",

@@ -6,10 +6,13 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
+from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted
@@ -17,6 +20,11 @@ from ansible.parsing.vault import is_encrypted
 from ....module_utils.core.findings import Finding
 from ...common import hooks
 from ..inventory import Inventory
+
+_ROLE_TASK = re.compile(r"(ansible\.(builtin|legacy)\.)?(include|import)_role")
+# Neither a template nor in a collection
+_ROLE_NAME = re.compile(r"[\w-]+(\.[\w-]+)?")
+_ROLES_PATH = "Ansible does not look beside your playbook here. Set roles_path = roles in ansible.cfg"
 
 
 def files(inventory: Inventory) -> Iterator[Finding]:
@@ -34,14 +42,40 @@ def files(inventory: Inventory) -> Iterator[Finding]:
                 problems[file] = _problem(file)
             if problem := problems[file]:
                 yield place.inside("tasks").finding(f"{file} {problem}")
+                continue
+            for role in inventory.once(file, [], partial(_missing_roles, file)):
+                problem = f"{file} needs the role `{role}`, which is not in roles_path"
+                yield place.inside("tasks").finding(problem, _ROLES_PATH, warning=True)
+
+
+def _load(file: Path) -> object:
+    content = file.read_bytes()
+    if is_encrypted(content):
+        return []
+    return DataLoader().load(content.decode(), str(file), show_content=False) or []
+
+
+def _missing_roles(file: Path) -> list[str]:
+    places = [*constants.DEFAULT_ROLES_PATH, Path.cwd(), Path(__file__).parents[4] / "roles"]
+    names = sorted(set(filter(_ROLE_NAME.fullmatch, _roles(_load(file)))))
+    return [name for name in names if not any(os.path.isdir(Path(place, name)) for place in places)]
+
+
+def _roles(tasks: object) -> Iterator[str]:
+    for task in tasks if isinstance(tasks, list) else ():
+        if not isinstance(task, dict) or "collections" in task:
+            continue
+        for key, value in task.items():
+            if key in ("block", "rescue", "always"):
+                yield from _roles(value)
+            elif _ROLE_TASK.fullmatch(str(key)):
+                options = value if isinstance(value, dict) else dict(re.findall(r"(\w+)=(\S+)", str(value)))
+                yield str(options.get("name") or options.get("role") or "")
 
 
 def _problem(file: Path) -> str | None:
     try:
-        content = file.read_bytes()
-        if is_encrypted(content):
-            return None
-        tasks = DataLoader().load(content.decode(), str(file), show_content=False) or []
+        tasks = _load(file)
     except OSError as error:
         return f"cannot be read: {error.strerror}"
     except (AnsibleError, UnicodeDecodeError):

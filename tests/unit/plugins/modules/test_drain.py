@@ -347,3 +347,8 @@ def test_guests_avoid_a_newer_node_from_which_they_could_not_return(api, newer, 
     api.send = lambda *call: {"version": "9.3.1"} if call[1] == f"/nodes/{newer}/version" else send(*call)
     result = run(api, **LONG)
     assert (target(result, 110), target(result, 120)) == (same, same)
+
+
+def test_the_rule_for_all_others_may_come_first(api):
+    manage(api, "ct:120")
+    assert "container 120 dns has to keep running" in run(api, guests={"*": "interrupt", "dns": "keep"})["msg"]

@@ -168,3 +168,22 @@ def test_a_playbook_with_hooks_before_a_phase_has_those_after_it(playbook):
     before, after = (set(re.findall(rf"'{moment}_(\w+)\.tasks'", text)) for moment in ("before", "after"))
     assert "guest_system" in before
     assert before == after
+
+
+@pytest.mark.parametrize(
+    ("name", "places", "found"),
+    [
+        ("hooks/a.yml", ["hooks"], "hooks"),
+        ("hooks/a.yml", ["inventories/lab/hooks", "hooks"], "inventories/lab/hooks"),
+        ("../../tasks/a.yml", ["tasks"], "tasks"),
+        ("hooks/a.yml", ["inventories/lab/hooks", "inventories/prod/hooks", "hooks"], "../inventory/hooks"),
+    ],
+)
+def test_a_job_finds_the_file_in_its_project_unless_it_is_ambiguous(tmp_path, monkeypatch, name, places, found):
+    top = tmp_path / "project"
+    for file in ("inventories/lab/hosts.yml", "inventories/prod/hosts", *(f"{one}/a.yml" for one in places)):
+        (top / file).parent.mkdir(parents=True, exist_ok=True)
+        (top / file).write_text(TASKS)
+    monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", str(tmp_path))
+    monkeypatch.setattr("ansible.constants.CONFIG_FILE", str(top / "ansible.cfg"))
+    assert hooks.hooks.path({"tasks": name}, tmp_path / "inventory") == (top / found / "a.yml").resolve()
