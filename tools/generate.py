@@ -8,6 +8,7 @@
     roles/*/meta/argument_specs.yml              the variables that hold resources
     meta/runtime.yml                             action groups and action plugins of all modules
     docs/variables.md                            all variables of the inventory
+    schemas/*.json                               the same for editors
     README.md, roles/*/README.md                 the tables of modules, variables and steps
     docs/playbooks.md                            the tables of playbooks and filters
     plugins/plugin_utils/phases/order.py         the order of the steps, from playbooks/site.yml
@@ -29,8 +30,10 @@ from pathlib import Path
 from typing import Any
 
 import doc_lists
+import json_schema
 import operation_modules
 import site_order
+import variable_shapes
 import yaml
 from doc_tables import cell, markdown, with_lists, with_modules, with_variables
 from generated import AUTHOR, HEADER, PLUGINS, ROOT, dump, module_file, of_spec, subclasses, version_added
@@ -472,6 +475,8 @@ def main() -> None:
     files |= specs
     files["docs/variables.md"] = variables(resources, specs)
     files["playbooks/vars/awx_surveys.yml"] = surveys()
+    configs = {one: config(one) for one in described(resources)}
+    files |= json_schema.files(variable_shapes.variables(configs, files))
     files |= site_order.files()
     files |= readmes(files)
     files["docs/plan.svg"] = picture()
@@ -481,6 +486,7 @@ def main() -> None:
             raise SystemExit(f"out of date, run 'make generate': {', '.join(stale)}")
         return
     for name in stale:
+        (ROOT / name).parent.mkdir(exist_ok=True)
         (ROOT / name).write_text(files[name])
         print(name)
 

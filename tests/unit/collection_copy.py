@@ -21,6 +21,7 @@ PARTS = (
     "playbooks",
     "plugins",
     "roles",
+    "schemas",
     "tests/unit",
     "rehearsal/src",
     "tests/offline.py",

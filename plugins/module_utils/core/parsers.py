@@ -18,7 +18,7 @@ from .findings import Invalid, expected, listed
 
 KIB, MIB, GIB = 2**10, 2**20, 2**30
 # Those of Ansible, which include those of Proxmox
-_BOOLEANS = {
+BOOLEANS = {
     **dict.fromkeys(("1", "1.0", "on", "yes", "y", "true", "t"), True),
     **dict.fromkeys(("0", "0.0", "off", "no", "n", "false", "f"), False),
 }
@@ -30,7 +30,7 @@ _KEY = r"(?:ssh|ecdsa|sk)-\S+\s+AAAA"
 
 
 def read_bool(value: object) -> bool:
-    found = _BOOLEANS.get(str(value).strip().lower())
+    found = BOOLEANS.get(str(value).strip().lower())
     if found is None:
         raise expected("a boolean", value)
     return found
@@ -75,7 +75,7 @@ def read_choice(value: object, choices: Collection[object]) -> object:
     text = str(value).strip()
     found = [one for one in choices if str(one) == text] or [one for one in choices if str(one).lower() == text.lower()]
     if not found and text.lower() in ("true", "false"):
-        found = [one for one in choices if _BOOLEANS.get(str(one)) is read_bool(text)]
+        found = [one for one in choices if BOOLEANS.get(str(one)) is read_bool(text)]
     if len(found) != 1:
         raise expected(f"one of {listed(choices)}", value)
     return found[0]

@@ -22,14 +22,14 @@ VLANS = range(1, 4095)
 CIDR = "a network in CIDR notation such as 192.0.2.0/24"
 PURPOSES = ["management", "cluster", "storage", "ceph_public", "ceph_cluster", "migration", "backup", "guests"]
 # An argument spec cannot describe keys that users choose
-_ENTRY: dict[str, Any] = {
+ENTRY: dict[str, Any] = {
     "type": "dict",
     "options": {
         "cidr": {"type": "str", "required": True, "description": "The network, such as 192.0.2.0/24"},
-        "gateway": {"type": "str"},
-        "mtu": {"type": "int"},
-        "vlan": {"type": "int"},
-        "purposes": {"type": "list", "elements": "str", "choices": PURPOSES},
+        "gateway": {"type": "str", "description": "Address of its router."},
+        "mtu": {"type": "int", "description": "MTU in bytes."},
+        "vlan": {"type": "int", "description": "VLAN ID."},
+        "purposes": {"type": "list", "elements": "str", "choices": PURPOSES, "description": "What it is used for."},
     },
 }
 
@@ -55,7 +55,7 @@ def read_networks(place: Place, declared: Mapping[str, Any]) -> tuple[dict[str, 
     networks: dict[str, Network] = {}
     for name, entry in declared.items():
         inner = place.inside(name)
-        clean = checker.value(inner, _ENTRY, entry)
+        clean = checker.value(inner, ENTRY, entry)
         if clean is NOTHING:
             continue
         net = ip.network(clean["cidr"])
