@@ -55,12 +55,15 @@ class ActionModule(ActionBase):
         }
 
     def _make(self, step: Step, call: Call, variables: dict[str, Any]) -> Data:
+        own = "." not in step.module
+        module = f"baremetal.proxmox.{step.module}" if own else step.module
+        if step.module:
+            self._display.v(f"step {step.id}: module {module}", host=variables.get("inventory_hostname"))
         if not step.module or (self._task.check_mode and not step.checkable):
             shown = {"msg": [f"would {one}" for one in call.changes or ()], "_ansible_verbose_always": True}
             return {"changed": True, **shown} if call.changes else {}
-        own = "." not in step.module
         task = self._task.copy()
-        task.action = f"baremetal.proxmox.{step.module}" if own else step.module
+        task.action = module
         task.args = self._with_defaults(task.action, dict(call.arguments))
         actions = self._shared_loader_obj.action_loader
         usual = "baremetal.proxmox.node_module" if own else "ansible.legacy.normal"

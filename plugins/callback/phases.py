@@ -11,7 +11,7 @@ short_description: Show one line per play, and below it only what changes or fai
 version_added: 0.1.0
 description:
   - Plays without changes that follow each other share one line, with their tags or else their names. Below the others are the
-    changed resources or tasks, messages and errors.
+    changed resources or tasks, messages and errors. What several hosts have in common is shown once.
   - In a terminal, the last line shows the running task. Otherwise, a task that takes long is announced once. Both say how long it
     took the last time, which C(~/.ansible/baremetal_proxmox_seconds.json) remembers.
   - With C(-v), the output is that of P(ansible.builtin.default#callback).
@@ -19,21 +19,19 @@ extends_documentation_fragment:
   - default_callback
   - result_format_callback
 requirements:
-  - Set C(stdout_callback) to V(baremetal.proxmox.phases) in C(ansible.cfg). For AWX and C(ansible-runner), set the environment
-    variable C(ANSIBLE_STDOUT_CALLBACK) instead.
+  - Set C(stdout_callback) to V(baremetal.proxmox.phases) in C(ansible.cfg). AWX uses its own callback, see
+    P(baremetal.proxmox.summary#callback).
 """
 
 import contextlib
 import json
 import os
-import re
 import shutil
 import sys
 import textwrap
 import threading
 import time
-from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -41,19 +39,25 @@ from ansible import constants as C
 from ansible import context
 from ansible.plugins.callback.default import CallbackModule as Default
 
-from ..module_utils.core import wording
+from ..plugin_utils.common.task_output import (
+    Failures,
+    TaskOutput,
+    ends_loop,
+    names,
+    only_asked,
+    outcome,
+    printable,
+    task_of,
+    title,
+    values_of,
+)
 from ..plugin_utils.validation.files import unreadable
 
 # Seconds after which a running task is shown
 LONG = {True: 1.0, False: 15.0}
 # Seconds after which the duration of a task is remembered
 MEMORABLE = 10
-# Hosts that are listed by name
-SHOWN = 8
 COLORS = {"ok": C.COLOR_OK, "changed": C.COLOR_CHANGED, "ended": None}
-DEBUG = ("debug", "ansible.builtin.debug")
-STEP = "baremetal.proxmox.step"
-_FILTER = re.compile(r"^.*The filter plugin 'baremetal\.proxmox\.\w+' failed: ")
 
 
 def duration(seconds: float) -> str:
@@ -61,16 +65,6 @@ def duration(seconds: float) -> str:
     if minutes:
         return f"{minutes} min {rest} s"
     return f"{rest} s" if rest >= 10 else f"{seconds:.1f} s"
-
-
-def title(task: Any) -> str:
-    """The name of a task without its role."""
-    return str(task.get_name()).rpartition(" : ")[2].strip()
-
-
-def names(hosts: Iterable[str]) -> str:
-    known = sorted(set(hosts))
-    return ", ".join(known[:SHOWN]) + (f" and {len(known) - SHOWN} more" if len(known) > SHOWN else "")
 
 
 def wrapped(text: str) -> str:
@@ -145,22 +139,6 @@ class Running(threading.Thread):
         os.write(sys.stdout.fileno(), text.encode(errors="replace"))
 
 
-def _task(result: Any) -> Any:
-    """The public names exist since ansible-core 2.19."""
-    return result.task if hasattr(result, "task") else result._task
-
-
-def _result(result: Any) -> Any:
-    return result.result if hasattr(result, "result") else result._result
-
-
-def _only_asked(result: Any) -> bool:
-    """Whether a host has not answered a step that does without it. If that matters, a later task says so."""
-    task = _task(result)
-    asks = task.action == STEP and str(task.args.get("name")).endswith(("compare.read", ".others"))
-    return bool(asks and _result(result).get("unreachable"))
-
-
 class CallbackModule(Default):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
@@ -176,8 +154,7 @@ class CallbackModule(Default):
         # plays without changes that are not shown yet: name, short name, seconds
         self.quiet: list[tuple[str, str, float]] = []
         self.state = "ok"
-        # hosts by what happened on them, whether it is a change, and how often the result has had this line before
-        self.lines: dict[tuple[str, bool, int], list[str]] = {}
+        self.output, self.failures = TaskOutput(), Failures()
         # ansible-runner, and so AWX, keeps all that is written to its terminal
         terminal = sys.stdout.isatty() and "AWX_ISOLATED_DATA_DIR" not in os.environ
         memory = Path(C.config.get_config_value("ANSIBLE_HOME")) / "baremetal_proxmox_seconds.json"
@@ -250,47 +227,36 @@ class CallbackModule(Default):
         if self.verbose:
             super().v2_runner_on_ok(result)
             return
-        told = _result(result)
-        self._handle_warnings(told)
-        if _task(result).loop and "results" in told:
-            return
-        self._ok(result, told)
+        self._warn(result)
+        if not ends_loop(result):
+            self._ok(result)
 
     def v2_runner_item_on_ok(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_item_on_ok(result)
         else:
-            self._ok(result, _result(result))
-            if "progress" in _result(result):
+            self._ok(result)
+            if "progress" in values_of(result):
                 # items that take long are shown as they end
                 running = self.running.task
                 self._flush()
                 self.running.task = running
 
-    def _ok(self, result: Any, told: Mapping[str, Any]) -> None:
-        task = _task(result)
-        if task.action in DEBUG and "msg" in told:
-            message = told["msg"]
-            lines = [str(line) for line in (message if isinstance(message, list) else str(message).splitlines())]
-        elif task.action == STEP and "done" in told:
-            lines = [f"{line} ({told['progress']})" if "progress" in told else line for line in told["done"]]
-        else:
-            lines = wording.done(told) or [title(task)]
-        if told.get("changed"):
+    def _ok(self, result: Any) -> None:
+        if values_of(result).get("changed"):
             self.state = "changed" if self.state == "ok" else self.state
-        if told.get("changed") or task.action in DEBUG:
-            seen: Counter[str] = Counter()
-            for line in lines:
-                hosts = self.lines.setdefault((line, bool(told.get("changed")), seen[line]), [])
-                hosts.append(self.host_label(result))
-                seen[line] += 1
-        for note in told.get("notes", ()) if task.action in (STEP, "baremetal.proxmox.validate_inventory") else ():
-            self.lines.setdefault((str(note), False, 0), [])
+        self.output.add(self.host_label(result), result)
+
+    def _warn(self, result: Any) -> None:
+        if C.ACTION_WARNINGS:
+            self.output.take_warnings(self.host_label(result), result)
+        # deprecations
+        self._handle_warnings(values_of(result))
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_on_skipped(result)
-        elif "__pve_builds" in str(_result(result).get("false_condition")):
+        elif "__pve_builds" in str(values_of(result).get("false_condition")):
             self.left_out = True
 
     def v2_runner_item_on_skipped(self, result: Any) -> None:
@@ -304,19 +270,19 @@ class CallbackModule(Default):
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         if self.verbose:
             super().v2_runner_on_failed(result, ignore_errors)
-        elif not (_task(result).loop and "results" in _result(result)):
+        elif not ends_loop(result):
             self._failed(result, "ignored" if ignore_errors else "failed")
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_item_on_failed(result)
-        elif not _only_asked(result):
+        elif not only_asked(result):
             self._failed(result, "failed")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_on_unreachable(result)
-        elif not _only_asked(result):
+        elif not only_asked(result):
             self._failed(result, "unreachable")
 
     def v2_runner_retry(self, result: Any) -> None:
@@ -324,45 +290,46 @@ class CallbackModule(Default):
             super().v2_runner_retry(result)
 
     def _failed(self, result: Any, state: str) -> None:
-        """All that helps: the message, and the output of a command."""
-        told = _result(result)
-        message = told.get("msg") or told.get("censored") or "no message"
+        told = values_of(result)
         if "censored" in told and hasattr(self, "_handle_exception"):
             # since ansible-core 2.19, this has the message without the secrets
             self._handle_exception(told)
-        # Ansible puts where it was in front of what our filters say
-        lines: Sequence[Any] = message if isinstance(message, list) else _FILTER.sub("", str(message)).splitlines()
-        # over a terminal, both are in stdout
-        output = told.get("stderr") or told.get("module_stderr") or (told.get("stdout") if told.get("rc") else "")
-        lines = [*lines, *str(output or "").splitlines()[-10:]]
-        self._handle_warnings(told)
+        self._warn(result)
         # a rescue may follow, so only the end of the run tells whether it failed
         self.state = "ended"
-        self._flush()
-        self._heading()
-        self._show(f"  {state}  {self.host_label(result)}: {title(_task(result))}", C.COLOR_ERROR)
-        for line in lines:
-            self._show(f"    {line}", C.COLOR_ERROR)
+        self._show_results()
+        self._show_all(self.failures.add(self.host_label(result), result, state), C.COLOR_ERROR)
 
     def v2_on_file_diff(self, result: Any) -> None:
-        told = _result(result)
-        rows = told["results"] if _task(result).loop and "results" in told else [told]
+        told = values_of(result)
+        rows = told["results"] if task_of(result).loop and "results" in told else [told]
         if not self.verbose and any(one.get("changed") and one.get("diff") for one in rows):
             self._flush()
             self._heading()
             # which would print it otherwise
-            self._last_task_banner = _task(result)._uuid
+            self._last_task_banner = task_of(result)._uuid
         super().v2_on_file_diff(result)
 
     # -- output
 
     def _flush(self) -> None:
         """Prints what the hosts had in common once."""
+        self._show_results()
+        self._show_all(self.failures.repeated(), C.COLOR_ERROR)
+        self.failures = Failures()
+
+    def _show_results(self) -> None:
         self.running.clear()
-        lines, self.lines = self.lines, {}
-        for (line, changed, _count), hosts in lines.items():
+        output, self.output = self.output, TaskOutput()
+        for warning in output.warnings():
+            self._display.warning(warning)
+        self._show_all(output.changes(), C.COLOR_CHANGED)
+        self._show_all(output.messages())
+
+    def _show_all(self, lines: Iterable[str], color: str | None = None) -> None:
+        for line in lines:
             self._heading()
-            self._show(f"  {names(hosts)}: {line}" if changed else f"  {line}", C.COLOR_CHANGED if changed else None)
+            self._show(f"  {printable(line)}", color)
 
     def _heading(self) -> None:
         if not self.heading:
@@ -380,13 +347,9 @@ class CallbackModule(Default):
         self._end_phase()
         self._show_quiet()
         self.running.end()
-        hosts = {host: stats.summarize(host) for host in sorted(stats.processed)}
-        bad = [host for host, one in hosts.items() if one["failures"] or one["unreachable"]]
-        touched = [host for host, one in hosts.items() if one["changed"]]
+        word, hosts = outcome(stats, check=self.check)
         took = duration(time.monotonic() - self.begin)
-        if bad:
-            self._show(f"Failed after {took}: {names(bad)}", C.COLOR_ERROR)
-        elif touched:
-            self._show(f"{'Would change' if self.check else 'Changed'} after {took}: {names(touched)}", C.COLOR_CHANGED)
+        if hosts:
+            self._show(f"{word} after {took}: {names(hosts)}", C.COLOR_ERROR if word == "Failed" else C.COLOR_CHANGED)
         else:
-            self._show(f"Nothing was changed ({took})", C.COLOR_OK)
+            self._show(f"{word} ({took})", C.COLOR_OK)

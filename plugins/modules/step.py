@@ -12,7 +12,7 @@ version_added: 0.2.0
 description:
   - Computes the options of a module from the variables and the state of the host, and runs it. C(plan.yml) uses the same
     description of the step.
-  - The task is skipped if the step has nothing to do. It returns what the module returns.
+  - The task is skipped if the step has nothing to do. It returns what the module returns. With C(-v), it names the module.
 notes:
   - It is meant for the roles of this collection. The names of the steps are private, and may change in any release.
 extends_documentation_fragment:
