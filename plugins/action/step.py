@@ -12,6 +12,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
+from ..plugin_utils.common import repeats
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
 from ..plugin_utils.plan import tasks
@@ -32,8 +33,9 @@ class ActionModule(ActionBase):
             task = tasks.task(run, given["name"])
         except (ProxmoxError, AnsibleFilterError) as error:
             return {"failed": True, "changed": False, "msg": str(error)}
+        hosts = set(variables.get("groups", {}).get("all", ()))
         if task.problems:
-            return {"failed": True, "changed": False, "msg": "\n".join(task.problems)}
+            return {"failed": True, "changed": False, "msg": "\n".join(repeats.merged(task.problems, hosts))}
         result: dict[str, Any] = {}
         done: list[str] = []
         calls = [one for one in task.calls if given["item"] in (None, one.key)]
@@ -44,7 +46,7 @@ class ActionModule(ActionBase):
             if answer.get("failed") or answer.get("unreachable"):
                 result["msg"] = "\n".join([str(answer.get("msg", "")), *(f"Already done: {line}" for line in done)])
                 return {**result, "changed": result["changed"] and not task.step.reads}
-        if notes := [*task.notes, *result.get("notes", ())]:
+        if notes := [*repeats.merged(task.notes, hosts), *result.get("notes", ())]:
             result |= {"notes": notes, **({} if task.calls else {"_ansible_verbose_always": True})}
         if not result:
             return {"changed": False, **({"skipped": True} if task.step.module else {})}

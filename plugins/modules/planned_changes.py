@@ -66,6 +66,11 @@ options:
     type: list
     elements: str
     default: []
+  return_warnings:
+    description: Return warnings as RV(warned) instead of showing them, so that those of many hosts can be shown together.
+    type: bool
+    default: false
+    version_added: 0.4.0
 extends_documentation_fragment:
   - baremetal.proxmox.node.read_only
 author:
@@ -128,6 +133,12 @@ planned:
       type: list
       elements: str
   sample: [{step: storage, host: pve1, change: create storage backup, kind: change, effects: []}]
+warned:
+  description: The warnings of the modules.
+  returned: with O(return_warnings)
+  type: list
+  elements: str
+  version_added: 0.4.0
 """
 
 import re
@@ -138,7 +149,7 @@ from typing import Any, NamedTuple
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
 from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
-from ..module_utils.core.masking import Module, secrets
+from ..module_utils.core.masking import HIDDEN, Module, masked, secrets
 from ..module_utils.core.wording import changes_in
 from ..module_utils.operations import planned as operations
 from ..module_utils.resources import batch
@@ -167,6 +178,7 @@ class _Module(Module):
         self.used = used = set[str]()
         super().prepare()
         self.given = []
+        self.warned: list[str] = []
         steps = self.params.get("steps")
         for step in steps if isinstance(steps, list) else ():
             if isinstance(step, dict):
@@ -189,7 +201,8 @@ class View:
     check_mode = True
 
     def __init__(self, module: _Module, options: Mapping[str, Any]) -> None:
-        self.warn, self.no_log_values = module.warn, module.no_log_values
+        self.warn = module.warned.append if module.params["return_warnings"] else module.warn
+        self.no_log_values = module.no_log_values
         self.params = {name: option.get("default") for name, option in ANY_CONNECTION_SPEC.items()} | dict(options)
 
 
@@ -212,6 +225,9 @@ def compare(module: _Module) -> dict[str, Any]:
     if stopped := module.params["stopped"]:
         line = Line(Change("", f"what the API manages, because {', '.join(stopped)} does not run"), "unknown")
         planned.append(_item(module, module.params["steps"][-1], line))
+    if module.params["return_warnings"]:
+        warned = [masked(text, module.no_log_values, HIDDEN) for text in module.warned]
+        return {"changed": False, "planned": planned, "warned": warned}
     return {"changed": False, "planned": planned}
 
 
@@ -277,6 +293,7 @@ def main() -> None:
             "steps": {"type": "list", "elements": "dict", "required": True, "options": STEP},
             "host": {"type": "str"},
             "stopped": TEXTS,
+            "return_warnings": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
         no_log=True,

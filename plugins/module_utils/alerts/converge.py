@@ -12,7 +12,7 @@ from typing import Any
 from ..cluster.membership import parse_json
 from ..core import wording
 from ..core.changes import refuse
-from ..core.effects import Change, Declared
+from ..core.effects import Change
 from ..core.errors import InputError
 from ..node import packages
 from ..node.configuration import Configuration, Setting
@@ -45,7 +45,7 @@ def converge(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict
         "files": configured["files"],
         "diff": configured["diff"],
     }
-    return Declared(result, *wording.installed(installed), *changes, *wording.files(result))
+    return wording.combined(result, *wording.installed(installed), *changes, *configured.changes)
 
 
 def _install(machine: Machine, names: list[str], *, check: bool) -> list[str]:

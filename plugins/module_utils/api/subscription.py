@@ -10,7 +10,8 @@ from collections.abc import Callable
 from contextlib import closing
 from typing import TYPE_CHECKING, Any
 
-from ..core import identifiers
+from ..core import identifiers, wording
+from ..core.effects import Declared
 from ..core.errors import ApiError, ConnectionLost, InputError
 from .client import Client
 from .product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
@@ -57,7 +58,8 @@ def _converge(module: Options, client: Client) -> dict[str, Any]:
 
 def _result(before: dict[str, Any], after: dict[str, Any], changed: bool) -> dict[str, Any]:
     shown = [{name: one[name] for name in SHOWN if one.get(name)} for one in (before, after)]
-    return {"changed": changed, "subscription": shown[1], "diff": {"before": shown[0], "after": shown[1]}}
+    result = {"changed": changed, "subscription": shown[1], "diff": {"before": shown[0], "after": shown[1]}}
+    return Declared(result, wording.whole(result, "the subscription key", action="set")) if changed else result
 
 
 def _with_warning(module: Options, result: dict[str, Any]) -> dict[str, Any]:

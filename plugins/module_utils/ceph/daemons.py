@@ -26,6 +26,7 @@ SPEC: dict[str, dict[str, Any]] = {
 }
 # Shorter than a wait: a command without an answer is repeated
 ASK_SECONDS = 15.0
+_VERBS = {"key": "create the key of", "conf": "update ceph.conf for"}
 
 
 def node(module: AnsibleModule) -> CephNode:
@@ -91,4 +92,6 @@ def _result(title: str, before: Any, after: Any, steps: list[str]) -> dict[str, 
         "actions": steps,
         "diff": {"before": {title: before}, "after": {title: after if steps else before}},
     }
-    return Declared(result, *(Change(action, "MDS" if title == "mds" else title) for action in steps))
+    return Declared(
+        result, *(Change(_VERBS.get(action, action), "MDS" if title == "mds" else title) for action in steps)
+    )

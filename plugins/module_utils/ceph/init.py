@@ -210,6 +210,8 @@ def converge(module: Options, connect: Callable[[], Client] = local) -> dict[str
         "missing": lacking,
         "diff": {"before": {"ceph": before.view()}, "after": {"ceph": after}},
     }
+    if lacking and before.initialized:
+        return Declared(result, Change("update", "the configuration of Ceph", options=tuple(lacking)))
     return Declared(result, Change("initialize", "Ceph")) if lacking else result
 
 

@@ -10,6 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from ..core import wording
+from ..core.effects import Declared
 from ..core.errors import InputError
 from ..lease.lock import held
 from ..node.machine import Machine
@@ -106,8 +108,13 @@ def converge(module: Options, ceph: Ceph | None) -> dict[str, Any]:
     if ceph is not None and not module.check_mode and changed:
         with held(Machine(), "restart of the active Ceph manager"):
             after = apply(ceph, changes, params["timeout"]).enabled
-    return {
+    result = {
         "changed": changed,
         "modules": after,
         "diff": {"before": {"modules": before.enabled}, "after": {"modules": after}},
     }
+    lists = {"disable": changes.disable, "enable": changes.enable}
+    lines = [
+        wording.whole(result, "manager modules", action=verb, options=names) for verb, names in lists.items() if names
+    ]
+    return Declared(result, *lines)

@@ -82,9 +82,13 @@ ExecStart=/usr/bin/systemctl try-restart {unit}
 """
 
 
-def _declared(result: dict[str, Any], *, interrupts: bool) -> Declared:
+def _declared(result: dict[str, Any], configured: Declared, action: str, *, interrupts: bool) -> Declared:
+    """C(action): what happens to the gateway if none of its files changes."""
     effects = [INTERRUPTS] if interrupts else []
-    return Declared(result, *(wording.files(result, effects) or [wording.whole(result, "ceph rgw", effects)]))
+    if not result["files"]:
+        return Declared(result, wording.whole(result, "the object gateway", effects, action=action))
+    removed = {one.subject for one in configured.changes if one.action == "remove"}
+    return Declared(result, *wording.files(result, effects, removed=removed))
 
 
 def converge(module: Options) -> dict[str, Any]:
@@ -143,7 +147,10 @@ class Gateway:
             "shared": bool(keepalived.shared(self.machine, addresses, self.port, changed=configured["changed"])),
             "diff": [packages["diff"], *configured["diff"]],
         }
-        return _declared(result, interrupts=state == "active" and "radosgw" in configuration.commands)
+        action = "repair"
+        if "radosgw" in configuration.commands:
+            action = "restart" if state == "active" else "start"
+        return _declared(result, configured, action, interrupts=action == "restart")
 
     def absent(self) -> Declared:
         state, disabled = self.machine.units([self.unit])[self.unit]
@@ -162,7 +169,7 @@ class Gateway:
             "shared": False,
             "diff": configured["diff"],
         }
-        return _declared(result, interrupts=state == "active")
+        return _declared(result, configured, "remove", interrupts=state == "active")
 
     # -- the parts
 

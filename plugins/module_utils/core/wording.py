@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Any
 
 from .effects import Change, Declared, Values, ordered
 
 Result = Mapping[str, Any]
+RUNNING_SYSTEM = "settings to the running system"
 # In the URL of a mirror
 _LOGIN = re.compile(r"://[^/\s]+@")
 
@@ -46,14 +47,26 @@ def settings(values: Result, kind: str, sides: tuple[Values, Values], effects: I
     return Declared(values, Change(action, subject, ordered(effects), *_differing(*sides), options, title))
 
 
-def whole(result: Result, subject: str, effects: Iterable[str] = (), *, action: str = "change") -> Change:
+def whole(
+    result: Result, subject: str, effects: Iterable[str] = (), *, action: str = "change", options: Iterable[str] = ()
+) -> Change:
     """Return one change for all that the C(diff) of a result shows."""
-    return Change(action, subject, ordered(effects), *_of_diff(result))
+    return Change(action, subject, ordered(effects), *_of_diff(result), tuple(options))
 
 
-def files(result: Result, effects: Iterable[str] = ()) -> list[Change]:
+def files(result: Result, effects: Iterable[str] = (), *, removed: Container[str] = ()) -> list[Change]:
     """Return a change for each path in C(files), with its part of the C(diff)."""
-    return [Change("change", path, ordered(effects), *_of_diff(result, path)) for path in result["files"]]
+    found = []
+    for path in result["files"]:
+        action = "remove" if path in removed else "change"
+        found.append(Change(action, path, ordered(effects), *_of_diff(result, path)))
+    return found
+
+
+def combined(result: Result, *changes: Change) -> Declared:
+    """Declare the changes of several parts. That settings are applied goes without saying if anything else changes."""
+    others = [one for one in changes if one.subject != RUNNING_SYSTEM]
+    return Declared(result, *(others or changes))
 
 
 def installed(packages: Iterable[str]) -> list[Change]:

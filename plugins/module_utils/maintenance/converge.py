@@ -14,7 +14,9 @@ from typing import Any
 from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..ceph.sparing import Daemons
+from ..core import wording
 from ..core.changes import judge
+from ..core.effects import Change, Declared
 from ..core.findings import Finding
 from ..core.wait import Deadline
 from ..gate import checks
@@ -55,10 +57,8 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
         work = _enter if module.params["state"] == "present" else _leave
         result = work(module, api, record, Daemons(ceph, machine.hostname) if ceph else None)
     noted = record.read().nodes.get(machine.hostname)
-    return {
-        **result,
-        "maintenance": noted and {"owner": noted.owner, "reason": noted.reason, "since": moment(noted.since)},
-    }
+    result["maintenance"] = noted and {"owner": noted.owner, "reason": noted.reason, "since": moment(noted.since)}
+    return result
 
 
 def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> dict[str, Any]:
@@ -91,7 +91,10 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
         if hold and daemons:
             daemons.hold()
     active = drain.active or held or before is not None
-    return _result(drain.changed or hold or noted != before, drain.steps, drain.kept, active=active)
+    result = _result(drain.changed or hold or noted != before, drain.steps, drain.kept, active=active)
+    if drain.steps or not result["changed"]:
+        return result
+    return Declared(result, Change("begin", "the maintenance"))
 
 
 def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> dict[str, Any]:
@@ -114,7 +117,13 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
             daemons.until_healthy(params["accept"], Deadline(params["patience"]), release=release)
         judge(module, back.carry_out(params["timeout"]))
         _note(record, None)
-    return _result(changed, back.steps, [], active=changed or back.active or bool(stays))
+    result = _result(changed, back.steps, [], active=changed or back.active or bool(stays))
+    if not changed:
+        return result
+    # the HA manager moves these, so they are no steps
+    returning = [Change("return", f"guest {sid.partition(':')[2]} to {node}") for sid in back.away]
+    lines = [*returning, *wording.changes_in(result)]
+    return Declared(result, *(lines or [Change("end", "the maintenance")]))
 
 
 def _set_by_hand(api: Api, node: str, daemons: Daemons | None) -> list[str]:

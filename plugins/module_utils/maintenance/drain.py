@@ -131,11 +131,11 @@ class Return:
         node = machine.hostname
         self._guests, self._manager = Guests(api, node, {}), Ha(api, machine.cli, node)
         self.ha = ha and bool(self._manager.resources)
-        self._away = self._manager.away(self._manager.status()) if self.ha else []
+        self.away = self._manager.away(self._manager.status()) if self.ha else []
         self.steps, self.findings = self._guests.returning()
         self._closed = self.ha and node in self._manager.closed()
         self.changed = self._closed or bool(self.steps)
-        self.active = self.changed or bool(self._away)
+        self.active = self.changed or bool(self.away)
 
     def carry_out(self, timeout: float) -> list[Finding]:
         """Returns warnings."""
@@ -175,8 +175,8 @@ class Return:
         left = manager.until_returned(Deadline(timeout))
         warnings = self._guests.fetch(left, timeout)
         manager.until_settled(
-            Deadline(timeout), lambda sid, one: sid in self._away or manager.node in (one["node"], one.get("target"))
+            Deadline(timeout), lambda sid, one: sid in self.away or manager.node in (one["node"], one.get("target"))
         )
-        manager.require_started(self._away)
+        manager.require_started(self.away)
         # the manager forgets a guest's home when it orders the return, and does not try a failed one again
-        return warnings + self._guests.stranded([sid for sid in self._away if sid not in left])
+        return warnings + self._guests.stranded([sid for sid in self.away if sid not in left])

@@ -90,6 +90,10 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
     }
     if unfinished and not plan.packages:
         return Declared(result, Change("finish", "the interrupted upgrade"))
+    if plan.removed and not plan.packages:
+        return Declared(result, Change("remove", ", ".join(plan.removed)))
+    if pinned and not plan.packages:
+        return Declared(result, Change("pin", "the names of the NICs"))
     count = f"{len(plan.packages)} package{'s' if len(plan.packages) != 1 else ''}"
     return Declared(result, Change("upgrade", f"{count}, which requires a reboot" if reasons else count))
 

@@ -143,7 +143,7 @@ class Configuration:
     def _changed(self, setting: Setting) -> list[str]:
         return [path for path, wanted in setting.files.items() if self.before[path] != wanted or path in self.exposed]
 
-    def result(self, *, check: bool) -> dict[str, Any]:
+    def result(self, *, check: bool) -> Declared:
         """Applies the settings unless C(check). If a command fails, its files are restored before the error is raised."""
         if not check:
             self._apply()
@@ -159,7 +159,12 @@ class Configuration:
             else [reason for setting in self.settings for reason in setting.ineffective],
             "diff": self._diff(),
         }
-        return Declared(result, *wording.files(result))
+        if result["changed"] and not result["files"]:
+            work = [one.name for setting in self.settings for one in setting.runtime]
+            work += [" ".join(one.command.words) for one in self.commands.values()]
+            return Declared(result, wording.whole(result, wording.RUNNING_SYSTEM, action="apply", options=work))
+        removed = {path for setting in self.settings for path, content in setting.files.items() if content is None}
+        return Declared(result, *wording.files(result, removed=removed))
 
     def _apply(self) -> None:
         for name in self.commands:

@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any
 
 from ..core import wording
 from ..core.changes import refuse
-from ..core.effects import Declared
 from ..core.errors import InputError
 from ..core.findings import Invalid
 from . import keepalived, locales, service_check
@@ -93,7 +92,7 @@ def converge(module: Options) -> dict[str, Any]:
         "shared": [] if check else keepalived.shared(machine, shared, params["port"], changed=configured["changed"]),
         "diff": [packages["diff"], *configured["diff"]],
     }
-    return Declared(result, *wording.installed(packages["installed"]), *wording.files(result))
+    return wording.combined(result, *wording.installed(packages["installed"]), *configured.changes)
 
 
 def _canonical(pair: Mapping[str, Any]) -> dict[str, Any]:

@@ -210,6 +210,7 @@ def _pin(machine: Machine, params: Mapping[str, Any], missing: Sequence[str], *,
 def _with_pins(result: Declared, pinned: list[str]) -> dict[str, Any]:
     if pinned:
         result["diff"]["after"]["pinned"] = pinned
+        result.changes = result.changes or (Change("pin", "the names of the NICs"),)
     return Declared({**result, "changed": result["changed"] or bool(pinned), "pinned": pinned}, *result.changes)
 
 
@@ -250,4 +251,6 @@ def _result(names: Sequence[str], missing: Sequence[str], upgraded: bool, finish
         "diff": {"before": {"packages": sorted(present)}, "after": {"packages": sorted(names)}},
     }
     upgrade = [Change("upgrade", "the installed packages")] if upgraded else []
+    if finished and not (upgraded or missing):
+        return Declared(result, Change("finish", "interrupted package installations"))
     return Declared(result, *upgrade, *wording.installed(missing))

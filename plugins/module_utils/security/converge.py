@@ -11,7 +11,7 @@ from typing import Any
 
 from ..core import wording
 from ..core.changes import refuse
-from ..core.effects import Change, Declared
+from ..core.effects import Change
 from ..core.errors import ProxmoxError
 from ..node import packages
 from ..node.configuration import Configuration
@@ -40,7 +40,9 @@ def converge(machine: Machine, given: Mapping[str, Any], *, check: bool, warn: C
         "diff": [*others["diff"], *logins["diff"]],
     }
     resumed = [Change("finish", "the interrupted change of the SSH logins")] if unconfirmed else []
-    return Declared(result, *wording.installed(installed), *wording.files(result), *resumed)
+    return wording.combined(
+        result, *wording.installed(installed), *wording.changes_in(others), *wording.changes_in(logins), *resumed
+    )
 
 
 def _profile(machine: Machine, given: Mapping[str, Any], *, check: bool) -> tuple[list[str], Mapping[str, Any]]:

@@ -39,6 +39,21 @@ class Members:
         settled = set(self.with_daemon(kind)) - set(self._incomplete(kind))
         return [host for host in hosts if host not in settled]
 
+    def remedy(self, kind: str, host: str) -> str:
+        """Return the verb for what an unsettled daemon needs."""
+        rows = (self.ceph[host].get("incomplete") or {}).get(_SINGULAR[kind]) or ()
+        missing = {part for row in rows for part in row.get("missing", ())}
+        if not missing:
+            # a monitor that is out of quorum
+            return "repair" if host in self.with_daemon(kind) else "create"
+        if "store" in missing:
+            return "create"
+        if missing == {"enabled unit"}:
+            return "enable"
+        if "running unit" in missing and missing <= {"running unit", "enabled unit", "seen by Ceph"}:
+            return "start"
+        return "repair"
+
     def daemons(self, kind: str) -> dict[str, dict[str, Any]]:
         """{node name: daemon}, as the best informed member reports them."""
         nothing: dict[str, Any] = {kind: []}

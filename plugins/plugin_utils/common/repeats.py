@@ -7,7 +7,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Sequence
+
+# Up to this many findings are listed one by one
+FEW = 3
 
 
 def in_order(hosts: Iterable[str]) -> list[str]:
@@ -39,11 +42,17 @@ def once(said: Iterable[tuple[str, str]]) -> list[str]:
     return found
 
 
-def merged(sentences: Iterable[str], hosts: Iterable[str]) -> list[str]:
-    """Merge the sentences that differ only in the host before their first colon."""
-    known = set(hosts)
-    said = []
-    for text in sentences:
-        name = text.partition(": ")[0]
-        said.append((name if name in known else "", text))
-    return once(said)
+def merged(sentences: Sequence[str], hosts: Collection[str]) -> list[str]:
+    """Merge the sentences that differ only in the host before their first colon, if they are more than a few."""
+    parts = [text.partition(": ") for text in sentences]
+    groups: dict[str, list[str]] = {}
+    for name, _colon, rest in parts:
+        if name in hosts:
+            groups.setdefault(rest, []).append(name)
+    found = []
+    for name, colon, rest in parts:
+        if name not in hosts or len(groups[rest]) <= FEW:
+            found.append(name + colon + rest)
+        elif name == groups[rest][0]:
+            found.append(f"{', '.join(in_order(groups[rest]))}: {rest}")
+    return found

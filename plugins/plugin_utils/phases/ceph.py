@@ -103,7 +103,8 @@ def init(host: Host) -> Work:
 
 def _create(host: Host, kind: str) -> Work:
     if host.name in plan(host).create.of(kind):
-        yield Call({"timeout": host.values["pve_ceph_timeout"]}, [Change("create", _TITLES[kind])])
+        change = Change(ceph_cluster.state(host).remedy(kind, host.name), _TITLES[kind])
+        yield Call({"timeout": host.values["pve_ceph_timeout"]}, [change])
 
 
 @PHASE.step("ceph_mon")

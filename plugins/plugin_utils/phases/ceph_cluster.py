@@ -57,10 +57,14 @@ def _layout(host: Host) -> Layout:
 
 
 @cached
-def plan(host: Host) -> CephPlan:
+def state(host: Host) -> Members:
     known = nodes(host)
-    members = Members(known, {name: node.get("ceph", {}) for name, node in known.items()})
-    return plan_ceph(members, _layout(host), [*host.run.play, *satellites(host)], early=host.run.check_mode)
+    return Members(known, {name: node.get("ceph", {}) for name, node in known.items()})
+
+
+@cached
+def plan(host: Host) -> CephPlan:
+    return plan_ceph(state(host), _layout(host), [*host.run.play, *satellites(host)], early=host.run.check_mode)
 
 
 def release(host: Host, *, ahead: bool = False) -> Choice:

@@ -15,6 +15,7 @@ from ...module_utils.health import ceph as ceph_health
 from ..ceph.findings import ceph_problems
 from ..ceph.layout import Daemons
 from ..ceph.status import first_answer
+from ..common import repeats
 from ..report import access, ages, checks
 from ..report.change_summary import plan_summary
 from ..report.document import Readings, report_text
@@ -202,6 +203,11 @@ def verdict(host: Host) -> Work:
         # the run does not get to its end if all of these guests fail
         summary += findings if findings and host.run.variables.get("__pve_site") and guest_system.vmids(host) else []
     yield Call(returns={"findings": findings, "passed": early or not findings, "summary": summary})
+
+
+@PHASE.decision
+def problems(host: Host) -> list[str]:
+    return repeats.merged(host.result("__pve_verdict")["findings"], host.run.nodes)
 
 
 @PHASE.step(reads=True)

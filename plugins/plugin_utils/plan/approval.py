@@ -16,7 +16,7 @@ from ...module_utils.resources.guests import creation
 from ..phases import guest, guest_system, inner_servers, server_guest
 from ..phases.context import Host
 from ..phases.registry import STEPS
-from . import artifacts, handover, pending
+from . import artifacts, former, handover, pending
 from .lines import Line, complete
 from .page import page
 
@@ -116,7 +116,7 @@ def unapproved(lines: Sequence[Line], approved: Sequence[Line]) -> list[Line]:
             now = {**now, "old": {}} if place in founded and now["action"] == "change" else now
         return any(_covers(one, now) for key in (now["subject"], now["change"]) for one in by_subject.get(key, ()))
 
-    return [one for one in lines if not allowed(one)]
+    return [one for one in lines if not any(map(allowed, former.wordings(one)))]
 
 
 def _covers(approved: Line, now: Line) -> bool:
@@ -126,6 +126,9 @@ def _covers(approved: Line, now: Line) -> bool:
     if approved["kind"] != now["kind"] or not (anywhere or approved["host"] == now["host"]):
         return False
     if not set(now["effects"]) <= set(approved["effects"]):
+        return False
+    # several modules have these words
+    if now["action"] in ("apply", "set") and approved["id"] in STEPS and STEPS[approved["id"]].module != step.module:
         return False
     if not approved["action"]:
         return approved["change"] == now["change"]

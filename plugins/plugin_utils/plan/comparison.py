@@ -15,7 +15,7 @@ from ansible.errors import AnsibleError
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.node import shutdown_record
-from ..common import awx
+from ..common import awx, repeats
 from ..phases import debian, guest, guest_system, inner_servers, registry, resources, server_guest, survivors
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
@@ -192,7 +192,7 @@ def check(host: Host) -> Work:
         states = node.get("services", {})
         stopped = [name for kind in kinds for name in _API.get(kind, ()) if states.get(name) in ("failed", "inactive")]
         arguments = {"steps": entries, "host": host.name, "stopped": stopped if entries else []}
-        yield Call(arguments, returns={"declared": lines})
+        yield Call({**arguments, "return_warnings": True}, returns={"declared": lines})
 
 
 def collect(run: Run) -> list[Line]:
@@ -255,7 +255,11 @@ def _of_host(host: Host, step: Step, kind: Kind) -> list[Line]:
         found = [complete({**one, "host": host.name}) for one in result["planned"] if one.get("id") in registry.STEPS]
         return [*result["declared"], *found]
     failure = result or host.result(SEEN)
-    reason = " ".join(str(failure.get("msg") or "no answer").split())
+    parts = [str(failure.get("msg") or "no answer")]
+    # the task that reads a host never fails, so no callback shows why its module has crashed
+    for key in ("module_stdout", "module_stderr"):
+        parts += str(failure.get(key) or "").strip().splitlines()[-1:]
+    reason = " ".join(" ".join(parts).split())
     return [remark(step, host.name, f"cannot be compared: {reason}", kind)]
 
 
@@ -302,7 +306,17 @@ def plan(host: Host) -> Work:
         "complete": compared and (approved or whole(run)),
         "approved": approved,
     }
-    yield Call(returns={"lines": shown, **schedule})
+    yield Call(returns={"lines": shown, "warnings": _warnings(run), **schedule})
+
+
+def _warnings(run: Run) -> list[str]:
+    said = []
+    for name in (*taking_part(run), *run.variables["groups"].get("guest_system", ())):
+        host = run.host(name)
+        own = f"{host.result(SEEN).get('node', {}).get('hostname')}: "
+        for text in map(str, host.result(_COMPARED).get("warned", ())):
+            said.append((name, text.replace(own, f"{name}: ", 1) if text.startswith(own) else text))
+    return repeats.once(said)
 
 
 @PHASE.step("ansible.builtin.copy", reads=True)

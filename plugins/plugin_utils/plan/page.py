@@ -82,7 +82,7 @@ def _wrapped(text: str, indent: str) -> list[str]:
 
 def _details(one: Line) -> Iterator[str]:
     """What is created or removed has all its values in the JSON."""
-    if one["action"] in ("update", "change", "recreate"):
+    if one["action"] in ("update", "change", "recreate", "apply"):
         yield from _differences(one["old"], one["new"], guest=one["subject"].startswith(("vm ", "container ")))
 
 

@@ -16,6 +16,7 @@ from typing import Any
 
 from ...module_utils.core.findings import Finding
 from .limits import Machine, number
+from .pairs import Between
 
 DEFAULT_MTU = 1500
 CEPH = {"ceph_public", "ceph_cluster"}
@@ -129,13 +130,19 @@ def pings(machines: Sequence[Machine]) -> Iterator[Finding]:
         for host, peers in blame(pairs, [machine.name for machine in machines]):
             ping = pairs[frozenset((host, peers[0]))]
             reason = f" ({ping['error']})" if ping["error"] else ""
-            yield Finding("network_reach", f"{network}: no reply from {', '.join(peers)}{reason}", host=host)
+            problem = f"{network}: no reply from {', '.join(peers)}{reason}"
+            yield Between(
+                "network_reach", problem, host=host, common=f"{network}: no reply{reason}", peers=tuple(peers)
+            )
     for network, pairs in small.items():
         for host, peers in blame(pairs, [machine.name for machine in machines]):
             ping = pairs[frozenset((host, peers[0]))]
             lost_ = f"{ping['mtu']}-byte packets to or from {', '.join(peers)} are lost"
             problem = f"{network}: {lost_}, {ping['largest']}-byte packets get through"
-            yield Finding("network_mtu", problem, "Check the MTU of the switch ports", host)
+            common = f"{network}: only {ping['largest']} of {ping['mtu']} bytes per packet get through"
+            yield Between(
+                "network_mtu", problem, "Check the MTU of the switch ports", host, common=common, peers=tuple(peers)
+            )
 
 
 def _unnamed(about: Mapping[str, Any]) -> str:
@@ -171,7 +178,15 @@ def latency(machines: Sequence[Machine]) -> Iterator[Finding]:
         warn, fail = machine.limits["latency_warn_ms"], machine.limits["latency_fail_ms"]
         if milliseconds > min(warn, fail):
             problem = f"expected at most {number(warn)} ms to {peer} on link {link}, found {number(round(milliseconds, 1))} ms"
-            yield machine.finding("corosync_latency", problem, warning=milliseconds <= fail)
+            yield Between(
+                "corosync_latency",
+                problem,
+                host=machine.name,
+                warning=milliseconds <= fail,
+                common=f"expected at most {number(warn)} ms on link {link}",
+                peers=(peer,),
+                milliseconds=milliseconds,
+            )
 
 
 def interfaces(machine: Machine) -> Iterator[Finding]:

@@ -13,6 +13,7 @@ from typing import Any
 
 from ...module_utils.core.findings import Finding
 from ...module_utils.disks import luns
+from ..common.repeats import FEW
 from ..disks import claims as disk_claims
 from . import network
 from .limits import Machine, number
@@ -32,7 +33,11 @@ def _shared(
             owners.setdefault(value, []).append(machine.name)
     for machine in machines:
         for value in sorted(values(machine)):
-            if others := [owner for owner in owners[value] if owner != machine.name]:
+            others = [owner for owner in owners[value] if owner != machine.name]
+            if len(others) > FEW:
+                # equal words share a line, which names the hosts
+                yield machine.finding(check, f"same {what} on {len(owners[value])} hosts: {value}", hint)
+            elif others:
                 yield machine.finding(check, f"same {what} as {', '.join(others)}: {value}", hint)
 
 
@@ -165,6 +170,7 @@ def names(machines: Sequence[Machine]) -> Iterator[Finding]:
     called = {machine.declared["name"].lower(): machine.name for machine in machines}
     for machine in machines:
         yield from _forward(machine, owner, called)
+        yield from _unresolved(machine, called)
         yield from _reverse(machine, owner, called)
         questions = {**machine.probe.get("names", {}), **machine.probe.get("addresses", {})}
         late = sorted(item for item, told in questions.items() if "no answer within" in (told["error"] or ""))
@@ -189,8 +195,20 @@ def _forward(machine: Machine, owner: dict[str, str], called: dict[str, str]) ->
         elif strange and len(strange) == len(found):
             problem = f"{name} resolves to {', '.join(strange)}, which no host has"
             yield machine.finding(kind, problem, RESOLVING, warning=True)
-        elif not told["answer"] and whose != machine.name:
-            yield machine.finding("name_unresolved", f"{name} does not resolve")
+
+
+def _unresolved(machine: Machine, called: dict[str, str]) -> Iterator[Finding]:
+    answers = {}
+    for name, told in machine.probe.get("names", {}).items():
+        if called.get(name.partition(".")[0].lower()) not in (None, machine.name):
+            answers[name] = told["answer"]
+    unknown = [name for name, answer in answers.items() if answer == []]
+    if len(unknown) <= FEW:
+        yield from (machine.finding("name_unresolved", f"{name} does not resolve") for name in unknown)
+    elif len(unknown) == len(answers):
+        yield machine.finding("name_unresolved", "the names of the other hosts do not resolve")
+    else:
+        yield machine.finding("name_unresolved", f"{', '.join(unknown)} do not resolve")
 
 
 def _reverse(machine: Machine, owner: dict[str, str], called: dict[str, str]) -> Iterator[Finding]:

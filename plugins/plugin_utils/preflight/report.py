@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The verdict as text: the hardware and software of each host, then one line for each finding."""
+"""The verdict as text: the hardware and software of each host, then one line for each finding, with its hosts."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Any
 
-from ...module_utils.core.findings import Finding
+from ..common.repeats import merged
 from .limits import GIB, LIMITS, Machine, number
 from .machine import label
 from .verdict import Verdict
@@ -20,16 +20,17 @@ HOLDING = ("held", "busy")
 
 def lines(machines: Sequence[Machine], verdict: Verdict, *, brief: bool = False) -> list[str]:
     found = [line for machine in machines for line in _machine(machine, brief)]
-    found += map(str, verdict.errors)
-    found += [_line("FAIL", finding) for finding in verdict.failures]
-    found += [_line("warn", finding) for finding in verdict.warnings]
-    found += [f"{_line('accepted', finding)}. Reason: {reason}" for finding, reason in verdict.accepted]
+    hosts = {machine.name for machine in machines}
+    found += merged([str(one) for one in verdict.errors], hosts)
+    levels = {
+        "FAIL": [str(one) for one in verdict.failures],
+        "warn": [str(one) for one in verdict.warnings],
+        "accepted": [f"{one}. Reason: {reason}" for one, reason in verdict.accepted],
+    }
+    for level, said in levels.items():
+        found += [f"{level:<9}{text}" for text in merged(said, hosts)]
     counts = f"{len(verdict.failures)} failed, {len(verdict.warnings)} warnings, {len(verdict.accepted)} accepted"
     return [*found, f"Preflight of {len(machines)} hosts: {counts}"]
-
-
-def _line(level: str, finding: Finding) -> str:
-    return f"{level:<9}{finding}"
 
 
 def summary(machine: Machine) -> dict[str, Any]:

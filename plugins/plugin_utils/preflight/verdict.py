@@ -14,6 +14,7 @@ from ...module_utils.core.findings import Finding
 from . import interfaces as interface_checks
 from . import machine as machine_checks
 from . import network as network_checks
+from . import pairs
 from . import rack as rack_checks
 from .limits import FAIL, OFF, WARN, Machine, Rules
 
@@ -99,7 +100,12 @@ def problem_of(host: str, result: Mapping[str, Any]) -> Finding | None:
 def judge(found: Sequence[Machine], in_service: Collection[str] = ()) -> Verdict:
     """C(in_service): hosts whose size is only a warning, because this run asks no more of them."""
     sized = {one.name: machine_checks.sizing(one) for one in found if one.facts and one.name in in_service}
-    return sort(found, _all(found), sized)
+    verdict = sort(found, _all(found), sized)
+    by_reason: dict[str, list[Finding]] = {}
+    for finding, reason in verdict.accepted:
+        by_reason.setdefault(reason, []).append(finding)
+    accepted = [(one, reason) for reason, findings in by_reason.items() for one in pairs.merged(findings)]
+    return Verdict(verdict.errors, pairs.merged(verdict.failures), pairs.merged(verdict.warnings), accepted)
 
 
 def sort(found: Sequence[Machine], findings: Iterable[Finding], mild: Mapping[str, Collection[str]]) -> Verdict:

@@ -42,7 +42,7 @@
 - name: Check the health of the cluster
   ansible.builtin.assert:
     that: __pve_verdict.passed
-    fail_msg: "{{ __pve_verdict.findings }}"
+    fail_msg: "{{ query('baremetal.proxmox.decided', 'verify.problems') }}"
     quiet: true
   run_once: true
   when: __pve_site is undefined

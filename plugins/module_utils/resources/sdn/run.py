@@ -12,7 +12,9 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import Client
+from ...core import wording
 from ...core.changes import Change, Present, Wanted, declared, judge, read_wanted, refuse
+from ...core.effects import Declared
 from ...core.errors import ProxmoxError, Refused
 from ...core.findings import Finding, listed, missing
 from ...core.options import Options
@@ -115,7 +117,7 @@ class _SdnRun:
         if changed and not self.module.check_mode:
             self._write(present, changes, clean=not others, apply=needed)
             after = self._read_again()
-        return {
+        result = {
             "changed": changed,
             "before": self._lists(present),
             "after": self._lists(after),
@@ -123,6 +125,9 @@ class _SdnRun:
             "applied": needed,
             "diff": self._diff(changes),
         }
+        if needed and not result["changes"]:
+            return Declared(result, wording.whole(result, "the SDN configuration", action="apply"))
+        return result
 
     # -- reading
 

@@ -84,6 +84,7 @@ def test_modules_are_turned_on_and_off(monkeypatch: Any) -> None:
     ceph = modular("iostat", "restful")
     checked = run(monkeypatch, CephMgrModule, ceph, {"config": config}, check=True)
     assert (checked["changed"], checked["modules"], ceph.calls) == (True, ["iostat", "prometheus"], ["mgr module ls"])
+    assert checked["done"] == ["disable manager modules: restful", "enable manager modules: prometheus"]
     assert checked["diff"]["before"] == {"modules": ["iostat", "restful"]}
     ceph = modular("iostat", "restful")
     ceph.answers |= {

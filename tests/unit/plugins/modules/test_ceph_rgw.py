@@ -123,7 +123,8 @@ def test_a_new_certificate_of_the_node(node: Node, monkeypatch: Any) -> None:
     node.path("/etc/pve/nodes/pve2/pve-ssl.pem").write_text("second")
     restarted = Call(RESTART[1].argv, effect=serve(node, "second"))
     calls = [Call(DPKG), query("radosgw", "radosgw"), show(), RESTART[0], restarted, show()]
-    assert run(node, monkeypatch, *calls)["changed"] is True
+    result = run(node, monkeypatch, *calls)
+    assert (result["changed"], result["done"]) == (True, ["restart the object gateway"])
 
 
 def test_a_gateway_that_does_not_start(node: Node, monkeypatch: Any) -> None:

@@ -224,7 +224,7 @@ def test_the_ha_manager_moves_its_guests(api: StandIn, tmp_path: Path, monkeypat
     assert api.call("GET", "/nodes/pve2/qemu/110/status/current")["status"] == "running"
     again = run(api, guests=FREE)
     assert (again["changed"], again["active"]) == (False, True)
-    assert run(api, state="absent")["changed"]
+    assert "return guest 110 to pve1" in run(api, state="absent")["done"]
     assert api.call("GET", "/nodes/pve1/qemu/110/status/current")["status"] == "running"
     assert not run(api, state="absent")["changed"]
 

@@ -162,3 +162,18 @@ def test_a_missing_storage_is_a_problem_before_the_installation(api, monkeypatch
 def test_a_missing_group_is_a_problem(api, monkeypatch):
     step = {"step": "access", "modules": {"user": {"config": [{"userid": "ann@pve", "groups": ["ops"]}]}}}
     assert planned(api, monkeypatch, step)[-1] == ("access", "problem", "user[ann@pve].groups: no group `ops`")
+
+
+@pytest.mark.parametrize("returned", [True, False])
+def test_warnings_are_shown_or_returned_without_secrets(api: StandIn, monkeypatch: Any, returned: bool) -> None:
+    def converge(_self: Any, module: Any) -> dict[str, Any]:
+        module.warn(f"{module.params['key']} is not active")
+        return {"changed": False}
+
+    monkeypatch.setattr(type(planned_changes.operations.named("subscription")), "converge", converge)
+    steps = [{"step": "host", "modules": {"subscription": {"key": "pve2c-0123456789"}}}]
+    result = api.run(lambda _connect: planned_changes.main(), steps=steps, return_warnings=returned)
+    (text,) = result["warned" if returned else "warnings"]
+    assert text.endswith(" is not active")
+    assert not result.get("warnings" if returned else "warned")
+    assert "0123456789" not in str(result)

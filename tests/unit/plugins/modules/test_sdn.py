@@ -457,6 +457,7 @@ def test_a_node_that_cannot_load_it(api: StandIn, monkeypatch: Any) -> None:
     result = good(api, **lists)
     assert result["changed"]
     assert result["changes"] == []
+    assert result["done"] == ["apply the SDN configuration"]
     assert "The SDN configuration is not loaded on pve1. It is applied again." in result["warnings"]
     assert api.writes == applied(api)
     # what the cluster has been told is old; the node itself knows better

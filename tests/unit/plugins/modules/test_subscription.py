@@ -35,6 +35,7 @@ def test_another_key_is_set(monkeypatch: Any, before: dict[str, Any]) -> None:
     result = run(monkeypatch, WHO, read(before), (*PUT, None), read(ACTIVE))
     assert result["changed"] is True
     assert result["subscription"] == {"status": "active", "level": "c", "nextduedate": "2099-01-01"}
+    assert result["done"] == ["set the subscription key"]
     assert KEY not in str(result) and "pve2c" not in str(result)
     assert result["warnings"] == []
 
