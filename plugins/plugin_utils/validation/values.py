@@ -22,6 +22,7 @@ from ...module_utils.core.errors import Refused
 from ...module_utils.core.findings import Finding, Invalid
 from ...module_utils.core.masking import masked
 from ..common.findings import HIDDEN, Place, looks_secret
+from .answers import as_typed
 from .forms import converted
 from .raw import Survey, plain, secrets, survey, without
 from .specs import NOTHING, Checker, load_specs, nullable, summary
@@ -172,6 +173,7 @@ class Values(Mapping[str, Any]):
             raise AnsibleError(str(error) or type(error).__name__) from None
 
     def _once(self, name: str, written: object) -> Reading:
+        written = as_typed(name, SPECS.options.get(name, {}), written)
         if self._shared is None:
             return self._typed(name, self._evaluated(name, written, survey(written)))
         surveys, readings = self._shared.surveys, self._shared.readings
