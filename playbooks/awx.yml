@@ -1,5 +1,5 @@
 ---
-# Creates job templates and a workflow in AWX, see docs/awx.md. Requires the collection awx.awx.
+# Creates a project with its inventory, job templates and a workflow in AWX, see docs/awx.md. Requires the collection awx.awx.
 - name: Configure AWX
   hosts: localhost
   connection: local
@@ -11,25 +11,33 @@
   vars:
     awx_organization: Default
     awx_project: Proxmox
+    __awx_synced: "{{ awx_inventory_source | default('', true) | length > 0 }}"
     awx_drill_schedule: DTSTART:20260104T060000Z RRULE:FREQ=WEEKLY;INTERVAL=1;BYDAY=SU
     awx_verify_schedule: DTSTART:20260104T070000Z RRULE:FREQ=DAILY;INTERVAL=1
     awx_drift_schedule: DTSTART:20260104T073000Z RRULE:FREQ=DAILY;INTERVAL=1
     awx_templates:
       - {name: validate, playbook: validate}
-      - {name: preflight, playbook: preflight}
-      - {name: plan, playbook: plan}
+      - {name: preflight, playbook: preflight, job: {ask_limit_on_launch: true}}
+      - {name: plan, playbook: plan, job: {ask_limit_on_launch: true, ask_tags_on_launch: true}}
       - {name: look for drift, playbook: plan, survey: false, job: {extra_vars: {pve_plan_fail: true}}}
       - {name: deploy, playbook: site, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true, ask_tags_on_launch: true}}
-      - {name: verify, playbook: verify}
+      - {name: verify, playbook: verify, job: {ask_limit_on_launch: true}}
+      - {name: report, playbook: report, job: {ask_limit_on_launch: true}}
       - {name: accept, playbook: accept, job: {ask_job_type_on_launch: true, ask_tags_on_launch: true}}
       - {name: restore guests, playbook: restore, job: {ask_job_type_on_launch: true, extra_vars: {pve_restore_site: false}}}
-      - {name: restore the whole site, playbook: restore, survey: false, job: {ask_job_type_on_launch: true}}
-      - {name: drill, playbook: drill}
-      - {name: recover a backup server, playbook: backup_server_recovery, job: {ask_job_type_on_launch: true}}
-      - {name: upgrade, playbook: upgrade}
-      - {name: upgrade to Proxmox VE 9, playbook: upgrade, job: {extra_vars: {pve_upgrade_to: 9, pbs_server_upgrade_to: 4}}}
+      - name: restore the whole site
+        playbook: restore
+        questions: restore_site
+        job: {ask_job_type_on_launch: true, extra_vars: {pve_restore_confirm: ''}}
+      - {name: drill, playbook: drill, job: {ask_job_type_on_launch: true}}
+      - {name: recover a backup server, playbook: backup_server_recovery, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true}}
+      - {name: upgrade, playbook: upgrade, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true}}
+      - name: upgrade to Proxmox VE 9
+        playbook: upgrade
+        job: {ask_job_type_on_launch: true, ask_limit_on_launch: true, extra_vars: {pve_upgrade_to: 9, pbs_server_upgrade_to: 4}}
+      - {name: upgrade Ceph, playbook: ceph_upgrade, job: {ask_job_type_on_launch: true}}
       - {name: shut down, playbook: shutdown, job: {ask_job_type_on_launch: true}}
-      - {name: start up, playbook: startup}
+      - {name: start up, playbook: startup, job: {ask_job_type_on_launch: true}}
   tasks:
     - name: Check the variables
       ansible.builtin.assert:
@@ -37,6 +45,25 @@
         fail_msg: "Set {{ item }}, see docs/awx.md"
         quiet: true
       loop: [awx_inventory, awx_credentials, awx_project_url, awx_image]
+
+    - name: Check the source of the inventory
+      when: __awx_synced
+      block:
+        - name: Require a path inside the project
+          ansible.builtin.assert:
+            that: awx_inventory_source is string and awx_inventory_source is not match('/|~|[.][.]/')
+            fail_msg: "awx_inventory_source: expected a path inside the project, such as inventory/hosts.yml"
+            quiet: true
+
+        - name: Require a Galaxy credential
+          ansible.builtin.assert:
+            that: query('awx.awx.controller_api', 'organizations', query_params=__awx_with_galaxy) | length > 0
+            fail_msg: >-
+              awx_organization: {{ awx_organization }} does not exist or has no Galaxy credential. Without one, AWX ignores
+              collections/requirements.yml. Edit the organization, and add the credential Ansible Galaxy.
+            quiet: true
+          vars:
+            __awx_with_galaxy: {name: "{{ awx_organization }}", galaxy_credentials__isnull: false}
 
     - name: Create the execution environment
       awx.awx.execution_environment:
@@ -54,12 +81,41 @@
         scm_update_on_launch: true
         default_environment: "{{ awx_project }}"
 
+    - name: Take the inventory from the project
+      when: __awx_synced
+      block:
+        # AWX refuses a template whose playbook it has not seen
+        - name: Fetch the latest commit
+          awx.awx.project_update:
+            name: "{{ awx_project }}"
+            organization: "{{ awx_organization }}"
+
+        - name: Create the inventory
+          awx.awx.inventory:
+            name: "{{ awx_inventory }}"
+            organization: "{{ awx_organization }}"
+
+        - name: Create the inventory source
+          awx.awx.inventory_source:
+            name: "{{ awx_project }}"
+            organization: "{{ awx_organization }}"
+            inventory: "{{ awx_inventory }}"
+            source: scm
+            source_project: "{{ awx_project }}"
+            source_path: "{{ awx_inventory_source }}"
+            # A source does not inherit that of its project
+            execution_environment: "{{ awx_project }}"
+            overwrite: true
+            overwrite_vars: true
+            update_on_launch: true
+
     - name: Create the job templates
-      awx.awx.job_template: "{{ __awx_job | combine(__awx_survey, item.job | default({})) }}"
+      awx.awx.job_template: "{{ __awx_options }}"
       loop: "{{ awx_templates }}"
       loop_control:
         label: "{{ item.name }}"
       vars:
+        __awx_options: "{{ __awx_job | combine(__awx_survey, __awx_paths, item.job | default({}), recursive=true) }}"
         __awx_job:
           name: "{{ awx_project }}: {{ item.name }}"
           organization: "{{ awx_organization }}"
@@ -69,37 +125,51 @@
           credentials: "{{ awx_credentials }}"
           # Facts of a compromised node must not outlive the job
           use_fact_cache: false
+        __awx_questions: "{{ item.questions | default(item.playbook) }}"
         __awx_survey: >-
-          {{ {'survey_enabled': true, 'survey_spec': awx_surveys[item.playbook]}
-             if item.survey | default(item.playbook in awx_surveys) else {} }}
+          {{ {'survey_enabled': true, 'survey_spec': awx_surveys[__awx_questions]}
+             if item.survey | default(__awx_questions in awx_surveys) else {} }}
+        # A job gets its hosts from a script in another directory
+        __awx_paths: "{{ {'extra_vars': {'inventory_dir': __awx_directory}} if __awx_synced else {} }}"
+        __awx_source: "/runner/project/{{ awx_inventory_source | default('') }}"
+        __awx_directory: "{{ __awx_source | regex_replace('/(hosts|[^/]+[.](ya?ml|json|ini|toml))?$', '') }}"
 
-    - name: Create the schedules
+    - name: Create or remove the schedules
       awx.awx.schedule:
         name: "{{ item.name }}"
         organization: "{{ awx_organization }}"
         unified_job_template: "{{ awx_project }}: {{ item.template }}"
-        rrule: "{{ item.rrule }}"
+        rrule: "{{ item.rrule | default(omit, true) }}"
+        state: "{{ 'present' if item.rrule else 'absent' }}"
       loop:
         - {name: Drill, template: drill, rrule: "{{ awx_drill_schedule }}"}
         - {name: Verify, template: verify, rrule: "{{ awx_verify_schedule }}"}
         - {name: Drift, template: look for drift, rrule: "{{ awx_drift_schedule }}"}
       loop_control:
         label: "{{ item.name }}"
-      when: item.rrule | length > 0 and item.template in awx_templates | map(attribute='name')
+      when: item.template in awx_templates | map(attribute='name')
 
     - name: Create the workflow
       awx.awx.workflow_job_template:
         name: "{{ awx_project }}: plan, approve, deploy"
         organization: "{{ awx_organization }}"
         inventory: "{{ awx_inventory }}"
-        workflow_nodes:
-          - identifier: plan
-            unified_job_template: "{{ __awx_template | combine({'name': awx_project ~ ': plan'}) }}"
-            related: {success_nodes: [{identifier: approve}]}
-          - identifier: approve
-            unified_job_template: {name: Deploy these changes, type: workflow_approval}
-            related: {success_nodes: [{identifier: deploy}]}
-          - identifier: deploy
-            unified_job_template: "{{ __awx_template | combine({'name': awx_project ~ ': deploy'}) }}"
-      vars:
-        __awx_template: {organization: {name: "{{ awx_organization }}"}, type: job_template}
+        survey_enabled: true
+        survey_spec: "{{ awx_surveys.site }}"
+
+    # As workflow_nodes of the task above, the approval would change in every run. The last is first, for the links.
+    - name: Create the steps of the workflow
+      awx.awx.workflow_job_template_node:
+        workflow_job_template: "{{ awx_project }}: plan, approve, deploy"
+        organization: "{{ awx_organization }}"
+        lookup_organization: "{{ awx_organization }}"
+        identifier: "{{ item.name }}"
+        unified_job_template: "{{ item.template | default(omit) }}"
+        approval_node: "{{ item.approval | default(omit) }}"
+        success_nodes: "{{ item.next | default(omit) }}"
+      loop:
+        - {name: deploy, template: "{{ awx_project }}: deploy"}
+        - {name: approve, approval: {name: Deploy these changes}, next: [deploy]}
+        - {name: plan, template: "{{ awx_project }}: plan", next: [approve]}
+      loop_control:
+        label: "{{ item.name }}"

@@ -409,19 +409,22 @@ def variables(resources: Sequence[Any], specs: Mapping[str, str]) -> str:
 
 # -- AWX
 
-# Variables to ask for, by playbook
+# Variables to ask for, by playbook or by the survey that a template names. AWX ignores all others at a launch.
 QUESTIONS = {
     "upgrade": ("pve_upgrade_reboot", "pve_upgrade_quorum", "pve_upgrade_patience"),
     "plan": ("pve_plan_fail",),
+    "site": ("ceph_allow_wipe", "pve_ceph_health_timeout"),
     "verify": ("pve_verify_notifications",),
     "restore": ("pve_restore_guests", "pve_restore_before", "pve_restore_replace"),
-    "accept": ("pve_accept_confirm", "pve_accept_with_guests", "pve_accept_burn_in_minutes"),
-    "drill": ("pve_drill_guests", "pve_drill_count"),
+    "restore_site": ("pve_restore_confirm", "pve_restore_before", "pve_restore_exclude", "pve_restore_replace"),
+    "accept": ("pve_accept_confirm", "pve_accept_with_guests", "pve_accept_burn_in_minutes", "pve_accept_earlier"),
+    "drill": ("pve_drill_guests", "pve_drill_count", "pve_drill_checks"),
     "backup_server_recovery": ("pbs_server_recover",),
-    "shutdown": ("pve_power_confirm",),
+    "shutdown": ("pve_power_confirm", "pve_power_force", "pve_power_offline", "pve_power_ceph_accept"),
+    "startup": ("pve_power_skip", "pve_power_offline", "pve_power_ceph_accept"),
 }
 # No inventory can answer these
-CONSENTS = {"pbs_server_recover", "pve_power_confirm"}
+CONSENTS = {"ceph_allow_wipe", "pbs_server_recover", "pve_power_confirm", "pve_restore_confirm"}
 
 
 def surveys() -> str:
@@ -438,7 +441,7 @@ def question(variable: str) -> dict[str, Any]:
     option = next(one[variable] for one in options if variable in one)
     text = re.sub(r"\b[VCO]\(([^)]*)\)", r"\1", " ".join(as_list(option["description"])))
     answers = ["true", "false"] if option["type"] == "bool" else option.get("choices", [])
-    types = {"int": "integer", "str": "text", "list": "text"}
+    types = {"int": "integer", "str": "text", "path": "text", "list": "text", "dict": "textarea"}
     kind = {"type": "multiplechoice", "choices": answers} if answers else {"type": types[option["type"]]}
     text += "" if variable in CONSENTS else " Without an answer, the inventory decides."
     return {"question_name": variable, "question_description": text, "variable": variable, "required": False, **kind}

@@ -42,6 +42,23 @@ awx_surveys:
         choices:
           - 'true'
           - 'false'
+  site:
+    name: ''
+    description: ''
+    spec:
+      - question_name: ceph_allow_wipe
+        question_description: Allow this run to wipe disks marked with wipe. Set it with -e, never in the inventory.
+        variable: ceph_allow_wipe
+        required: false
+        type: multiplechoice
+        choices:
+          - 'true'
+          - 'false'
+      - question_name: pve_ceph_health_timeout
+        question_description: Seconds to wait for Ceph to become healthy. Without an answer, the inventory decides.
+        variable: pve_ceph_health_timeout
+        required: false
+        type: integer
   verify:
     name: ''
     description: ''
@@ -77,6 +94,34 @@ awx_surveys:
         variable: pve_restore_replace
         required: false
         type: text
+  restore_site:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_restore_confirm
+        question_description: Name of the cluster, or of a node without one. If it is empty or another name, the whole site
+          is not restored. The template in AWX requires it, except in check mode.
+        variable: pve_restore_confirm
+        required: false
+        type: text
+      - question_name: pve_restore_before
+        question_description: Take the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. Without
+          a zone, it is UTC. Without an answer, the inventory decides.
+        variable: pve_restore_before
+        required: false
+        type: text
+      - question_name: pve_restore_exclude
+        question_description: VMIDs that a restore of the whole site leaves out. Those of the inventory are then created
+          empty. Without an answer, the inventory decides.
+        variable: pve_restore_exclude
+        required: false
+        type: text
+      - question_name: pve_restore_replace
+        question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. They lose their
+          data. Without an answer, the inventory decides.
+        variable: pve_restore_replace
+        required: false
+        type: text
   accept:
     name: ''
     description: ''
@@ -102,6 +147,12 @@ awx_surveys:
         variable: pve_accept_burn_in_minutes
         required: false
         type: integer
+      - question_name: pve_accept_earlier
+        question_description: The JSON file of a run to compare with. By default, the one that this run replaces. Without
+          an answer, the inventory decides.
+        variable: pve_accept_earlier
+        required: false
+        type: text
   drill:
     name: ''
     description: ''
@@ -117,6 +168,12 @@ awx_surveys:
         variable: pve_drill_count
         required: false
         type: integer
+      - question_name: pve_drill_checks
+        question_description: Commands by VMID or name, each of which has to succeed in the copy of that guest, such as
+          pg_isready. Without an answer, the inventory decides.
+        variable: pve_drill_checks
+        required: false
+        type: textarea
   backup_server_recovery:
     name: ''
     description: ''
@@ -134,5 +191,43 @@ awx_surveys:
       - question_name: pve_power_confirm
         question_description: Name of the cluster, or of a node without one. A shutdown requires it as an extra variable.
         variable: pve_power_confirm
+        required: false
+        type: text
+      - question_name: pve_power_force
+        question_description: VMIDs of guests that are turned off if they are paused or do not shut down in time. They lose
+          unsaved data. Without an answer, the inventory decides.
+        variable: pve_power_force
+        required: false
+        type: text
+      - question_name: pve_power_offline
+        question_description: Hosts that are off and stay off, such as a broken node. Without an answer, the inventory decides.
+        variable: pve_power_offline
+        required: false
+        type: text
+      - question_name: pve_power_ceph_accept
+        question_description: Health checks of Ceph that do not matter, such as POOL_NO_REDUNDANCY. Without an answer, the
+          inventory decides.
+        variable: pve_power_ceph_accept
+        required: false
+        type: text
+  startup:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_power_skip
+        question_description: VMIDs of guests that the startup leaves stopped, although they ran before. Without an answer,
+          the inventory decides.
+        variable: pve_power_skip
+        required: false
+        type: text
+      - question_name: pve_power_offline
+        question_description: Hosts that are off and stay off, such as a broken node. Without an answer, the inventory decides.
+        variable: pve_power_offline
+        required: false
+        type: text
+      - question_name: pve_power_ceph_accept
+        question_description: Health checks of Ceph that do not matter, such as POOL_NO_REDUNDANCY. Without an answer, the
+          inventory decides.
+        variable: pve_power_ceph_accept
         required: false
         type: text

@@ -11,9 +11,15 @@ from urllib.parse import parse_qsl, urlsplit
 Item = dict[str, Any]
 # What the playbook expects to exist
 EXISTING = {
-    "organizations": ["Default"],
+    "organizations": ["Default", "Without Galaxy"],
     "inventories": ["rack"],
     "credentials": ["SSH key of the rack", "Vault of the rack", "Git"],
+}
+FINISHED = {
+    "status": "successful",
+    "failed": False,
+    "finished": "2026-01-04T06:00:00Z",
+    "event_processing_finished": True,
 }
 
 
@@ -38,7 +44,7 @@ class Awx(ThreadingHTTPServer):
         number = sum(map(len, self.items.values())) + 1
         url = f"/api/v2/{kind}/{number}/"
         names = ("survey_spec", "credentials", "workflow_nodes", "success_nodes", "create_approval_template", "labels")
-        related = {name: f"{url}{name}/" for name in names}
+        related = {name: f"{url}{name}/" for name in (*names, "update")}
         known[number] = {
             "scm_revision": "",
             **values,
@@ -84,6 +90,8 @@ class Handler(BaseHTTPRequestHandler):
                 for row in group.values()
             ]
             rows = every if kind == "unified_job_templates" else groups.get(kind, {}).values()
+            if query.get("galaxy_credentials__isnull") == "False":
+                rows = [row for row in rows if row["name"] == "Default"]
             self._list([row for row in rows if all(str(row.get(key)) == value for key, value in wanted.items())])
 
     def do_POST(self) -> None:
@@ -96,8 +104,15 @@ class Handler(BaseHTTPRequestHandler):
             self._answer(200, {})
         elif sub == "create_approval_template":
             node = self.server.items[kind][number or 0]
-            node["unified_job_template"] = self.server.create("workflow_approval_templates", values)["id"]
-            self._answer(201, node)
+            approval = self.server.create("workflow_approval_templates", values)
+            node["unified_job_template"] = approval["id"]
+            node["related"]["unified_job_template"] = approval["url"]
+            self._answer(201, approval)
+        elif sub == "update":
+            update = self.server.create("project_updates", FINISHED)
+            # a job changes no setting
+            self.server.writes.pop()
+            self._answer(202, update)
         elif sub:
             linked = self.server.related.setdefault(path, [])
             linked[:] = [one for one in linked if one["id"] != values["id"]]
@@ -115,6 +130,13 @@ class Handler(BaseHTTPRequestHandler):
         item.update(self._body())
         self.server.writes.append(("update", f"{kind}: {item.get('name')}"))
         self._answer(200, item)
+
+    def do_DELETE(self) -> None:
+        kind, number, _sub = self._split(urlsplit(self.path).path)
+        assert kind
+        item = self.server.items[kind].pop(number or 0)
+        self.server.writes.append(("delete", f"{kind}: {item['name']}"))
+        self._answer(204, None)
 
     def _split(self, path: str) -> tuple[str | None, int | None, str]:
         found = re.fullmatch(r"/api/v2/(\w+)/(?:(\d+)/(?:(\w+)/)?)?", path)

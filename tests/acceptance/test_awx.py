@@ -87,7 +87,8 @@ def test_templates_and_their_workflow(awx: Awx, collections: Path) -> None:
     assert json.loads(templates["Proxmox: look for drift"]["extra_vars"]) == {"pve_plan_fail": True}
     # an unanswered survey must not restore everything
     assert json.loads(templates["Proxmox: restore guests"]["extra_vars"]) == {"pve_restore_site": False}
-    assert not templates["Proxmox: restore the whole site"].get("survey_enabled")
+    assert json.loads(templates["Proxmox: restore the whole site"]["extra_vars"]) == {"pve_restore_confirm": ""}
+    assert "inventory_sources" not in awx.items
     nodes = {row["identifier"]: row for row in awx.items["workflow_job_template_nodes"].values()}
     following = {name: awx.related.get(row["related"]["success_nodes"], []) for name, row in nodes.items()}
     assert following == {
@@ -95,6 +96,31 @@ def test_templates_and_their_workflow(awx: Awx, collections: Path) -> None:
         "approve": [{"id": nodes["deploy"]["id"]}],
         "deploy": [],
     }
+
+
+def test_inventory_from_the_project_and_a_second_run(awx: Awx, collections: Path) -> None:
+    templates = [{"name": name, "playbook": name} for name in ("plan", "deploy", "drill")]
+    variables = {**VARIABLES, "awx_inventory": "lab", "awx_inventory_source": "inventory", "awx_templates": templates}
+    done = _play(awx, collections, **variables)
+    assert done.returncode == 0, done.stdout + done.stderr
+    (source,) = awx.items["inventory_sources"].values()
+    assert awx.items["inventories"][source["inventory"]]["name"] == "lab"
+    assert source["execution_environment"] in awx.items["execution_environments"]
+    assert source["update_on_launch"] and source["overwrite"] and source["overwrite_vars"]
+
+    awx.writes.clear()
+    done = _play(awx, collections, **variables, awx_drill_schedule="")
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert awx.writes == [("delete", "schedules: Drill")]
+
+
+@pytest.mark.parametrize(
+    ("name", "value"), [("awx_organization", "Without Galaxy"), ("awx_inventory_source", "/srv/rack/inventory")]
+)
+def test_source_that_cannot_work_is_refused(awx: Awx, collections: Path, name: str, value: str) -> None:
+    done = _play(awx, collections, **{**VARIABLES, "awx_inventory_source": "inventory", name: value})
+    Run(done.returncode, done.stdout + done.stderr).assert_refused(name)
+    assert awx.writes == []
 
 
 def test_what_is_missing_is_named(awx: Awx, collections: Path) -> None:

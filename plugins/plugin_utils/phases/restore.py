@@ -50,6 +50,10 @@ def choice(host: Host) -> Work:
         yield Problem(f"{host.name}: pve_restore_guests: names no guest. For the whole site, leave it out.")
     if _whole(host) and host.run.limited:
         yield Problem(f"{host.name}: the whole site cannot be restored with --limit. Set pve_restore_guests.")
+    if builds(host) and "pve_restore_confirm" in host.run.variables:
+        name = host.values.get("pve_cluster_name") or host.values["pve_host_name"]
+        if host.values.get("pve_restore_confirm") != name:
+            yield Problem(f"{host.name}: pve_restore_confirm: expected the name of the cluster, '{name}'.")
 
 
 @PHASE.step("pbs_backup_info", reads=True)

@@ -41,6 +41,12 @@ argument_specs:
           unique:
             type: bool
             description: Give it new MAC addresses.
+      pve_restore_confirm:
+        type: str
+        version_added: 0.4.0
+        description: >-
+          Name of the cluster, or of a node without one. If it is empty or another name, the whole site is not restored. The
+          template in AWX requires it, except in check mode.
       pve_restore_site:
         type: bool
         description: >-

@@ -90,6 +90,27 @@ def test_nothing_never_means_everything(given):
     assert step("restore.choice", **given).problems
 
 
+@pytest.mark.parametrize("answer", ["", None, "lab", "pve1"])
+def test_whole_site_refuses_a_wrong_confirmation(answer):
+    given = {"pve_cluster_name": "prod", "pve_restore_confirm": answer}
+    assert step("restore.choice", **given).problems == [
+        "pve1: pve_restore_confirm: expected the name of the cluster, 'prod'."
+    ]
+    assert not step("restore.choice", check=True, **given).problems
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        {},
+        {"pve_cluster_name": "prod", "pve_restore_confirm": "prod"},
+        {"pve_restore_confirm": "pve1", "pve_host_name": "pve1"},
+    ],
+)
+def test_whole_site_takes_its_name_or_no_confirmation(given):
+    assert not step("restore.choice", **given).problems
+
+
 def test_empty_list_is_named():
     assert "pve_restore_guests: names no guest" in step("restore.choice", pve_restore_guests=[]).problems[0]
 

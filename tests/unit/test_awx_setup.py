@@ -1,0 +1,79 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The arguments that playbooks/awx.yml gives to awx.awx. tests/acceptance/test_awx.py runs those modules."""
+
+from __future__ import annotations
+
+import configparser
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from ansible import template
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import project
+from site_playbook import ROOT
+
+TRUSTED = {"trusted_as_template": True} if hasattr(template, "trust_as_template") else {}
+
+
+def calls(module: str, **given: object) -> Iterator[dict[str, Any]]:
+    loader = DataLoader()
+    (play,) = loader.load_from_file(str(ROOT / "playbooks/awx.yml"), **TRUSTED)
+    surveys = loader.load_from_file(str(ROOT / "playbooks/vars/awx_surveys.yml"))
+    (task,) = (one for one in play["tasks"] if module in one)
+    variables = {
+        **play["vars"],
+        **surveys,
+        **task.get("vars", {}),
+        "awx_inventory": "a",
+        "awx_credentials": [],
+        **given,
+    }
+    for item in template.Templar(loader, variables).template(task["loop"]):
+        yield template.Templar(loader, {**variables, "item": item}).template(task[module])
+
+
+def templates(**given: object) -> dict[str, Any]:
+    return {one["name"].removeprefix("Proxmox: "): one for one in calls("awx.awx.job_template", **given)}
+
+
+def questions(job: dict[str, Any]) -> list[str]:
+    return [one["variable"] for one in job["survey_spec"]["spec"]]
+
+
+def test_templates_offer_what_the_manual_describes() -> None:
+    found = templates()
+    assert {one["playbook"] for one in found.values()} <= {f"playbooks/{name}.yml" for name in project.PLAYBOOKS}
+    assert "extra_vars" not in found["report"]
+    assert "pve_power_force" in questions(found["shut down"])
+    assert "pve_power_skip" in questions(found["start up"])
+    for name in ("upgrade", "upgrade to Proxmox VE 9"):
+        assert found[name]["ask_job_type_on_launch"] and found[name]["ask_limit_on_launch"]
+    assert found["restore the whole site"]["extra_vars"] == {"pve_restore_confirm": ""}
+    assert "pve_restore_confirm" in questions(found["restore the whole site"])
+
+
+@pytest.mark.parametrize(
+    ("source", "directory"),
+    [("inventory", "/inventory"), ("sites/a.org/", "/sites/a.org"), ("lab/hosts.yml", "/lab"), ("hosts", "")],
+)
+def test_templates_know_the_directory_of_the_source(source: str, directory: str) -> None:
+    own = {"name": "own", "playbook": "own", "job": {"extra_vars": {"color": "red"}}}
+    found = templates(awx_inventory_source=source, awx_templates=[own])
+    assert found["own"]["extra_vars"] == {"inventory_dir": f"/runner/project{directory}", "color": "red"}
+
+
+@pytest.mark.parametrize("rule", ["", None])
+def test_empty_rule_removes_its_schedule(rule: str | None) -> None:
+    states = {one["name"]: one["state"] for one in calls("awx.awx.schedule", awx_drill_schedule=rule, omit=None)}
+    assert states == {"Drill": "absent", "Verify": "present", "Drift": "present"}
+
+
+def test_inventory_sync_finds_the_collection_of_the_image() -> None:
+    """AWX only sets ANSIBLE_COLLECTIONS_PATHS for it, which ansible-core 2.19 has dropped."""
+    settings = configparser.ConfigParser()
+    settings.read(ROOT / "ansible.cfg")
+    assert "/usr/share/ansible/collections" in settings["defaults"]["collections_path"].split(":")
