@@ -157,7 +157,7 @@
         survey_enabled: true
         survey_spec: "{{ awx_surveys.site }}"
 
-    # As workflow_nodes of the task above, the approval would change in every run. The last is first, for the links.
+    # As workflow_nodes of the task above, the approval would change in every run
     - name: Create the steps of the workflow
       awx.awx.workflow_job_template_node:
         workflow_job_template: "{{ awx_project }}: plan, approve, deploy"
@@ -166,10 +166,22 @@
         identifier: "{{ item.name }}"
         unified_job_template: "{{ item.template | default(omit) }}"
         approval_node: "{{ item.approval | default(omit) }}"
-        success_nodes: "{{ item.next | default(omit) }}"
       loop:
+        - {name: plan, template: "{{ awx_project }}: plan"}
+        - {name: approve, approval: {name: Deploy these changes}}
         - {name: deploy, template: "{{ awx_project }}: deploy"}
-        - {name: approve, approval: {name: Deploy these changes}, next: [deploy]}
-        - {name: plan, template: "{{ awx_project }}: plan", next: [approve]}
+      loop_control:
+        label: "{{ item.name }}"
+
+    # The module cannot create an approval and link it in one call
+    - name: Link the steps of the workflow
+      awx.awx.workflow_job_template_node:
+        workflow_job_template: "{{ awx_project }}: plan, approve, deploy"
+        organization: "{{ awx_organization }}"
+        identifier: "{{ item.name }}"
+        success_nodes: ["{{ item.next }}"]
+      loop:
+        - {name: approve, next: deploy}
+        - {name: plan, next: approve}
       loop_control:
         label: "{{ item.name }}"

@@ -69,6 +69,8 @@ class Handler(BaseHTTPRequestHandler):
         kind, number, sub = self._split(path)
         if kind is None:
             self._answer(200, {"version": "24.6.1", "current_version": "/api/v2/"})
+        elif sub and kind == "workflow_approval_templates":
+            self._answer(404, {})
         elif sub == "survey_spec":
             self._answer(200, self.server.related.get(path, {}))
         elif sub:
