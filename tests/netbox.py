@@ -1,4 +1,4 @@
-"""A small NetBox for tests: prefixes and IP addresses of its REST API, as its OpenAPI description (4.7) has them."""
+"""A small NetBox for tests: prefixes and IP addresses of its REST API, as NetBox 4.7.3 answers."""
 
 from __future__ import annotations
 
@@ -87,9 +87,9 @@ class NetBox:
 
     # -- what somebody has entered
 
-    def add_prefix(self, prefix: str, vrf: str | None = None) -> None:
+    def add_prefix(self, prefix: str, vrf: str | None = None, *, is_pool: bool = False) -> None:
         about = {"id": sum(map(ord, vrf)), "name": vrf, "rd": f"65000:{vrf}"} if vrf else None
-        self.prefixes.append({"id": next(self._ids), "prefix": prefix, "vrf": about})
+        self.prefixes.append({"id": next(self._ids), "prefix": prefix, "vrf": about, "is_pool": is_pool})
 
     def add_address(self, address: str, description: str = "", dns_name: str = "", vrf: Row | None = None) -> Row:
         row = {
@@ -97,7 +97,7 @@ class NetBox:
             "address": address,
             "vrf": vrf,
             "status": {"value": "active", "label": "Active"},
-            "dns_name": dns_name,
+            "dns_name": dns_name.lower(),
             "description": description,
         }
         self.addresses.append(row)
@@ -126,7 +126,9 @@ class NetBox:
             prefix = next((row for row in self.prefixes if row["id"] == int(found[1])), None)
             if prefix and method == "GET":
                 free = itertools.islice(self._free(prefix), int(query.get("limit", self.page)))
-                return 200, [{"family": 4, "address": one, "vrf": prefix["vrf"]} for one in free]
+                return 200, [
+                    {"family": ip_interface(one).version, "address": one, "vrf": prefix["vrf"]} for one in free
+                ]
             if prefix and method == "POST":
                 return 201, self._reserve(prefix, body)
         if method == "DELETE" and (found := re.fullmatch(r"/api/ipam/ip-addresses/(\d+)/", path)):
@@ -148,7 +150,8 @@ class NetBox:
     def _free(self, prefix: Row) -> Iterator[str]:
         network = ip_network(prefix["prefix"])
         taken = {ip_interface(row["address"]).ip for row in self.addresses if row["vrf"] == prefix["vrf"]}
-        return (f"{ip}/{network.prefixlen}" for ip in network.hosts() if ip not in taken)
+        offered = network if prefix["is_pool"] else network.hosts()
+        return (f"{ip}/{network.prefixlen}" for ip in offered if ip not in taken)
 
     def _reserve(self, prefix: Row, body: Any) -> Any:
         with self._lock:

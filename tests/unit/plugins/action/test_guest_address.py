@@ -258,3 +258,36 @@ def test_a_malformed_token_is_not_shown(netbox: NetBox, token: str) -> None:
 def test_a_login_in_the_url_is_not_shown(netbox: NetBox, start: str) -> None:
     connection = {"url": netbox.url.replace("http://", start), "token": "wrong"}
     assert "canary" not in refused(netbox, DNS, connection=connection)
+
+
+@pytest.mark.parametrize("left_over", [False, True])
+def test_a_pool_gives_only_usable_addresses(netbox: NetBox, left_over: bool) -> None:
+    netbox.add_prefix("10.5.0.0/30", is_pool=True)
+    before = netbox.reserved()
+    if left_over:
+        netbox.add_address("10.5.0.0/30", f"{MARK}dns")
+    pool = {"servers": {"cidr": "10.5.0.0/30", "vlan": 30}}
+    for check in (True, False):
+        assert run(netbox, DNS, WEB, networks=pool, check=check)["addresses"] == {"dns": "10.5.0.1", "web": "10.5.0.2"}
+    assert netbox.reserved() == before | {"10.5.0.1/30": f"{MARK}dns", "10.5.0.2/30": f"{MARK}web"}
+    assert not run(netbox, DNS, WEB, networks=pool)["changed"]
+    assert "no free address" in refused(netbox, {**DNS, "name": "mail"}, networks=pool)
+
+
+def test_a_reservation_in_another_vrf(netbox: NetBox) -> None:
+    guest = {**DNS, "network": "lab"}
+    for vrf in ("blue", "red"):
+        netbox.add_prefix("10.4.0.0/30", vrf)
+    netbox.add_address("10.4.0.1/30", "a printer", vrf=netbox.prefixes[-1]["vrf"])
+    run(netbox, guest, connection={"vrf": "blue"})
+    for vrf in ("red", "global"):
+        problem = refused(netbox, guest, connection={"vrf": vrf})
+        assert f"10.4.0.1 is reserved for dns in the VRF blue, not in {vrf}" in problem
+    run(netbox, release=["dns"])
+    assert run(netbox, guest, connection={"vrf": "red"})["addresses"] == {"dns": "10.4.0.2"}
+
+
+def test_a_global_prefix_serves_any_vrf(netbox: NetBox) -> None:
+    for changed in (True, False):
+        result = run(netbox, {**DNS, "network": "lab"}, connection={"vrf": "blue"})
+        assert (result["addresses"], result["changed"]) == ({"dns": "10.4.0.1"}, changed)
