@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ansible.plugins.action.normal import ActionModule as Normal
 
 from ..plugin_utils.common.payloads import KeepsPayloads
@@ -13,3 +15,11 @@ from ..plugin_utils.common.untrusted_results import WithoutFacts
 
 class ActionModule(WithoutFacts, PartOfRun, KeepsPayloads, Normal):
     """Runs the modules of this collection that have no action of their own (plugin_routing in meta/runtime.yml)."""
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        # Mitogen cannot load most of the modules, and replaces the method that the base classes extend
+        if self._execute_module.__module__.startswith("ansible_mitogen."):
+            self._display.warning(
+                "The modules of baremetal.proxmox do not support Mitogen. Set `strategy: linear` for this play."
+            )
+        return dict(super().run(tmp, task_vars))
