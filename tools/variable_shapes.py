@@ -25,8 +25,6 @@ _CONFIGS = {
     "pbs_server_interfaces": "node_network",
     "pve_ceph_mgr_modules": "ceph_mgr_module",
 }
-# Dictionaries that may be written as lists, which keep their order
-_ORDERED = ("pve_guest_storages", "pve_upgrade_guests")
 
 
 @dataclass
@@ -82,7 +80,7 @@ def variables(configs: Mapping[Any, Option], generated: Mapping[str, str]) -> di
         found[name] = replace(shape, text=found[name].text)
     found["pve_restore_guests"].also = ("object",)
     found["pve_restore_guests"].item.also = ("number",)
-    for name in _ORDERED:
+    for name in plugin("plugin_utils.validation.forms").ORDERED:
         found[name].also = ("array",)
     return found
 
