@@ -96,3 +96,15 @@ def test_confirmations_report_a_refusal_at_once(tmp_path):
         check=False,
     )
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_controller_gets_no_word_to_mask_everywhere():
+    code = MODULE.partition("class Probe")[0] + (
+        "module = Module(dict.fromkeys(['path', 'token'], {'no_log': True}))\n"
+        "module.exit_json(name='alerts-chat', url='/chat', tracks=hasattr(module, '_new_secrets'))"
+    )
+    given = json.dumps({"ANSIBLE_MODULE_ARGS": {"path": "chat", "token": "7f3a-91bc-44de"}})
+    done = subprocess.run([sys.executable, "-c", code], input=given, capture_output=True, text=True, check=True)
+    result = json.loads(done.stdout)
+    assert (result["name"], "chat" in result["url"]) == ("alerts-chat", False)
+    assert result.get("_ansible_new_secrets") == (["7f3a-91bc-44de"] if result["tracks"] else None)

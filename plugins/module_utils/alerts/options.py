@@ -62,6 +62,18 @@ def check(given: Mapping[str, Any]) -> Iterator[Finding]:
     yield from (one.inside("watch") for one in _watch(given.get("watch") or {}))
 
 
+def url_problem(url: str) -> str | None:
+    """No answer shows the URL, which is a secret."""
+    if re.search(r"\s", url):
+        return "expected an HTTP or HTTPS URL without spaces and line ends"
+    if not URL.fullmatch(url):
+        return "expected an HTTP or HTTPS URL without a login"
+    port = re.match(r"https?://[^/?]*:(\d+)(?:[/?]|$)", url)
+    if port and not 0 < int(port[1]) < 65536:
+        return "expected a port from 1 to 65535"
+    return None
+
+
 def _server(given: Mapping[str, Any]) -> Iterator[Finding]:
     if "server" in given and not _SERVER.fullmatch(given["server"]):
         yield expected("a host name or an address, without a port", given["server"]).finding.inside("server")
@@ -88,8 +100,8 @@ def _watch(given: Mapping[str, Any]) -> Iterator[Finding]:
     for name, least, most in (("interval", 5, 3600), ("full_percent", 10, 99)):
         if given.get(name) is not None and not least <= given[name] <= most:
             yield expected(f"{least} to {most}", given[name]).finding.inside(name)
-    if given.get("heartbeat") and not URL.fullmatch(given["heartbeat"]):
-        yield Finding("heartbeat", "expected an HTTP or HTTPS URL without a login")
+    if given.get("heartbeat") and (problem := url_problem(given["heartbeat"])):
+        yield Finding("heartbeat", problem)
     try:
         units.read_age(given.get("backup_max_age", "1d"))
     except Invalid as error:

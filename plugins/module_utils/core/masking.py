@@ -70,7 +70,12 @@ class Module(AnsibleModule):
         words = {secret for secret in self.no_log_values if is_word(secret)}
         self.no_log_values -= words
         # since ansible-core 2.22, it masks only what it prints, and a registered result would keep the others
-        return dict(masked_inside(_replaced(kwargs, self.no_log_values), words, HIDDEN))
+        result = dict(masked_inside(_replaced(kwargs, self.no_log_values), words, HIDDEN))
+        # Its controller would replace the words inside all later output, and there is no public way to keep one back
+        tracker = getattr(self, "_new_secrets", None)
+        if words and tracker:
+            result["_ansible_new_secrets"] = sorted(tracker.flush() - words)
+        return result
 
     def warn(self, warning: str, **options: Any) -> None:
         """Ansible adds warnings to the result after it is masked."""

@@ -26,6 +26,7 @@ _UNITS = ("", "K", "M", "G", "T", "P")
 _SIZE = re.compile(r"(\d{1,20}(?:\.\d+)?|\.\d+)\s*(?:([KMGTP])(?:i?B?|[a-z]{3}bytes?)|(B|bytes?))?", re.IGNORECASE)
 _INTEGER = re.compile(r"([-+]?\d{1,30}(?:_\d{3}){0,9})(?:\.0)?")
 _MAC = re.compile(r"XX([:-])(?:XX\1){4}XX|XXXX([.-])XXXX\2XXXX|X{12}".replace("X", "[0-9A-F]"))
+PEM = "-----BEGIN "
 _KEY = r"(?:ssh|ecdsa|sk)-\S+\s+AAAA"
 
 
@@ -82,13 +83,15 @@ def read_choice(value: object, choices: Collection[object]) -> object:
 
 
 def read_list(value: object) -> list[object]:
-    """The items of a text are separated by commas or line breaks."""
+    """The items of a text are separated by commas or line breaks. The text of a PEM file is one item."""
     if isinstance(value, (list, tuple)):
         return list(value)
     if isinstance(value, bool) or not isinstance(value, (str, int, float)):
         raise expected("a list", value)
     if re.search(_KEY, str(value)):
         return list(read_keys(value))
+    if PEM in str(value):
+        return [value]
     # an empty list may mean "all" or "remove all", so a blank text does not become one
     return [one.strip() for one in re.split("[,\n]", str(value)) if one.strip()] or [value]
 

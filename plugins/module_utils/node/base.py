@@ -29,7 +29,7 @@ BUNDLE = "/etc/ssl/certs/ca-certificates.crt"
 _UPDATE = "/usr/sbin/update-ca-certificates"
 _SCHEMES = ("http", "https")
 _HOST = r"[A-Za-z0-9][A-Za-z0-9.-]*"
-_URL = re.compile(rf"https?://(?:{_HOST}|\[[0-9A-Fa-f:]+\])(?::\d{{1,5}})?/?")
+_URL = re.compile(rf"https?://(?:{_HOST}|\[[0-9A-Fa-f:]+\])(?::(?P<port>\d{{1,5}}))?/?")
 
 ARGUMENTS: dict[str, Any] = {
     "proxy": {"type": "str"},
@@ -42,7 +42,14 @@ ARGUMENTS: dict[str, Any] = {
 
 def check(given: Mapping[str, Any]) -> Iterator[Finding]:
     """No finding shows a value, which may be a password or a key in the wrong place."""
-    if (proxy := given.get("proxy")) and not _URL.fullmatch(proxy):
+    proxy = given.get("proxy") or ""
+    url = _URL.fullmatch(proxy)
+    if url and url["port"] and not 0 < int(url["port"]) < 65536:
+        yield Finding("proxy", "expected a port from 1 to 65535")
+    for option in ("proxy_username", "proxy_password"):
+        if re.search(r"[\r\n]", given.get(option) or ""):
+            yield Finding(option, "expected one line, without a line end")
+    if proxy and not url:
         hint = "A login belongs in proxy_username and proxy_password" if "@" in proxy else ""
         yield Finding("proxy", "expected a URL such as http://proxy.example.org:3128", hint)
     if given.get("proxy_password") and not given.get("proxy_username"):

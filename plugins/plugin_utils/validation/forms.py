@@ -17,7 +17,7 @@ import yaml
 from ansible.module_utils.common.validation import check_type_dict
 
 from ...module_utils.core.findings import Invalid
-from ...module_utils.core.parsers import GIB, read_address, read_bytes, read_keys, read_mac, tidied
+from ...module_utils.core.parsers import GIB, PEM, read_address, read_bytes, read_keys, read_mac, tidied
 from ...module_utils.network.interfaces.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
 from ..guests import keys as guest_keys
@@ -37,6 +37,8 @@ _NESTED = re.compile(r"\b(?:pci|rootflags|video)=\S*,\S")
 _MAC = {"read": lambda value: read_mac(value).lower()}
 _GIB = {"read": lambda value: read_bytes(value, GIB) / GIB if isinstance(value, str) else value}
 _ADDRESS, _INT = {"read": read_address}, {"type": "int"}
+# A file or a vault leaves a line end on a URL or a token
+_TRIMMED = {"read": lambda value: value.rstrip("\r\n") if isinstance(value, str) else value}
 _INTERFACE = INTERFACE | {"match": {"options": {"mac": _MAC}}}
 _FORMS: dict[str, Option] = {
     **{
@@ -48,6 +50,8 @@ _FORMS: dict[str, Option] = {
         name: {"type": "list", "elements": "dict", "options": options}
         for name, options in (
             ("pve_guests", guest_keys.FORM),
+            ("pve_alerts_webhooks", {"url": _TRIMMED, "header": {"each": _TRIMMED}}),
+            ("pve_backup_files", {"webhook": _TRIMMED}),
             ("pve_guest_pairs", {"address": _ADDRESS}),
             ("pve_cluster_links", {"address": _ADDRESS}),
             ("pve_ceph_osds", {"db_size": _GIB, "wal_size": _GIB}),
@@ -61,6 +65,7 @@ _FORMS: dict[str, Option] = {
     "pve_networks": {"each": {"options": {"cidr": _ADDRESS, "gateway": _ADDRESS, "vlan": _INT, "mtu": _INT}}},
     "pve_restore_guests": {"read": read_guests},
     "pve_install_mac": _MAC,
+    **dict.fromkeys(("pve_base_proxy", "pve_alerts_heartbeat"), _TRIMMED),
     **{
         name: {"read": read_keys}
         for name in ("pve_install_ssh_keys", "pve_security_ssh_keys", "pve_security_revoked_ssh_keys")
@@ -84,7 +89,7 @@ def converted(name: str, option: Option, value: object) -> object:
             )
         if kind == "list" and _QUOTED.fullmatch(text):
             value = text = f"[{text}]"
-        if _STRUCTURE[kind].match(text):
+        if _STRUCTURE[kind].match(text) and not text.startswith(PEM):
             value = _structure(value)
             survey(value)
             value = plain(value)
@@ -92,6 +97,7 @@ def converted(name: str, option: Option, value: object) -> object:
             value = _kernel_parameters(text)
         elif kind == "dict" and "=" in text:
             value = _pairs(text)
+            survey(value)
         else:
             value = [] if not text and option.get("elements") in ("str", "path", "int") else text
     if name in ORDERED and isinstance(value, list):

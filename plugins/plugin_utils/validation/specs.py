@@ -24,6 +24,7 @@ from ...module_utils.core.deprecated import ONLY_FOR_REFERENCES
 from ...module_utils.core.findings import Finding, did_you_mean, nearest
 from ...module_utils.core.parsers import read_bool, read_choice, read_int, read_list
 from ..common.findings import Place, listed, looks_secret
+from .raw import MOST_ITEMS
 
 Options = Mapping[str, Mapping[str, Any]]
 Load = Callable[[str], Any]
@@ -144,6 +145,8 @@ class Checker:
             items = read_list(value)
         except (TypeError, ValueError):
             return self._refuse(place.wrong("a list", value))
+        if len(items) > MOST_ITEMS:
+            return self._refuse(place.finding(f"{len(items)} items exceed the limit of {MOST_ITEMS}"))
         if not option.get("elements"):
             return items
         element = {name: rest for name, rest in option.items() if name != "default"} | {"type": option["elements"]}

@@ -39,6 +39,7 @@ from .rules import (
     install,
     networks,
     order,
+    passwords,
     relations,
     restore,
     sdn,
@@ -269,7 +270,7 @@ def preflight(inventory: Inventory) -> Iterator[Finding]:
 
 
 RULES = (
-    *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES,
+    *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES, *passwords.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *relations.RULES, *controller_files.RULES,
     *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,

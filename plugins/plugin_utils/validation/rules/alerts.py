@@ -19,10 +19,12 @@ from ....module_utils.resources.notifications import NotificationMatcher, Notifi
 from ....module_utils.resources.pbs.notifications import ServerMatcher, ServerTarget
 from ...alerts import hearing
 from ...alerts.routes import MATCHER, Routes
+from ...common.findings import Place
 from ..inventory import Host, Inventory
 from ..resources import readable
 
 _ROUTES = ("pve_alerts_mailto", "pve_alerts_webhooks", "pve_alerts_severities")
+_USUAL = {25: "starttls", 465: "tls", 587: "starttls", 6514: "tls"}
 _WATCH = {
     "interval": "pve_alerts_watch_interval",
     **{name: f"pve_alerts_{name}" for name in ("full_percent", "backup_max_age", "heartbeat")},
@@ -57,6 +59,38 @@ def names(inventory: Inventory) -> Iterator[Finding]:
             for name in (one["name"] for one in readable(host, resource).values() if one["name"] in own):
                 place = host.place(f"{resource.variable}[{name}]")
                 yield place.finding("the role pve_alerts manages this name", "Remove the item, or rename it")
+
+
+def severities(inventory: Inventory) -> Iterator[Finding]:
+    """Unlike the level of a log, a severity does not include the higher ones."""
+    for host in inventory.all():
+        routes = _routes(host)
+        if routes and routes.severities and "error" not in routes.severities:
+            problem = "only the listed severities are sent, and error is not among them"
+            yield host.place("pve_alerts_severities").finding(problem, "Add error", warning=True)
+
+
+def encryption(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory.all():
+        relay = host.get("pve_alerts_relay", {})
+        yield from _of_port(
+            host.place("pve_alerts_relay.security"), relay.get("port"), relay.get("security", "starttls")
+        )
+        for place, server in host.items("pve_alerts_syslog"):
+            yield from _of_port(place.inside("protocol"), server.get("port"), server.get("protocol", "tcp"))
+    for host, targets, _matchers in _sides(inventory):
+        for target in readable(host, targets).values():
+            place = host.place(f"{targets.variable}[{target['name']}].mode")
+            # without a mode, an existing target keeps its own
+            if "mode" in target:
+                yield from _of_port(place, target.get("port"), target["mode"])
+
+
+def _of_port(place: Place, port: int | None, chosen: str) -> Iterator[Finding]:
+    """Client and server have to agree on whether a connection begins with TLS."""
+    usual = _USUAL.get(port or 0)
+    if usual and (usual == "tls") != (chosen == "tls"):
+        yield place.finding(f"port {port} usually needs {usual}, not {chosen}", f"Set it to {usual}", warning=True)
 
 
 def _hears(host: Host, targets: Resource, matchers: Resource, event: Mapping[str, str]) -> bool:
@@ -98,4 +132,4 @@ def silent_servers(inventory: Inventory) -> Iterator[Finding]:
             yield host.place("pve_alerts_mailto").finding(problem, "Move pve_alerts_* to the group all", warning=True)
 
 
-RULES = (values, names, failed_backups, silent_servers)
+RULES = (values, names, severities, encryption, failed_backups, silent_servers)
