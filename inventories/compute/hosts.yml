@@ -2,8 +2,8 @@
 # Three nodes without disks for guests, whose storage is a Ceph cluster that somebody else runs. Each node has two NICs in a bond
 # and three VLANs on it: 10 for management, 20 for corosync and live migration, 30 for Ceph.
 #
-# Before the first run, put the keys of the Ceph user into group_vars/pve/vault.yml and encrypt it:
-#   ansible-vault encrypt inventories/mine/group_vars/pve/vault.yml
+# Before the first run, put the keys of the Ceph user into group_vars/pve/vault.yml, each encrypted:
+#   ansible-vault encrypt_string --prompt
 #   ansible-playbook -i inventories/mine playbooks/site.yml --ask-vault-pass
 all:
   children:

@@ -55,23 +55,24 @@ def test_page(home):
         for node in site.nodes:
             site.run(node, ["sh", "-c", SUDO_USER])
         (home / "passwd").write_text(f"{Path('/etc/passwd').read_text()}newcomer:x:{UID}:{UID}::{home}:/bin/sh\n")
-        for name in (".ssh", "cluster"):
+        for name in (".ssh", "archive", "rack"):
             (home / name).mkdir()
         for name in ("id_ed25519", "known_hosts"):
             shutil.copy(rack.directory / name, home / ".ssh")
-        (home / "cluster/ansible.cfg").write_text(
+        (home / "archive/ansible.cfg").write_text(
             next(one for one in documentation.blocks(PAGE) if one.startswith("["))
         )
         subprocess.run(["git", "clone", "-q", "--depth=1", f"file://{ROOT}", home / "clone"], check=True)
         subprocess.run(["chown", "-R", f"{UID}:{UID}", home], check=True)
         kept = {name: one for name, one in os.environ.items() if name.startswith("PIP_")}
 
-        def run(*lines, in_rack=False):
+        def run(*lines, in_rack=False, directory="rack"):
             enter = ["nsenter", f"--net={network.handle(rack.directory)}"] if in_rack else []
             script = "\n".join(["test $(id -u) != 0", *([". ~/proxmox/bin/activate"] if in_rack else []), *lines])
+            script = script.replace("https://git.example.org/baremetal.proxmox.git", f"file://{home}/clone")
             done = subprocess.run(
                 [*enter, "unshare", "--mount", "sh", "-c", AS_USER, script],
-                cwd=home / "cluster",
+                cwd=home / directory,
                 env={**kept, "HOME": str(home), "PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8"},
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
@@ -82,20 +83,20 @@ def test_page(home):
             assert done.returncode == 0
             return done.stdout
 
-        venv, pip, from_git, needs = next(one for one in documentation.blocks(PAGE) if "venv" in one).splitlines()
-        _git, build, from_archive = documentation.commands(PAGE, "ansible-galaxy")
-        run(venv, pip, from_git.replace("https://git.example.org/baremetal.proxmox.git", f"file://{home}/clone"), needs)
+        run(next(one for one in documentation.blocks(PAGE) if "venv" in one), directory="")
+        new, *others, plan, again, _example = documentation.commands(PAGE, "ansible-playbook")
+        new = new.replace("192.0.2.", "10.99.0.").replace("-u root", "-u admin")
+        run(new, next(one for one in documentation.blocks(PAGE) if one.startswith("cd")), in_rack=True, directory="")
+        (build,) = (one for one in documentation.commands(PAGE, "ansible-galaxy") if one.endswith("build"))
+        (from_archive,) = (one for one in documentation.commands(PAGE, "ansible-galaxy") if one.endswith(".tar.gz"))
         # an archive installs the same files, so what follows holds for both
         run(
             ". ~/proxmox/bin/activate",
             f"(cd ~/clone && {build})",
-            "mkdir ~/archive",
-            "cp ansible.cfg ~/clone/*.tar.gz ~/archive",
+            "cp ~/clone/*.tar.gz ~/archive",
             f"(cd ~/archive && {from_archive})",
             f"diff -r -x MANIFEST.json -x FILES.json {INSTALLED} ~/archive/{INSTALLED}",
         )
-        new, *others, plan, again = documentation.commands(PAGE, "ansible-playbook")
-        run(new.replace("192.0.2.", "10.99.0.").replace("-u root", "-u admin"), in_rack=True)
         # what only the virtual rack needs
         repository = f"{provision.proxy_url(rack.spec)}/proxmox"
         own = {
@@ -106,7 +107,7 @@ def test_page(home):
                 name: one for name, one in yaml.safe_load(RACK.read_text()).items() if name.startswith("pve_preflight_")
             },
         }
-        (home / "cluster/rack/group_vars/all.yml").write_text(json.dumps(own))
+        (home / "rack/inventory/group_vars/all/rack.yml").write_text(json.dumps(own))
         run(*others, in_rack=True)
         assert re.search(r"Total votes: +3\n", site.run("pve1", ["pvecm", "status"]))
         second = Run(0, run(f"ANSIBLE_STDOUT_CALLBACK=default {others[-1]}", in_rack=True))
@@ -115,10 +116,10 @@ def test_page(home):
         def planned():
             """The kinds of lines in the plan, without the notes, which give a run nothing to do."""
             run(f"{plan} -e pve_plan_file=plan.json", in_rack=True)
-            lines = json.loads((home / "cluster/plan.json").read_text())
+            lines = json.loads((home / "rack/plan.json").read_text())
             return {line["kind"] for line in lines if line["action"] != "note"}
 
-        file = home / "cluster/rack/group_vars/pve.yml"
+        file = home / "rack/inventory/group_vars/pve.yml"
         file.write_text(with_bridge(file.read_text()) + first_guest((rack.directory / "id_ed25519.pub").read_text()))
         assert planned() - {"unknown"} == {"change"}
         run(again, in_rack=True)

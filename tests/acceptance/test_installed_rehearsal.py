@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import project, source
 from pve_rehearsal.rack import state
 from rehearsal_under_test import PASSED, results
 from site_under_test import ROOT
@@ -106,6 +107,21 @@ def test_collection_is_without_the_package(user: User) -> None:
     collection = user.project / "collections/ansible_collections/baremetal/proxmox"
     assert (collection / "playbooks/site.yml").is_file()
     assert not (collection / "rehearsal").exists()
+
+
+def test_scenario_of_a_project(user: User, tmp_path: Path) -> None:
+    """Before the other twin is built."""
+    files = project.files(source.pinned(str(ROOT), "HEAD"))
+    files["inventory/hosts.yml"] = FILES["inventory/hosts.yml"]
+    files["inventory/group_vars/pve.yml"] = "pve_task_hooks: [{after: host, tasks: hooks/motd.yml}]"
+    files["molecule/default/tests/test_nodes.py"] += '    assert host.file("/etc/motd").contains("Ansible manages")\n'
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    owner = User(user.home, tmp_path)
+    owner.run("ansible-galaxy", "collection", "install", "-r", "collections/requirements.yml")
+    owner.run("env", f"RACK_STATE={state.state_dir()}", "molecule", "test")
+    assert results(tmp_path / "rehearsal").items() >= dict.fromkeys(("plan", "site", "tests"), "passed").items()
 
 
 def test_all_stages_pass_in_containers(rehearsed: Path) -> None:

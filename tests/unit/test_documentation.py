@@ -187,6 +187,6 @@ def test_getting_started(tmp_path: Path) -> None:
     assert list(dead_links(installed)) == []
     (validate,) = (one for one in documentation.commands(page, "ansible-playbook") if one.endswith("validate"))
     # there are no machines from which the page could write an inventory
-    output = run(validate.replace("-i rack", "-i example"))
+    output = run(validate)
     assert "The inventory is valid" in output
     assert "WARNING" not in output

@@ -1,3 +1,3 @@
 ---
-# This is an example. Enter yours, then run `ansible-vault encrypt` on this file.
+# This is an example. Replace it by the output of `ansible-vault encrypt_string --prompt`.
 vault_smtp_password: example-only-not-a-password
