@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -72,10 +71,8 @@ class ActionModule(ActionBase):
         pattern = "**/*" if arguments["new"] else "*_vars/**/*"
         if around:
             made, pattern = project.placed(made), f"{project.INVENTORY}/{pattern}"
-        # the files around the inventory are the user's once they exist
-        missing = {name: text for name, text in around.items() if _is_free(directory, name)}
         result["warnings"] = list(_warnings(directory, around))
-        made |= missing
+        made |= project.missing(directory, around)
         present = {name: _read(directory / name) for name in made}
         changed = [name for name, text in made.items() if present[name] != text]
         # a new inventory does not mix with another one
@@ -149,21 +146,8 @@ def _route(arguments: dict[str, Any]) -> dict[str, Any]:
 def _warnings(directory: Path, around: dict[str, str]) -> Iterator[str]:
     if reason := lasting.why_lost(directory):
         yield f"pve_gather_directory: {directory} {reason}."
-    taken = [name for name in around if not _is_free(directory, name)]
-    if kept := [name for name in taken if not _has(directory / name, around[name])]:
+    if kept := project.differing(directory, around):
         yield f"pve_gather_directory: {directory} keeps its own in place of {', '.join(kept)}."
-
-
-def _is_free(directory: Path, name: str) -> bool:
-    """A new directory group_vars/all would make Ansible ignore a file group_vars/all.yml."""
-    path = directory / name
-    if path.parent.parent.name == "group_vars" and not path.parent.is_dir():
-        return not any(path.parent.with_suffix(suffix).exists() for suffix in ("", ".yml", ".yaml", ".json"))
-    return not os.path.lexists(path)
-
-
-def _has(path: Path, text: str) -> bool:
-    return os.path.isfile(path) and os.access(path, os.R_OK) and path.read_bytes() == text.encode()
 
 
 def _lost(variables: dict[str, Any]) -> list[str]:

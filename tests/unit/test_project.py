@@ -85,6 +85,8 @@ def test_it_only_refers_to_files_that_are_installed(made):
     actions = yaml.safe_load((scenario / "molecule.yml").read_text())["provisioner"]["playbooks"]
     files = [scenario / name for name in actions.values()]
     files += [ROOT / f"playbooks/{name}.yml" for name in project.PLAYBOOKS]
+    for file in (made / "inventory").rglob("*.yml"):
+        files.append(file.parent / file.read_text().splitlines()[0].removeprefix("# yaml-language-server: $schema="))
     ignored = yaml.safe_load((ROOT / "galaxy.yml").read_text())["build_ignore"]
     for file in files:
         assert file.is_file()

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from importlib import metadata
 from pathlib import Path
@@ -87,6 +88,28 @@ def placed(inventory: dict[str, str]) -> dict[str, str]:
     """Return the files of an inventory as those of a project."""
     moved = {f"{INVENTORY}/{name}": text for name, text in inventory.items()}
     return {path: _with_schema(path, text) for path, text in moved.items()}
+
+
+def missing(directory: Path, made: dict[str, str]) -> dict[str, str]:
+    """Return the files to write. One that exists belongs to the user."""
+    return {name: text for name, text in made.items() if _is_free(directory, name)}
+
+
+def differing(directory: Path, made: dict[str, str]) -> list[str]:
+    taken = [name for name in made if not _is_free(directory, name)]
+    return [name for name in taken if not _has(directory / name, made[name])]
+
+
+def _is_free(directory: Path, name: str) -> bool:
+    """A new directory group_vars/all would make Ansible ignore a file group_vars/all.yml."""
+    path = directory / name
+    if path.parent.parent.name == "group_vars" and not path.parent.is_dir():
+        return not any(path.parent.with_suffix(suffix).exists() for suffix in ("", ".yml", ".yaml", ".json"))
+    return not os.path.lexists(path)
+
+
+def _has(path: Path, text: str) -> bool:
+    return os.path.isfile(path) and os.access(path, os.R_OK) and path.read_bytes() == text.encode()
 
 
 def _with_schema(path: str, text: str) -> str:
