@@ -83,6 +83,12 @@ def test_failed_drills_are_part_of_the_artifact():
     assert call.returns == {"drills": drills}
 
 
+def test_the_next_job_can_read_the_artifact():
+    done = {"results": [{"drills": [{"vmid": 110, "error": "="}]}]}
+    (call,) = task(accepted(__pve_drill_done=done), "drill.data").calls
+    assert yaml.safe_load(f"! '{call.returns['drills'][0]['error']}'").strip() == "="
+
+
 def test_tokens_without_a_file(job, tmp_path):
     tokens = [{"tokenid": "root@pam!kept", "secret_file": "/root/kept"}, {"tokenid": "root@pam!lost"}]
     verdict = validated(tmp_path, {"pbs_server_tokens": tokens}, pve_access_tokens=tokens)

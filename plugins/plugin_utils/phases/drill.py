@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...module_utils.core.findings import listed, missing
+from ..validation import handover
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
 from .restore import describe, host_of
@@ -99,7 +100,7 @@ def page(host: Host) -> Work:
 
 @PHASE.step(reads=True)
 def data(host: Host) -> Work:
-    yield Call(returns={"drills": _results(host)})
+    yield Call(returns={"drills": handover.readable(_results(host))})
 
 
 @PHASE.step(reads=True)

@@ -19,6 +19,7 @@ from ..common import repeats
 from ..report import access, ages, checks
 from ..report.change_summary import plan_summary
 from ..report.document import Readings, report_text
+from ..validation import handover
 from ..verify.findings import cluster_problems, degraded_bonds
 from ..verify.summary import summary_lines
 from . import backup, guest_system, result_files, verify_servers
@@ -237,7 +238,8 @@ def _changes(host: Host) -> list[str]:
 @REPORT.step(reads=True)
 def data(host: Host) -> Work:
     yield from map(Problem, result_files.problems(host))
-    yield Call(returns={"report": _readings(host).data(_findings(host), _changes(host))})
+    report = _readings(host).data(_findings(host), _changes(host))
+    yield Call(returns={"report": handover.readable(report)})
 
 
 @REPORT.decision

@@ -16,7 +16,8 @@ from ...module_utils.resources.guests import creation
 from ..phases import guest, guest_system, inner_servers, server_guest
 from ..phases.context import Host
 from ..phases.registry import STEPS
-from . import artifacts, former, handover, pending
+from ..validation import handover
+from . import artifacts, former, pending
 from .lines import Line, complete
 from .page import page
 

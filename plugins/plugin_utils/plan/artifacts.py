@@ -11,8 +11,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..common import awx
+from ..validation import handover
 from ..validation.raw import plain
-from . import handover
 from .lines import Line
 
 LIST = "proxmox_plan"

@@ -15,7 +15,7 @@ from typing import Any
 
 import yaml
 
-from ..validation.raw import plain
+from .raw import plain
 
 _UNREADABLE = object()
 
