@@ -25,6 +25,8 @@ _CONFIGS = {
     "pbs_server_interfaces": "node_network",
     "pve_ceph_mgr_modules": "ceph_mgr_module",
 }
+# Keys of a guest that take more than the option of its module, such as a name for a VMID, or any empty value
+_OWN_FORMS = ("address", "clone", "create_only", "packages", "source", "storage", "timezone", "vlan")
 
 
 @dataclass
@@ -145,7 +147,8 @@ def _guest(resources: Mapping[str, Shape]) -> Shape:
     for name in sorted(set().union(*keys.TRANSLATED.values())):
         guest.keys.setdefault(name, Shape())
     guest.keys |= {name: _of_option(form) for name, form in keys.FORM.items()}
-    guest.keys |= {"clone": Shape("str"), "source": Shape("str")}
+    for name in _OWN_FORMS:
+        guest.keys[name] = Shape(text=guest.keys[name].text)
     firewall = resources["pve_guest_firewalls"].item
     settings = {name: one for name, one in firewall.keys.items() if name != "vmid"}
     guest.keys["firewall"] = replace(firewall, keys=settings, aliases={})

@@ -12,6 +12,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.parsers import tidied
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.findings import Place
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import VALID
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.resources import HELD
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.specs import Checker
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Values
@@ -57,10 +58,14 @@ def forms(option):
     return [*TYPED, *(f" {one} ".upper() for one in option.get("choices", ())), list(option.get("choices", ()))]
 
 
-def errors(tmp_path, text):
-    hosts = {"pve1": {"ansible_host": "192.0.2.11", "pve_cluster_name": "lab", **yaml.safe_load(text)}}
+def verdict(tmp_path, variables):
+    hosts = {"pve1": {"ansible_host": "192.0.2.11", "pve_cluster_name": "lab", **variables}}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"pve": {"hosts": hosts}}))
-    return judge(tmp_path / "hosts.yml").errors
+    return judge(tmp_path / "hosts.yml")
+
+
+def errors(tmp_path, text):
+    return verdict(tmp_path, yaml.safe_load(text)).errors
 
 
 def test_each_variable_is_explained():
@@ -106,6 +111,23 @@ def test_typed_forms_of_all_keys(resource):
                 checker = Checker()
                 checker.value(Place("pve1", key), spec[key], tidied(resource.form, {key: value})[key])
                 assert checker.findings, (key, value)
+
+
+@pytest.mark.parametrize("kind", VALID)
+def test_empty_values_of_guests(tmp_path, kind):
+    guests = []
+    for key in sorted(VALID[kind] - {"name", "kind", "vmid"}):
+        for value in (None, "", False, 0, [], {}):
+            guest = {
+                "name": f"{key.replace('_', '-')}-{len(guests)}",
+                "kind": kind,
+                "vmid": 100 + len(guests),
+                key: value,
+            }
+            if marked({"pve_guests": [guest]}):
+                guests.append(guest)
+    refused = " ".join(one.path for one in verdict(tmp_path, {"pve_guests": guests}).findings if not one.warning)
+    assert [guest for guest in guests if f"[{guest['name']}]" not in refused] == []
 
 
 @pytest.mark.parametrize(
