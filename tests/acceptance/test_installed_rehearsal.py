@@ -119,6 +119,7 @@ def test_scenario_of_a_project(user: User, tmp_path: Path) -> None:
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
     owner = User(user.home, tmp_path)
+    owner.run("pip", "install", "--quiet", "-r", "molecule/requirements.txt")
     owner.run("ansible-galaxy", "collection", "install", "-r", "collections/requirements.yml")
     owner.run("env", f"RACK_STATE={state.state_dir()}", "molecule", "test")
     assert results(tmp_path / "rehearsal").items() >= dict.fromkeys(("plan", "site", "tests"), "passed").items()
