@@ -132,7 +132,11 @@ def pings(machines: Sequence[Machine]) -> Iterator[Finding]:
             reason = f" ({ping['error']})" if ping["error"] else ""
             problem = f"{network}: no reply from {', '.join(peers)}{reason}"
             yield Between(
-                "network_reach", problem, host=host, common=f"{network}: no reply{reason}", peers=tuple(peers)
+                path="network_reach",
+                problem=problem,
+                host=host,
+                common=f"{network}: no reply{reason}",
+                peers=tuple(peers),
             )
     for network, pairs in small.items():
         for host, peers in blame(pairs, [machine.name for machine in machines]):
@@ -141,7 +145,12 @@ def pings(machines: Sequence[Machine]) -> Iterator[Finding]:
             problem = f"{network}: {lost_}, {ping['largest']}-byte packets get through"
             common = f"{network}: only {ping['largest']} of {ping['mtu']} bytes per packet get through"
             yield Between(
-                "network_mtu", problem, "Check the MTU of the switch ports", host, common=common, peers=tuple(peers)
+                path="network_mtu",
+                problem=problem,
+                hint="Check the MTU of the switch ports",
+                host=host,
+                common=common,
+                peers=tuple(peers),
             )
 
 
@@ -179,8 +188,8 @@ def latency(machines: Sequence[Machine]) -> Iterator[Finding]:
         if milliseconds > min(warn, fail):
             problem = f"expected at most {number(warn)} ms to {peer} on link {link}, found {number(round(milliseconds, 1))} ms"
             yield Between(
-                "corosync_latency",
-                problem,
+                path="corosync_latency",
+                problem=problem,
                 host=machine.name,
                 warning=milliseconds <= fail,
                 common=f"expected at most {number(warn)} ms on link {link}",
