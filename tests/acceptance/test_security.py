@@ -78,7 +78,8 @@ def test_fail2ban_bans_a_stranger_and_spares_the_controller(site, tmp_path):
     attempt = ["ssh", "-b", STRANGER, "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=no", "-o", "ConnectTimeout=3"]
 
     def banned():
-        site.rack.exec("pve2", [*attempt, "guess@10.99.0.11"], capture_output=True)
+        # A ban in the midst of an attempt would hold it until the ban ends
+        site.rack.exec("pve2", ["timeout", "10", *attempt, "guess@10.99.0.11"], capture_output=True)
         return site.run("pve1", ["fail2ban-client", "get", "sshd", "banip"]).split()
 
     processes.wait_until(banned, 180, "a ban")
