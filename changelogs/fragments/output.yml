@@ -4,8 +4,8 @@ minor_changes:
     ``callbacks_enabled = baremetal.proxmox.summary``. Do not set ``ANSIBLE_STDOUT_CALLBACK`` in AWX, because it breaks project syncs.
   - A warning, note or error that several hosts have in common is shown once, with these hosts.
   - With ``-v``, a step names its module.
-  - Preflight reports a slow or broken network once, not for each pair of hosts. If there are more than three such findings, or
-    unresolved names on a host, ``proxmox_preflight`` has one for them, too.
+  - Preflight reports a slow or broken network once, not for each pair of hosts. More than three names that a host cannot
+    resolve are one finding.
 bugfixes:
   - Plans and runs name what happens, such as ``start the manager`` for a stopped one, ``remove`` for a file, and the return of an
     HA guest after an upgrade. Approved plans of 0.3.0 still match.

@@ -60,6 +60,7 @@ class ActionModule(ActionBase):
             "changed": False,
             "lines": report.lines(machines, outcome, brief=arguments["brief"]),
             "refusals": [str(finding) for finding in (*outcome.errors, *outcome.failures)],
+            "problems": verdict.shortened(outcome).as_dict()["failures"],
             "preflight": answer,
             # like set_stats; AWX stores it as job artifacts
             "ansible_stats": {

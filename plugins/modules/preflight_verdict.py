@@ -94,6 +94,12 @@ refusals:
   returned: always
   type: list
   elements: str
+problems:
+  description: The C(failures) of RV(preflight), with one in place of many about pairs of hosts.
+  returned: always
+  type: list
+  elements: dict
+  version_added: 0.4.0
 preflight:
   description: C(verdict) (V(pass) or V(fail)), C(errors), C(failures), C(warnings), C(accepted), and a summary of each machine in
     C(machines).

@@ -51,8 +51,8 @@ def _registered(run: Run, variable: str) -> dict[str, object]:
 
 
 def _failed_checks(run: Run) -> Iterator[Line]:
-    answer = _registered(run, _PREFLIGHT).get("preflight")
-    for failure in answer["failures"] if isinstance(answer, dict) else ():
+    failures = _registered(run, _PREFLIGHT).get("problems")
+    for failure in failures if isinstance(failures, list) else ():
         yield remark(preflight.PHASE.steps["preflight.verdict"], failure["host"], failure["sentence"], "problem")
     step = server_preflight.PHASE.steps["server_preflight.verdict"]
     for name in run.servers:

@@ -12,7 +12,7 @@ from typing import Any
 from ..common.repeats import merged
 from .limits import GIB, LIMITS, Machine, number
 from .machine import label
-from .verdict import Verdict
+from .verdict import Verdict, shortened
 
 UNKNOWN = "?"
 HOLDING = ("held", "busy")
@@ -21,6 +21,7 @@ HOLDING = ("held", "busy")
 def lines(machines: Sequence[Machine], verdict: Verdict, *, brief: bool = False) -> list[str]:
     found = [line for machine in machines for line in _machine(machine, brief)]
     hosts = {machine.name for machine in machines}
+    verdict = shortened(verdict)
     found += merged([str(one) for one in verdict.errors], hosts)
     levels = {
         "FAIL": [str(one) for one in verdict.failures],

@@ -100,7 +100,11 @@ def problem_of(host: str, result: Mapping[str, Any]) -> Finding | None:
 def judge(found: Sequence[Machine], in_service: Collection[str] = ()) -> Verdict:
     """C(in_service): hosts whose size is only a warning, because this run asks no more of them."""
     sized = {one.name: machine_checks.sizing(one) for one in found if one.facts and one.name in in_service}
-    verdict = sort(found, _all(found), sized)
+    return sort(found, _all(found), sized)
+
+
+def shortened(verdict: Verdict) -> Verdict:
+    """For people to read. Programs get a finding for each pair of hosts."""
     by_reason: dict[str, list[Finding]] = {}
     for finding, reason in verdict.accepted:
         by_reason.setdefault(reason, []).append(finding)

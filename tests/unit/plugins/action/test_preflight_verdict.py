@@ -52,6 +52,7 @@ def test_what_awx_and_the_file_get(monkeypatch: pytest.MonkeyPatch, tmp_path: Pa
     path = tmp_path / "new" / "preflight.json"
     result = run(monkeypatch, arguments("pve1", "pve2", "pve3", artifact=str(path)), hosts(rack))
     assert [sentence.partition(": no hardware")[0] for sentence in result["refusals"]] == ["pve2: cpu_virtualization"]
+    assert [one["sentence"] for one in result["problems"]] == result["refusals"]
     assert result["changed"] is False
     written = json.loads(path.read_text())
     assert written["verdict"] == "fail"

@@ -16,9 +16,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines impor
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
 
 NODE = {"node": {"cluster": {"member": True}}}
-FAILED = {
-    "preflight": {"failures": [{"host": "pve1", "sentence": "pve1: memory: expected at least 2 GiB, found 1 GiB"}]}
-}
+FAILED = {"problems": [{"host": "pve1", "sentence": "pve1: memory: expected at least 2 GiB, found 1 GiB"}]}
 
 
 class Hosts(dict):

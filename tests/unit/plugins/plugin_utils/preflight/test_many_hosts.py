@@ -79,3 +79,9 @@ def clones():
 def test_fault_of_all_hosts(check):
     (line,) = shown(clones(), check)
     assert f" {ALL}: {check}: " in line
+
+
+def test_the_artifact_has_each_pair():
+    rack = thirty()
+    spoil(rack, HOSTS, HOSTS, rtt_ms={"median": 14})
+    assert [one["name"] for one in rack.verdict().as_dict()["failures"]].count("corosync_latency") == 30 * 29 // 2
