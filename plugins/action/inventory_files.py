@@ -69,9 +69,10 @@ class ActionModule(ActionBase):
         if outside := [name for name in made if has_dot_segment(name)]:
             raise AnsibleActionFail(f"The name of a host or group is not usable in a path: {', '.join(outside)}.")
         pattern = "**/*" if arguments["new"] else "*_vars/**/*"
-        if around:
-            made, pattern = project.placed(made), f"{project.INVENTORY}/{pattern}"
         result["warnings"] = list(_warnings(directory, around))
+        if around:
+            result["warnings"] += _ssh_files(hostvars, arguments)
+            made, pattern = project.placed(made), f"{project.INVENTORY}/{pattern}"
         made |= project.missing(directory, around)
         present = {name: _read(directory / name) for name in made}
         changed = [name for name, text in made.items() if present[name] != text]
@@ -122,10 +123,10 @@ class ActionModule(ActionBase):
             found = _data(hostvars[name].get(arguments["found"], {}))
             if "facts" not in found:
                 raise AnsibleActionFail(f"{name}: cannot be read: {found.get('msg', 'unknown reason')}")
-            connection = ({"ansible_user": user} if user else {}) | _route(arguments)
-            machines.append(new_inventory.Machine(name, found["facts"], connection | _known(hostvars[name])))
+            connection = ({"ansible_user": user} if user else {}) | _connection(hostvars[name], arguments)
+            machines.append(new_inventory.Machine(name, found["facts"], connection))
         try:
-            return new_inventory.files(machines)
+            return new_inventory.files(machines, route.VARIABLES if arguments.get("project") else ())
         except new_inventory.Unusable as error:
             raise AnsibleActionFail(str(error)) from error
 
@@ -139,8 +140,16 @@ def _project(arguments: dict[str, Any]) -> dict[str, str]:
         raise AnsibleActionFail(str(error)) from None
 
 
-def _route(arguments: dict[str, Any]) -> dict[str, Any]:
-    return dict(_data(route.of_configuration() if arguments.get("project") else route.of_command_line()))
+def _connection(variables: Any, arguments: dict[str, Any]) -> dict[str, Any]:
+    complete = route.for_project if arguments.get("project") else route.for_inventory
+    return dict(_data(complete(_known(variables))))
+
+
+def _ssh_files(hostvars: Any, arguments: dict[str, Any]) -> Iterator[str]:
+    hosts = {str(name) for names in arguments["groups"].values() for name in names}
+    files = {file for name in hosts for file in route.config_files(_connection(hostvars[name], arguments))}
+    for file in sorted(files):
+        yield f"SSH needs {file}. Copy it into files/ of the project, and change its path in the inventory."
 
 
 def _warnings(directory: Path, around: dict[str, str]) -> Iterator[str]:
@@ -170,7 +179,7 @@ def _machine(name: str, variables: Any, arguments: dict[str, Any]) -> inventory.
             " Nothing was written."
         )
     secret = [one for one in inventory.CONNECTION_SECRETS if one in variables]
-    connection = _route(arguments) | _known(variables)
+    connection = _connection(variables, arguments)
     return inventory.Machine(name, found, connection, secret, _known(variables, arguments["keep"]))
 
 

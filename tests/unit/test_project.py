@@ -64,9 +64,9 @@ def fixture_made(tmp_path_factory):
 
 
 def test_it_keeps_the_way_to_the_hosts(made):
-    variables = yaml.safe_load((made / "inventory/group_vars/pve.yml").read_text())
-    assert variables["ansible_ssh_common_args"] == "-o ProxyJump=admin@gate.example.org -4"
-    assert variables["ansible_user"] == "admin"
+    of_all = yaml.safe_load((made / "inventory/hosts.yml").read_text())["all"]["vars"]
+    assert of_all == {"ansible_ssh_common_args": "-o ProxyJump=admin@gate.example.org -4"}
+    assert yaml.safe_load((made / "inventory/group_vars/pve.yml").read_text())["ansible_user"] == "admin"
 
 
 def test_all_places_get_the_same_versions(made):
@@ -150,13 +150,15 @@ def test_a_gathered_project_neither_overwrites_nor_hides_files(tmp_path):
     module = "baremetal.proxmox.inventory_files"
     checked = {module: options | {"directory": "checked"}, "check_mode": True}
     variables = {"found": {"inventory": machine("pve1").found}, "ansible_password": "hush"}
+    variables["ansible_ssh_common_args"] = "-F ssh.cfg"
     done = play(tmp_path, variables, [checked, {module: options}])
     assert not (tmp_path / "checked").exists()
     assert {name: (top / name).read_bytes() for name in own} == own
     assert not (top / "ansible.cfg").exists()
     assert not (top / "inventory/group_vars/all").exists()
     assert "in place of README.md, ansible.cfg, inventory/group_vars/all/project.yml" in " ".join(done.stderr.split())
-    assert "ProxyJump=admin@gate.example.org" in (top / "inventory/hosts.yml").read_text()
+    assert "SSH needs ssh.cfg" in done.stderr
+    assert "ProxyJump=admin@gate.example.org -F ssh.cfg" in (top / "inventory/hosts.yml").read_text()
     assert "all/secrets.yml" in (top / "inventory/group_vars/pve/vault.yml.example").read_text()
 
 

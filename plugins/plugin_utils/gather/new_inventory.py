@@ -36,6 +36,13 @@ HOSTS = """\
 ---
 # Written by the playbook baremetal.proxmox.new. To use one of the blocks below, remove its comment signs.
 all:
+{% if of_all %}
+  # Also for backup servers and guests
+  vars:
+{% for line in of_all %}
+    << line >>
+{% endfor %}
+{% endif %}
   children:
     # The first host creates the cluster, the others join it
     pve:
@@ -157,8 +164,8 @@ class _Net:
     mtu: int
 
 
-def files(machines: Sequence[Machine]) -> dict[str, str]:
-    """The contents by path."""
+def files(machines: Sequence[Machine], for_all: Sequence[str] = ()) -> dict[str, str]:
+    """The contents by path. C(for_all): variables of the connection that other hosts than nodes need, too."""
     for one in machines:
         try:
             _files([one])
@@ -166,16 +173,18 @@ def files(machines: Sequence[Machine]) -> dict[str, str]:
             raise Unusable(
                 f"{one.known}: reported data that no host should. Check whether it is compromised."
             ) from error
-    return _files(machines)
+    return _files(machines, for_all)
 
 
-def _files(machines: Sequence[Machine]) -> dict[str, str]:
+def _files(machines: Sequence[Machine], for_all: Sequence[str] = ()) -> dict[str, str]:
     names = _names(machines)
     common = {
         name: value
         for name, value in machines[0].connection.items()
         if name != "ansible_host" and all(one.connection.get(name) == value for one in machines)
     }
+    of_all = {name: value for name, value in common.items() if name in for_all}
+    of_nodes = {name: value for name, value in common.items() if name not in for_all}
     own = {one.known: _own(one) for one in machines}
     main, others = _networks(machines, own)
     # behind NAT, Ansible connects to another address than the other nodes
@@ -200,7 +209,8 @@ def _files(machines: Sequence[Machine]) -> dict[str, str]:
         "address": "pve_host_address" if translated else "ansible_host",
         "main": main,
         "others": others,
-        "connection": dump(common) if common else "",
+        "connection": dump(of_nodes) if of_nodes else "",
+        "of_all": dump(of_all).splitlines() if of_all else [],
         "ceph": ceph[:_CEPH_NODES] if len(ceph) >= _CEPH_NODES else [],
     }
     environment = Environment(

@@ -8,29 +8,41 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections.abc import Mapping
 
 from ansible import constants, context
 from ansible.plugins.loader import connection_loader
 
 # Options of the connection plugin ssh, and their variables
 _ARGUMENTS = {"ssh_common_args": "ansible_ssh_common_args", "ssh_extra_args": "ansible_ssh_extra_args"}
+VARIABLES = tuple(_ARGUMENTS.values())
 _LOGIN = {"remote_user": "ansible_user", "port": "ansible_port", "private_key_file": "ansible_ssh_private_key_file"}
 _ROUTE = re.compile(r"-[JF]|-o(?i:Proxy(Jump|Command))")
 
 
-def of_command_line() -> dict[str, object]:
-    return {variable: context.CLIARGS[name] for name, variable in _ARGUMENTS.items() if context.CLIARGS.get(name)}
+def for_inventory(own: Mapping[str, object]) -> dict[str, object]:
+    """Add the arguments of the command line to the variables of a host."""
+    given = {variable: context.CLIARGS[name] for name, variable in _ARGUMENTS.items() if context.CLIARGS.get(name)}
+    return {**given, **own}
 
 
-def of_configuration() -> dict[str, object]:
-    """With those of the environment and of ansible.cfg, which a project replaces by its own."""
+def for_project(own: Mapping[str, object]) -> dict[str, object]:
+    """Also add those of the environment and of ansible.cfg. A project has its own, with its own C(ssh_args)."""
     found = {}
     for name, variable in (_ARGUMENTS | _LOGIN).items():
         if value := _setting(name):
             found[variable] = value
-    if route := _route(str(_setting("ssh_args") or "")):
+    found.update(own)
+    if route := found.pop("ansible_ssh_args", None) or _route(str(_setting("ssh_args") or "")):
         found["ansible_ssh_common_args"] = f"{route} {found.get('ansible_ssh_common_args', '')}".strip()
     return found
+
+
+def config_files(connection: Mapping[str, object]) -> list[str]:
+    """Return the files that ssh gets with C(-F), and fails without."""
+    words = iter(shlex.split(" ".join(str(connection.get(variable) or "") for variable in VARIABLES)))
+    names = [word[2:] or next(words, "") for word in words if word.startswith("-F")]
+    return [name for name in names if name not in ("none", "/dev/null")]
 
 
 def _setting(name: str) -> object:
