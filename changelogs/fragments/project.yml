@@ -14,3 +14,4 @@ bugfixes:
   - Hooks with relative paths are found in jobs of AWX.
   - The playbooks ``new.yml`` and ``gather.yml`` keep a jump host from the command line or from ``ansible_ssh_args``.
   - With our ``ansible.cfg``, certificates and keys in the directory of an inventory no longer fail the run.
+  - A workflow of AWX with hooks refuses a commit that was pushed after its plan.

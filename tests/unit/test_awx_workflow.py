@@ -94,3 +94,11 @@ def test_approver_sees_the_whole_plan_with_the_verdict_first(tmp_path):
     assert job.artifacts["proxmox_plan"] == lines
     assert refusal(job.artifacts, lines) == []
     assert refusal(job.artifacts, [update("420", "group g001")])
+
+
+@pytest.mark.parametrize(("commit", "hooks", "refused"), [("b2", 1, True), ("a1", 1, False), ("b2", 0, False)])
+def test_hooks_only_run_from_the_commit_of_the_plan(commit, hooks, refused):
+    lines = [OPEN, *[remark(STEPS["after_host.tasks"], "pve1", "run a.yml after host", "unknown")] * hooks]
+    returned = artifacts.of(lines, {**WORKFLOW, "awx_project_revision": "a1" * 20})
+    said = refusal({**returned, "awx_project_revision": commit * 20}, lines)
+    assert ["another commit" in text for text in said[:1]] == [True] * refused

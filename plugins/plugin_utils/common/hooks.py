@@ -22,4 +22,4 @@ def path(hook: Mapping[str, str], inventory_dir: object) -> Path:
     usual = (Path(str(inventory_dir or "")) / name).absolute()
     if os.path.lexists(usual):
         return usual
-    return project.find(name) or usual
+    return project.find(name, Path(str(inventory_dir or ""))) or usual

@@ -30,12 +30,14 @@ def playbook_directories() -> list[Path]:
     return sorted({Path(name).resolve().parent for name in names if os.path.isfile(name)})
 
 
-def find(name: Path) -> Path | None:
-    """Look for a file that is not beside the inventory. AWX gives a job a copy of that, so the original's place comes first."""
+def find(name: Path, inventory: Path) -> Path | None:
+    """Look for a file that is not beside the inventory. If that is a copy that AWX has made, also beside the original."""
     top = directory()
-    if awx.disposable():
+    if awx.disposable() and not inventory.resolve().is_relative_to(top.resolve()):
         inventories = {path.parent for pattern in ("hosts*", "group_vars") for path in _below(top, pattern)}
         found = {(one / name).resolve() for one in inventories if os.path.isfile(one / name)}
+        if found and os.path.isfile(top / name):
+            found.add((top / name).resolve())
         if found:
             # With several, the tasks of another cluster could run
             return found.pop() if len(found) == 1 else None

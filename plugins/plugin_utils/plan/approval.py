@@ -42,6 +42,12 @@ def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
     """The lines of the error, if there is one."""
     extra = unapproved(lines, [one for one in _read(host, lines) if not _outdated(host, one)])
     heading = f"{VARIABLE}: the approved plan does not have the following. Nothing was changed."
+    if not extra and VARIABLE not in host.run.variables and artifacts.is_of_another_commit(host.run.variables):
+        # the checksum of a hook does not cover its roles, files and variables
+        extra = [one for one in lines if STEPS[one["id"]].opaque]
+        heading = (
+            "The project has another commit than in the plan, so its hooks may do other things. Nothing was changed."
+        )
     return [heading, *page(extra), "Run plan.yml again, and approve the new plan."] if extra else []
 
 

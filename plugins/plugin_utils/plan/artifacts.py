@@ -20,12 +20,24 @@ LIST = "proxmox_plan"
 TEXT = "proxmox_plan_text"
 # Without it, ansible-core before 2.19 may turn the text into a list
 _PREFIX = "json:"
+COMMIT = "proxmox_plan_commit"
 _TEXT_KEYS = ("step", "id", "host", "change", "action", "subject", "name")
 
 
 def of(lines: Sequence[Line], variables: Mapping[str, object]) -> dict[str, object]:
     listed = handover.readable(list(lines)) if awx.in_workflow(variables) else lines
-    return {LIST: listed, TEXT: _PREFIX + json.dumps(lines)}
+    found: dict[str, object] = {LIST: listed, TEXT: _PREFIX + json.dumps(lines)}
+    if commit := _commit(variables):
+        found[COMMIT] = commit
+    return found
+
+
+def is_of_another_commit(variables: Mapping[str, object]) -> bool:
+    return COMMIT in variables and str(plain(variables[COMMIT])) != _commit(variables)
+
+
+def _commit(variables: Mapping[str, object]) -> str:
+    return str(plain(variables.get("awx_project_revision") or ""))
 
 
 def read(variables: Mapping[str, object], now: Sequence[Line]) -> object:

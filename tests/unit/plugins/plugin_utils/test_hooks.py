@@ -174,7 +174,8 @@ def test_a_playbook_with_hooks_before_a_phase_has_those_after_it(playbook):
     ("name", "places", "found"),
     [
         ("hooks/a.yml", ["hooks"], "hooks"),
-        ("hooks/a.yml", ["inventories/lab/hooks", "hooks"], "inventories/lab/hooks"),
+        ("hooks/a.yml", ["inventories/lab/hooks"], "inventories/lab/hooks"),
+        ("hooks/a.yml", ["inventories/lab/hooks", "hooks"], "../inventory/hooks"),
         ("../../tasks/a.yml", ["tasks"], "tasks"),
         ("hooks/a.yml", ["inventories/lab/hooks", "inventories/prod/hooks", "hooks"], "../inventory/hooks"),
     ],
@@ -187,3 +188,5 @@ def test_a_job_finds_the_file_in_its_project_unless_it_is_ambiguous(tmp_path, mo
     monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", str(tmp_path))
     monkeypatch.setattr("ansible.constants.CONFIG_FILE", str(top / "ansible.cfg"))
     assert hooks.hooks.path({"tasks": name}, tmp_path / "inventory") == (top / found / "a.yml").resolve()
+    # with the templates of awx.yml, it knows its own inventory
+    assert not hooks.hooks.path({"tasks": name}, top / "inventories/prod").is_relative_to(top / "inventories/lab")
