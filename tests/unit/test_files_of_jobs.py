@@ -79,14 +79,13 @@ def test_a_mistyped_archive_is_refused(tmp_path):
 
 def test_failed_drills_are_part_of_the_artifact():
     drills = [{"vmid": 110, "error": "it does not boot"}, {"vmid": 120, "error": None}]
-    (call,) = task(accepted(__pve_drill_done={"results": [{"drills": drills}]}), "drill.data").calls
-    assert call.returns == {"drills": drills}
+    assert decided(accepted(__pve_drill_done={"results": [{"drills": drills}]}), "drill.artifact") == drills
 
 
 def test_the_next_job_can_read_the_artifact():
     done = {"results": [{"drills": [{"vmid": 110, "error": "="}]}]}
-    (call,) = task(accepted(__pve_drill_done=done), "drill.data").calls
-    assert yaml.safe_load(f"! '{call.returns['drills'][0]['error']}'").strip() == "="
+    (drill,) = decided(accepted(__pve_drill_done=done), "drill.artifact")
+    assert yaml.safe_load(f"! '{drill['error']}'").strip() == "="
 
 
 def test_tokens_without_a_file(job, tmp_path):
@@ -101,14 +100,17 @@ def test_the_file_of_the_plan(job, tmp_path):
 
 
 @pytest.mark.parametrize(("home", "count"), [("/tmp/semaphore", 1), ("/home/alice", 0)])
-def test_a_new_key_in_a_temporary_directory(tmp_path, monkeypatch, home, count):
+def test_keys_and_tokens_with_a_temporary_home(tmp_path, monkeypatch, home, count):
     monkeypatch.setenv("HOME", home)
     storage = {"storage": "pbs", "host": "pbs1", "datastore": "store1", "encryption_key_file": "~/keys/lab.key"}
-    assert len(warned(validated(tmp_path, pve_backup_storages=[storage]), "temporary directory")) == count
+    verdict = validated(tmp_path, pve_backup_storages=[storage], pve_access_tokens=[{"tokenid": "root@pam!lost"}])
+    assert len(warned(verdict, "temporary directory")) == len(warned(verdict, "nobody gets")) == count
 
 
 def test_only_a_new_password_is_lost(job, tmp_path):
     (tmp_path / "old").write_text("secret")
-    own = {name: f"{{{{ lookup('password', inventory_dir ~ '/{name} length=9') }}}}" for name in ("old", "new")}
-    own |= {"inventory_dir": str(tmp_path), "random": "{{ lookup('password', '/dev/null') }}"}
+    own = {name: f"{{{{ lookup('password', project_dir ~ '/{name} length=9') }}}}" for name in ("old", "new")}
+    own |= {"inventory_dir": str(tmp_path / "inventory"), "project_dir": "{{ inventory_dir | dirname }}"}
+    own |= {"unknown": "{{ lookup('password', inventory_dir | lower ~ '/a') }}"}
+    own |= {"random": "{{ lookup('password', '/dev/null') }}"}
     assert [one.path for one in controller_files.password_lookups({"pve1": own})] == ["new"]

@@ -18,6 +18,7 @@ WATCH_CONFIG = "/etc/baremetal-proxmox-watch.json"
 PORTS = {"starttls": 587, "tls": 465, "none": 25}
 ADDRESS = re.compile(r"[A-Za-z0-9_][\w.+=-]*@[A-Za-z0-9][A-Za-z0-9.-]*", re.ASCII)
 URL = re.compile(r"https?://[A-Za-z0-9.:\[\]_-]+(?:[/?][!-~]*)?")
+NO_URL = "expected an HTTP or HTTPS URL without a login"
 _SERVER = re.compile(r"[A-Za-z0-9][A-Za-z0-9.-]*|[0-9A-Fa-f]*(?::[0-9A-Fa-f.]*){2,}")
 _TEXTS = {"type": "list", "elements": "str", "default": []}
 
@@ -67,7 +68,7 @@ def url_problem(url: str) -> str | None:
     if re.search(r"\s", url):
         return "expected an HTTP or HTTPS URL without spaces and line ends"
     if not URL.fullmatch(url):
-        return "expected an HTTP or HTTPS URL without a login"
+        return NO_URL
     port = re.match(r"https?://[^/?]*:(\d+)(?:[/?]|$)", url)
     if port and not 0 < int(port[1]) < 65536:
         return "expected a port from 1 to 65535"

@@ -40,11 +40,16 @@ def is_temporary(path: str | Path) -> bool:
     return any(file.is_relative_to(directory) for directory in _TEMPORARY)
 
 
+def has_temporary_home() -> bool:
+    """This marks the jobs of other programs, such as Semaphore."""
+    return is_temporary("~")
+
+
 def why_lost(path: str | Path) -> str | None:
-    """Return the rest of a sentence that starts with the path. A temporary home, as in Semaphore, marks a job, too."""
+    """Return the rest of a sentence that starts with the path."""
     if ends_with_job(path):
         return WITH_THE_JOB
-    if is_temporary("~") and is_temporary(path):
+    if has_temporary_home() and is_temporary(path):
         return "is in a temporary directory"
     return None
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.alerts.options import ADDRESS, url_problem
+from ...module_utils.alerts.options import ADDRESS, NO_URL, url_problem
 from ...module_utils.core.findings import Finding, expected
 
 MATCHER, MAIL, TO_ROOT = "alerts", "alerts-mail", "mail-to-root"
@@ -68,7 +68,7 @@ def _of_webhook(given: Mapping[str, Any], *, taken: bool) -> Iterator[Finding]:
     elif taken:
         yield Finding("name", f"`{given['name']}` is taken")
     if problem := url_problem(given["url"]):
-        yield Finding("url", problem, "A login belongs in header" if "@" in given["url"] else "")
+        yield Finding("url", problem, "A login belongs in header" if problem == NO_URL else "")
     for name, value in (given.get("header") or {}).items():
         if not (re.fullmatch(r"[A-Za-z0-9-]+", str(name)) and str(value).isprintable() and value is not None):
             yield Finding("header", "expected names of letters, digits and '-', each with one line of text")

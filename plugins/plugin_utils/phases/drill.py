@@ -98,9 +98,9 @@ def page(host: Host) -> Work:
         yield Note(f"guest {one['vmid']} {one['name']}: {text}")
 
 
-@PHASE.step(reads=True)
-def data(host: Host) -> Work:
-    yield Call(returns={"drills": handover.readable(_results(host))})
+@PHASE.decision
+def artifact(host: Host) -> list[Data]:
+    return list(handover.readable(_results(host)))
 
 
 @PHASE.step(reads=True)

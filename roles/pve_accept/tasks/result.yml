@@ -17,13 +17,11 @@
 
 # Before the page, so that nothing is lost if the cluster is too ill for a report
 - name: Write the result as JSON and XML
-  baremetal.proxmox.step: {name: accept.data_files, item: "{{ __pve_destination }}"}
+  baremetal.proxmox.step: {name: accept.data_files, item: "{{ item }}"}
   loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
-  loop_control:
-    loop_var: __pve_destination
   diff: false
-  delegate_to: "{{ __pve_destination }}"
-  become: "{{ __pve_destination != 'localhost' }}"
+  delegate_to: "{{ item }}"
+  become: "{{ item != 'localhost' }}"
   run_once: true
 
 - name: Write the page
@@ -36,13 +34,11 @@
         apply: {tags: [always]}
 
     - name: Write the report with the tests
-      baremetal.proxmox.step: {name: accept.page_files, item: "{{ __pve_destination }}"}
+      baremetal.proxmox.step: {name: accept.page_files, item: "{{ item }}"}
       loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
-      loop_control:
-        loop_var: __pve_destination
       diff: false
-      delegate_to: "{{ __pve_destination }}"
-      become: "{{ __pve_destination != 'localhost' }}"
+      delegate_to: "{{ item }}"
+      become: "{{ item != 'localhost' }}"
       run_once: true
 
 - name: Check that all tests have passed

@@ -26,14 +26,9 @@
   baremetal.proxmox.step: {name: drill.page}
   run_once: true
 
-- name: Collect the results
-  baremetal.proxmox.step: {name: drill.data}
-  register: __pve_drills
-  run_once: true
-
 # An artifact in AWX
 - name: Return the results
   ansible.builtin.set_stats:
     data:
-      proxmox_drills: "{{ __pve_drills.drills }}"
+      proxmox_drills: "{{ query('baremetal.proxmox.decided', 'drill.artifact') }}"
   run_once: true

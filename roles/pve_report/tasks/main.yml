@@ -19,11 +19,9 @@
       run_once: true
 
     - name: Write the files
-      baremetal.proxmox.step: {name: report.files, item: "{{ __pve_destination }}"}
+      baremetal.proxmox.step: {name: report.files, item: "{{ item }}"}
       loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
-      loop_control:
-        loop_var: __pve_destination
       diff: false
-      delegate_to: "{{ __pve_destination }}"
-      become: "{{ __pve_destination != 'localhost' }}"
+      delegate_to: "{{ item }}"
+      become: "{{ item != 'localhost' }}"
       run_once: true

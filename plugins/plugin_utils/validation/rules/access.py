@@ -101,7 +101,7 @@ def secret_files(inventory: Inventory) -> Iterator[Finding]:
 
 def lost_secrets(inventory: Inventory) -> Iterator[Finding]:
     """Proxmox reveals a secret once, and the result that has it ends with the job."""
-    if not lasting.in_job():
+    if not (lasting.in_job() or lasting.has_temporary_home()):
         return
     for host in inventory.all():
         for variable, directory in (("pve_access_tokens", "/etc/pve/priv"), ("pbs_server_tokens", "/root")):

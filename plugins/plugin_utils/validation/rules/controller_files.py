@@ -35,7 +35,9 @@ _ARTIFACTS = {"pve_plan_file": "proxmox_plan", "pve_preflight_artifact": "proxmo
 _PASSWORD = re.compile(
     r"""\b(?:lookup|query|q)\s*\(\s*['"](?:ansible\.(?:builtin|legacy)\.)?password['"]\s*,[\s(\[]*"""
 )
-_OPERAND = re.compile(r"""(?:['"](?P<text>[^'"]*)['"]|(?P<name>\w+))\s*(?P<joint>[~+]\s*)?""")
+_OPERAND = re.compile(
+    r"""(?:['"](?P<text>[^'"]*)['"]|(?P<name>\w+))\s*(?P<filters>(?:\|\s*[\w.]+\s*)*)(?P<joint>[~+]\s*)?"""
+)
 _TEMPLATE = re.compile(r"{{\s*(.*?)}}")
 _DEEPEST = 4
 
@@ -117,7 +119,12 @@ def _beginning(expression: str, own: Variables, depth: int) -> str:
         text = own.get(operand["name"]) if operand["name"] else operand["text"]
         if not isinstance(text, str):
             break
-        found += _TEMPLATE.sub(lambda inner: _beginning(inner[1], own, depth - 1), text)
+        text = _TEMPLATE.sub(lambda inner: _beginning(inner[1], own, depth - 1), text)
+        for name in re.findall(r"[\w.]+", operand["filters"]):
+            if "{" in text or name.rpartition(".")[2] != "dirname":
+                return found + "{"
+            text = os.path.dirname(text)
+        found += text
         if not operand["joint"]:
             return found
         expression = expression[operand.end() :]
