@@ -18,6 +18,8 @@ export CALLER_CONFIG := $(ANSIBLE_CONFIG)
 export CALLER_COLLECTIONS := $(ANSIBLE_COLLECTIONS_PATH)
 # nothing of ours lands in the user's home
 export HOME := $(STATE)/home
+# In a clone below /tmp, the validation would warn of the keys of the examples
+export PVE_LASTING_DIRECTORY := $(STATE)
 export PATH := $(VENV)/bin:$(PATH)
 export PYTHONPATH := $(CURDIR)/rehearsal/src:$(CURDIR)/tests:$(STATE)/collections
 export PYTHONPYCACHEPREFIX := $(STATE)/pycache

@@ -99,9 +99,10 @@ def test_the_file_of_the_plan(job, tmp_path):
     assert warned(verdict, "deleted when") == ["pve_plan_file"]
 
 
-@pytest.mark.parametrize(("home", "count"), [("/tmp/semaphore", 1), ("/home/alice", 0)])
+@pytest.mark.parametrize(("home", "count"), [("/tmp/semaphore", 1), ("/home/alice", 0), ("/tmp/volume/home", 0)])
 def test_keys_and_tokens_with_a_temporary_home(tmp_path, monkeypatch, home, count):
     monkeypatch.setenv("HOME", home)
+    monkeypatch.setenv("PVE_LASTING_DIRECTORY", "/tmp/volume")
     storage = {"storage": "pbs", "host": "pbs1", "datastore": "store1", "encryption_key_file": "~/keys/lab.key"}
     verdict = validated(tmp_path, pve_backup_storages=[storage], pve_access_tokens=[{"tokenid": "root@pam!lost"}])
     assert len(warned(verdict, "temporary directory")) == len(warned(verdict, "nobody gets")) == count

@@ -37,6 +37,8 @@ def ends_with_job(path: str | Path) -> bool:
 
 def is_temporary(path: str | Path) -> bool:
     file = _resolved(path)
+    if (kept := os.environ.get("PVE_LASTING_DIRECTORY")) and file.is_relative_to(_resolved(kept)):
+        return False
     return any(file.is_relative_to(directory) for directory in _TEMPORARY)
 
 
