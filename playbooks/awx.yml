@@ -131,8 +131,8 @@
              if item.survey | default(__awx_questions in awx_surveys) else {} }}
         # A job gets its hosts from a script in another directory
         __awx_paths: "{{ {'extra_vars': {'inventory_dir': __awx_directory}} if __awx_synced else {} }}"
-        __awx_source: "/runner/project/{{ awx_inventory_source | default('') }}"
-        __awx_directory: "{{ __awx_source | regex_replace('/(hosts|[^/]+[.](ya?ml|json|ini|toml))?$', '') }}"
+        __awx_directory: >-
+          {{ ('/runner/project/' ~ awx_inventory_source | default('')) | regex_replace('/(hosts|[^/]+[.](ya?ml|json|ini|toml))?$', '') }}
 
     - name: Create or remove the schedules
       awx.awx.schedule:
