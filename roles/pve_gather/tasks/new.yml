@@ -26,6 +26,8 @@
 
 - name: Show the next steps in the project
   ansible.builtin.debug:
-    msg: "The project is in {{ __pve_gather_options.directory }}. Choose names and disks in inventory/hosts.yml, then follow README.md."
+    msg: >-
+      The project is in {{ __pve_gather_options.directory }}. Choose names and disks in inventory/hosts.yml,
+      then follow README.md.
   run_once: true
   when: __pve_gather_options.project
