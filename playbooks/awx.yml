@@ -30,7 +30,9 @@
         questions: restore_site
         job: {ask_job_type_on_launch: true, extra_vars: {pve_restore_confirm: ''}}
       - {name: drill, playbook: drill, job: {ask_job_type_on_launch: true}}
-      - {name: recover a backup server, playbook: backup_server_recovery, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true}}
+      - name: recover a backup server
+        playbook: backup_server_recovery
+        job: {ask_job_type_on_launch: true, ask_limit_on_launch: true}
       - {name: upgrade, playbook: upgrade, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true}}
       - name: upgrade to Proxmox VE 9
         playbook: upgrade
@@ -132,7 +134,8 @@
         # A job gets its hosts from a script in another directory
         __awx_paths: "{{ {'extra_vars': {'inventory_dir': __awx_directory}} if __awx_synced else {} }}"
         __awx_directory: >-
-          {{ ('/runner/project/' ~ awx_inventory_source | default('')) | regex_replace('/(hosts|[^/]+[.](ya?ml|json|ini|toml))?$', '') }}
+          {{ ('/runner/project/' ~ awx_inventory_source | default(''))
+             | regex_replace('/(hosts|[^/]+[.](ya?ml|json|ini|toml))?$', '') }}
 
     - name: Create or remove the schedules
       awx.awx.schedule:
