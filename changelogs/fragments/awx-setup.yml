@@ -13,3 +13,5 @@ bugfixes:
   - awx.yml - an empty schedule variable removes the existing schedule, and a second run no longer changes the workflow.
   - Answers in a survey of AWX keep their text with ansible-core 2.19 and later. ``0110`` was read as 72, and ``on`` as true.
   - An inventory source of AWX finds the plugin ``baremetal.proxmox.guests`` in a clone of this repository.
+  - In AWX, the node that creates the cluster and keeps token files could differ from job to job. It is now the first by name.
+    If another node has such files outside of ``/etc/pve/priv``, name it in ``pve_cluster_first_node``.

@@ -10,7 +10,14 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup, base, cluster, guest, resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
+    backup,
+    base,
+    ceph_cluster,
+    cluster,
+    guest,
+    resources,
+)
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import Values
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_no_drift import first_node
@@ -77,9 +84,14 @@ def test_the_first_node_is_validated(tmp_path):
     assert "pve_cluster_first_node" in error
 
 
+def test_a_job_does_not_warn_of_its_random_order(tmp_path, monkeypatch):
+    monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", "/runner")
+    assert about_order(written(tmp_path, ("oak", "ash", "elm"))) == []
+
+
+@pytest.mark.parametrize(("hosts", "job"), [(["ash", "elm", "oak"], {}), (["elm", "oak", "ash"], {"awx_job_id": 3})])
 @pytest.mark.parametrize(("stated", "first"), [("oak", "oak"), ("", "ash")])
-def test_what_the_first_node_does(tmp_path, stated, first):
-    hosts = ["ash", "elm", "oak"]
+def test_what_the_first_node_does(tmp_path, stated, first, hosts, job):
     alone = {"member": False, "name": None, "unfinished": None, "quorate": False, "nodes": []}
     path = written(
         tmp_path,
@@ -93,7 +105,8 @@ def test_what_the_first_node_does(tmp_path, stated, first):
         seen = {"__pve_seen": {"node": {"hostname": name, "cluster": alone}}}
         (tmp_path / f"host_vars/{name}.json").write_text(json.dumps(seen))
     play = {"ansible_play_hosts": hosts, "ansible_play_hosts_all": hosts}
-    host = Run(first_node(path).run.variables | play, DataLoader()).own
+    host = Run(first_node(path).run.variables | play | job, DataLoader()).own
+    assert host.run.nodes == list(ceph_cluster.nodes(host)) == ["ash", "elm", "oak"]
     assert cluster.seed(host) == resources.keeper(host) == first
     assert base.of_guest(host)["proxy"] == f"http://{first}:3128"
 

@@ -33,6 +33,11 @@ def in_workflow(variables: Mapping[str, object]) -> bool:
     return "awx_workflow_job_id" in variables
 
 
+def in_stable_order(hosts: Iterable[str], variables: Mapping[str, object]) -> list[str]:
+    """Sort hosts in a job. AWX lists a group in another order each time (get_script_data in awx/main/models/inventory.py)."""
+    return sorted(hosts) if is_job(variables) else list(hosts)
+
+
 def has_events(variables: Mapping[str, object]) -> bool:
     """Whether ansible-runner turns the output into events, for AWX or another program."""
     return is_job(variables) or "AWX_ISOLATED_DATA_DIR" in os.environ

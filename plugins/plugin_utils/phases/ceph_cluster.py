@@ -12,6 +12,7 @@ from ..ceph.layout import KINDS, Daemons, Layout, Networks, Source
 from ..ceph.members import Members
 from ..ceph.plan import CephPlan, plan_ceph
 from ..ceph.release import Choice, choose
+from ..common.awx import in_stable_order
 from . import debian
 from .context import SEEN, Data, Host, cached
 from .model import Call, Work
@@ -27,14 +28,18 @@ def satellites(host: Host) -> list[str]:
     return [] if host.run.limited else [name for name in names if name not in values["pve_ceph_members"]]
 
 
+def _members(host: Host) -> list[str]:
+    return in_stable_order(host.values["pve_ceph_members"], host.run.variables)
+
+
 def _seen(host: Host) -> dict[str, Any]:
-    return {name: host.run.host(name).result(SEEN).get("node", {}) for name in host.values["pve_ceph_members"]}
+    return {name: host.run.host(name).result(SEEN).get("node", {}) for name in _members(host)}
 
 
 @cached
 def nodes(host: Host) -> dict[str, Any]:
     """By inventory name. Empty for members that did not answer. Ahead of the phase, only the comparison has read them."""
-    members = [host.run.host(name) for name in host.values["pve_ceph_members"]]
+    members = [host.run.host(name) for name in _members(host)]
     if host.run.background:
         return _seen(host)
     outside = [] if host.run.planning else [host.run.host(name) for name in satellites(host)]

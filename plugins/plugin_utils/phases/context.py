@@ -12,6 +12,7 @@ from typing import Any, TypeVar
 
 from ansible.parsing.dataloader import DataLoader
 
+from ..common.awx import in_stable_order
 from ..common.vault import decrypted
 from ..validation.raw import plain
 from ..validation.values import Values
@@ -83,11 +84,11 @@ class Run:
     @cached_property
     def nodes(self) -> list[str]:
         """The whole group, regardless of --limit."""
-        return self._group("pve")
+        return in_stable_order(self._group("pve"), self.variables)
 
     @cached_property
     def servers(self) -> list[str]:
-        return self._group("pbs")
+        return in_stable_order(self._group("pbs"), self.variables)
 
     def in_order(self, nodes: Sequence[str]) -> list[str]:
         """With C(pve_cluster_first_node) ahead of the others."""
@@ -95,7 +96,7 @@ class Run:
             return []
         asked = self.own if self.own.name in nodes else self.host(nodes[0])
         first = asked.values.get("pve_cluster_first_node")
-        return sorted(nodes, key=lambda name: name != first)
+        return sorted(in_stable_order(nodes, self.variables), key=lambda name: name != first)
 
     def _group(self, name: str) -> list[str]:
         groups, pattern = self.variables["groups"], self.own.values.get(f"{name}_hosts", name)

@@ -13,6 +13,7 @@ from itertools import combinations
 
 from ....module_utils.core.findings import Finding, Invalid, missing
 from ....module_utils.core.kinds import TAGS
+from ...common.awx import in_stable_order
 from ...common.findings import listed
 from ...guests.site import EVERY, Site
 from ..inventory import Host, Inventory
@@ -25,7 +26,7 @@ _AS_LIST = "To state the order, begin each entry with a dash"
 
 
 def first_node(inventory: Inventory) -> Iterator[Finding]:
-    names = list(inventory.hosts)
+    names = in_stable_order(inventory.hosts, {})
     for host in inventory:
         stated = host.get(FIRST)
         if stated and stated not in names:
