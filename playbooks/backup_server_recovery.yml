@@ -4,6 +4,18 @@
 - name: Validate
   ansible.builtin.import_playbook: validate.yml
 
+- name: Check --limit
+  hosts: all,localhost
+  become: false
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [recovery]
+  tasks:
+    - name: Require a backup server
+      baremetal.proxmox.step: {name: recovery.limit}
+      run_once: true
+
 - name: Recover a backup server from its copies
   hosts: "{{ pbs_hosts | default('pbs') }}"
   become: true

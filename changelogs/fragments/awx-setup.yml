@@ -15,3 +15,4 @@ bugfixes:
   - An inventory source of AWX finds the plugin ``baremetal.proxmox.guests`` in a clone of this repository.
   - In AWX, the node that creates the cluster and keeps token files could differ from job to job. It is now the first by name.
     If another node has such files outside of ``/etc/pve/priv``, name it in ``pve_cluster_first_node``.
+  - backup_server_recovery.yml - it fails if the inventory or ``--limit`` leaves no backup server. It used to report success.

@@ -76,3 +76,11 @@ def test_a_key_file_may_be_in_a_vault(play: Play, tmp_path: Path) -> None:
     assert run.code == 0, run.output
     assert "wrong.key cannot be decrypted. Provide its vault password" in " ".join(run.output.split())
     assert "canary" not in run.output
+
+
+def test_a_recovery_without_a_backup_server_fails(play: Play, tmp_path: Path) -> None:
+    (tmp_path / "hosts").write_text("[pve]\npve1\n[pbs]\npbs1\n")
+    arguments = ("--check", "--limit=pve", "--skip-tags=validate", "-e", "pbs_server_recover=pbs1")
+    run = play(tmp_path / "hosts", *arguments, playbook="backup_server_recovery.yml")
+    assert run.code != 0
+    assert "this run has no backup server" in run.output

@@ -54,6 +54,13 @@ def lost(host: Host) -> bool:
 
 
 @PHASE.step(reads=True)
+def limit(host: Host) -> Work:
+    """On any host, because a play without hosts succeeds."""
+    if not set(host.run.servers) & set(host.run.play):
+        yield Problem(f"{_SERVER}: this run has no backup server. Check the group pbs and --limit.")
+
+
+@PHASE.step(reads=True)
 def named(host: Host) -> Work:
     name = host.values.get(_SERVER)
     if not name:
