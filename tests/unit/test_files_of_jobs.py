@@ -65,7 +65,8 @@ def test_a_lost_result_names_its_artifact(job, archive):
 def test_the_archive_gets_a_copy(job):
     run = accepted(pve_report_archive={"host": "pbs1", "path": "/srv/reports/"})
     local, copy = task(run, "accept.data_files").calls
-    assert [local.key, copy.key] == decided(run, "report.destinations") == ["localhost", "pbs1"]
+    assert [local.key, copy.key] == ["localhost", "pbs1"]
+    assert decided(run, "report.archives") == ["pbs1"]
     assert copy.arguments["src"] == local.arguments["dest"]
     assert copy.arguments["dest"] == "/srv/reports/1970-01-01T000130Z/"
     assert "warnings" not in local.returns

@@ -27,16 +27,19 @@ def problems(host: Host) -> list[str]:
     return []
 
 
-def places(host: Host) -> list[str]:
-    """Return the hosts that get files, in the order of writing."""
+def remote_hosts(host: Host) -> list[str]:
+    """Return the host of the archive, unless it is the controller.
+
+    It needs a task of its own. After localhost in one loop, Ansible calls sudo even as root, and Proxmox has none.
+    """
     archive = _archive(host)
     if not archive or archive.host == CONTROLLER or problems(host):
-        return [CONTROLLER]
-    return [CONTROLLER, archive.host]
+        return []
+    return [archive.host]
 
 
 def calls(host: Host, texts: Mapping[Path, str], label: str, artifact: str, moment: float) -> Iterator[Call]:
-    """Yield calls of C(copy), with one of C(places) as their item. C(label) stands before each path in the output."""
+    """Yield calls of C(copy), with the receiving host as their item. C(label) stands before each path in the output."""
     archive = _archive(host)
     written = {"notes": [f"{label}: {path}" for path in texts]}
     if warnings := list(_losses(texts, archive, artifact)):

@@ -243,8 +243,8 @@ def data(host: Host) -> Work:
 
 
 @REPORT.decision
-def destinations(host: Host) -> list[str]:
-    return result_files.places(host)
+def archives(host: Host) -> list[str]:
+    return result_files.remote_hosts(host)
 
 
 @REPORT.step("ansible.builtin.copy", reads=True)

@@ -17,11 +17,18 @@
 
 # Before the page, so that nothing is lost if the cluster is too ill for a report
 - name: Write the result as JSON and XML
+  baremetal.proxmox.step: {name: accept.data_files, item: localhost}
+  diff: false
+  delegate_to: localhost
+  become: false
+  run_once: true
+
+- name: Copy JSON and XML to the archive
   baremetal.proxmox.step: {name: accept.data_files, item: "{{ item }}"}
-  loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
+  loop: "{{ query('baremetal.proxmox.decided', 'report.archives') }}"
   diff: false
   delegate_to: "{{ item }}"
-  become: "{{ item != 'localhost' }}"
+  become: true
   run_once: true
 
 - name: Write the page
@@ -34,11 +41,18 @@
         apply: {tags: [always]}
 
     - name: Write the report with the tests
+      baremetal.proxmox.step: {name: accept.page_files, item: localhost}
+      diff: false
+      delegate_to: localhost
+      become: false
+      run_once: true
+
+    - name: Copy the report to the archive
       baremetal.proxmox.step: {name: accept.page_files, item: "{{ item }}"}
-      loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'report.archives') }}"
       diff: false
       delegate_to: "{{ item }}"
-      become: "{{ item != 'localhost' }}"
+      become: true
       run_once: true
 
 - name: Check that all tests have passed

@@ -19,9 +19,16 @@
       run_once: true
 
     - name: Write the files
+      baremetal.proxmox.step: {name: report.files, item: localhost}
+      diff: false
+      delegate_to: localhost
+      become: false
+      run_once: true
+
+    - name: Copy the files to the archive
       baremetal.proxmox.step: {name: report.files, item: "{{ item }}"}
-      loop: "{{ query('baremetal.proxmox.decided', 'report.destinations') }}"
+      loop: "{{ query('baremetal.proxmox.decided', 'report.archives') }}"
       diff: false
       delegate_to: "{{ item }}"
-      become: "{{ item != 'localhost' }}"
+      become: true
       run_once: true
