@@ -77,6 +77,8 @@ class Project:
         for path in set(_paths(nodes)):
             found |= self._at(path) | self._package(path, file)
             found |= self.files & {f"{_directory(file)}/{path}"}
+            if path.endswith("templates"):
+                found.update(fnmatch.filter(self.data, f"{_directory(file)}/{path}/*"))
         if file.startswith(("rehearsal/", "tests/")):
             for text in _texts(nodes):
                 for name in (text, *QUALIFIED.findall(text)):

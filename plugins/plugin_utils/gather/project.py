@@ -61,7 +61,7 @@ PLAYBOOKS = {
 def files(source: Source) -> dict[str, str]:
     """Return the contents by path, without the inventory itself."""
     environment = Environment(
-        loader=FileSystemLoader(Path(__file__).with_name("project_templates")),
+        loader=FileSystemLoader(Path(__file__).parent / "project_templates"),
         undefined=StrictUndefined,
         trim_blocks=True,
         keep_trailing_newline=True,
