@@ -56,8 +56,8 @@ def bootstrap(host: Host) -> str:
 
 @PHASE.step("node_info", reads=True)
 def read(host: Host) -> Work:
-    """Unless the comparison has done so."""
-    if list(machine(host)) and not host.node:
+    """Unless the comparison has done so. restore.yml has only read the storages."""
+    if list(machine(host)) and "cluster" not in host.node:
         yield Call({"gather": ["host", "cluster"]})
 
 

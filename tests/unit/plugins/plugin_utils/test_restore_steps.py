@@ -197,3 +197,17 @@ def test_key_and_owner_of_surviving_backups(tmp_path, content, owner, text):
     )
     findings = [str(one) for one in found.findings("pve1", list(found.latest().values()))]
     assert [text in one for one in findings] == ([True] if text else [])
+
+
+def test_site_with_a_proxy_reads_the_cluster_after_the_storages():
+    given = {
+        "pve_base_proxy": "http://proxy:3128",
+        "pve_cluster_name": "prod",
+        "groups": {"pve": ["pve1"]},
+        "ansible_run_tags": ["all"],
+        "ansible_skip_tags": [],
+    }
+    (call,) = step("base.read", **given).calls
+    assert "cluster" in call.arguments["gather"]
+    (problem,) = step("base.check", **given, __pve_base_read={"node": {"cluster": {"name": "lab"}}}).problems
+    assert "in the cluster 'lab'" in problem
