@@ -6,7 +6,7 @@ minor_changes:
   - Molecule no longer needs a clone. The package ``pve-rehearsal`` installs it, and the collection has the playbooks of the scenario.
   - The validation warns of ``group_vars`` and ``host_vars`` beside your playbook, of unknown and invalid variables on
     ``import_playbook``, of a role that a hook will not find, and of playbooks of another version than the installed collection.
-  - AWX sorts hosts and keys. The validation warns where that matters. State the order with ``pve_cluster_first_node``, and by
+  - AWX loses the order of hosts and keys. The validation warns where it matters. State it with ``pve_cluster_first_node``, and by
     writing ``pve_guest_storages`` and ``pve_upgrade_guests`` as lists.
 bugfixes:
   - node_maintenance - ``*`` in ``guests`` and ``pve_upgrade_guests`` only applies to guests that no other entry names. AWX sorts it to
