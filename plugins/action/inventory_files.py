@@ -92,18 +92,12 @@ class ActionModule(ActionBase):
         if not self._task.check_mode:
             for name in changed:
                 _write(directory / name, made[name])
-        notes = [
-            f"{machine.name}: {note}"
-            for machine in {one.name: one for some in groups.values() for one in some}.values()
-            for scope in ("host", "cluster")
-            for note in inventory.notes(machine, scope)
-        ]
         result |= {
             "changed": bool(changed),
             "files": changed,
             "done": [f"change {name}" for name in changed],
             "others": others,
-            "notes": [*(f"{name}: not in the inventory, because it cannot be read" for name in lost), *notes, *refused],
+            "notes": [*_notes(groups, lost), *refused],
             "diff": [
                 {
                     "before_header": str(directory / name),
@@ -157,6 +151,17 @@ def _warnings(directory: Path, around: dict[str, str]) -> Iterator[str]:
         yield f"pve_gather_directory: {directory} {reason}."
     if kept := project.differing(directory, around):
         yield f"pve_gather_directory: {directory} keeps its own in place of {', '.join(kept)}."
+
+
+def _notes(groups: dict[str, list[inventory.Machine]], lost: list[str]) -> Iterator[str]:
+    for name in lost:
+        yield f"{name}: not in the inventory, because it cannot be read"
+    # a host can be in both groups
+    machines = {machine.name: machine for members in groups.values() for machine in members}
+    for name, machine in machines.items():
+        for scope in ("host", "cluster"):
+            for note in inventory.notes(machine, scope):
+                yield f"{name}: {note}"
 
 
 def _lost(variables: dict[str, Any]) -> list[str]:
