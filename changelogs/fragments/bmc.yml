@@ -1,5 +1,7 @@
 minor_changes:
   - bmc - With ``require_identity``, a machine that is on is left alone unless its BMC shows ``serial`` or the new option ``mac``.
+  - bmc - ``protocol=ipmi`` controls power and boot device of machines without Redfish, and ``boot_mode`` chooses UEFI or BIOS. Install
+    ``pyghmi`` on the controller. For the playbooks, set ``pve_install_bmc_protocol``, or ``protocol`` in ``pve_power_bmc``.
 bugfixes:
   - install.yml - A wrong BMC address could cut the power of another machine. One that is on is now only turned off after its BMC has shown
     the serial number or the MAC address, and has inserted the image. If a BMC shows neither, turn the machine off yourself.

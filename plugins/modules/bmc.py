@@ -12,7 +12,7 @@ module: bmc
 version_added: 0.1.0
 short_description: Control power, virtual media and boot device of a machine
 description:
-  - Uses the Redfish API of the machine's BMC, such as iDRAC, iLO or XClarity. Run it on the controller.
+  - Talks Redfish or IPMI to the machine's BMC, such as iDRAC, iLO or XClarity. Run it on the controller.
   - Waits for O(wait_for), turns the machine off, changes the medium, sets the boot device, and turns the machine on, in
     this order and as far as requested.
   - If the BMC lacks the virtual drive or the boot device, the module fails before its first change, also in check mode.
@@ -21,6 +21,15 @@ options:
     description: Host name or IP address of the BMC, optionally with a port.
     type: str
     required: true
+  protocol:
+    description:
+      - Protocol of the BMC. The default port is 443 for V(redfish), and UDP 623 for V(ipmi).
+      - V(ipmi) refuses O(media) and O(boot=http), has nothing to O(eject), and cannot show O(mac). It compares O(serial)
+        with the numbers of product and board in the FRU data.
+    type: str
+    choices: [redfish, ipmi]
+    default: redfish
+    version_added: 0.4.0
   username:
     description: User name. The account needs permission to change power and virtual media.
     type: str
@@ -78,6 +87,13 @@ options:
         that setting back, so it always reports a change. It waits for running jobs of the iDRAC regardless of O(timeout).
     type: str
     choices: [cd, disk, pxe, http]
+  boot_mode:
+    description:
+      - Firmware mode for O(boot), and ignored without it. Some machines keep it for later boots.
+      - By default, Redfish leaves the mode as it is. IPMI cannot do that, and asks for V(uefi).
+    type: str
+    choices: [uefi, bios]
+    version_added: 0.4.0
   boot_url:
     description: URL for O(boot=http). Without it, the machine asks the DHCP server.
     type: str
@@ -86,7 +102,8 @@ options:
     type: int
     default: 300
 requirements:
-  - sushy >= 5.11
+  - sushy >= 5.11, for Redfish
+  - pyghmi >= 1.6, for IPMI
 attributes:
   check_mode:
     description: Returns what would change, without changing anything.

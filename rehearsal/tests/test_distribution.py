@@ -30,7 +30,9 @@ def test_dependencies_are_those_of_the_scenarios() -> None:
         for name in ("requirements.txt", "tests/requirements-scenario.txt")
         for line in (ROOT / name).read_text().splitlines()
     ]
-    assert set(PROJECT["dependencies"]) == {line for line in lines if not line.startswith(("#", "-r", "sushy"))}
+    assert set(PROJECT["dependencies"]) == {
+        line for line in lines if not line.startswith(("#", "-r", "sushy", "pyghmi"))
+    }
 
 
 def test_state_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

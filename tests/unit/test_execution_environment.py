@@ -26,5 +26,5 @@ def test_the_context_has_the_collection_and_what_it_needs(tmp_path):
     assert 'PYPKG="python3"' in (tmp_path / "Containerfile").read_text()
     run("ansible-galaxy", "collection", "install", "--offline", "-r", "requirements.yml", "-p", collections)
     needs = run(sys.executable, "scripts/introspect.py", "introspect", collections)
-    assert [name for name in ("proxmoxer", "sushy", "openssh-clients", "xorriso") if name not in needs] == []
+    assert [name for name in ("proxmoxer", "sushy", "pyghmi", "openssh-clients", "xorriso") if name not in needs] == []
     run("ansible-playbook", "--syntax-check", "-i", ROOT / "inventories/three_node", "baremetal.proxmox.site")

@@ -49,7 +49,8 @@ def _image(host: Host) -> str:
 
 def bmc_options(host: Host, **options: object) -> Data:
     names = {
-        name: f"pve_install_bmc_{name}" for name in ("address", "username", "password", "validate_certs", "ca_path")
+        name: f"pve_install_bmc_{name}"
+        for name in ("address", "protocol", "username", "password", "validate_certs", "ca_path", "boot_mode")
     }
     return {**host.values.pick(serial="pve_install_serial", **names), **options}
 

@@ -8,7 +8,15 @@ argument_specs:
     options:
       pve_install_bmc_address:
         type: str
-        description: Host name or IP address of the machine's BMC, optionally with a port. It needs Redfish.
+        description: Host name or IP address of the machine's BMC, optionally with a port.
+      pve_install_bmc_protocol:
+        type: str
+        choices: [redfish, ipmi]
+        description: Protocol of the BMC. The default is V(redfish). IPMI has neither virtual media nor HTTP boot.
+      pve_install_bmc_boot_mode:
+        type: str
+        choices: [uefi, bios]
+        description: Firmware mode for the installer. By default, Redfish leaves it as it is, and IPMI asks for V(uefi).
       pve_install_bmc_username:
         type: str
         description: User name for the BMC.

@@ -32,12 +32,16 @@ argument_specs:
         description: Hosts that are off and stay off, such as a broken node.
       pve_power_bmc:
         type: dict
-        description: Redfish BMC of the machine. By default, that of C(pve_install_bmc_address), if any.
+        description: BMC of the machine. By default, that of C(pve_install_bmc_address), if any.
         options:
           address:
             type: str
             required: true
             description: Host name or IP address, optionally with a port.
+          protocol:
+            type: str
+            choices: [redfish, ipmi]
+            description: Protocol of the BMC. The default is V(redfish).
           username:
             type: str
             required: true

@@ -12,7 +12,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, NoReturn
 
-from .core.errors import ProxmoxError
+from ..core.errors import ProxmoxError
 
 if TYPE_CHECKING:
     from sushy.resources.manager.manager import Manager
