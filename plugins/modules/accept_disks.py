@@ -59,6 +59,7 @@ disks:
   description:
     - Each with its C(name), and an C(error) if it could not be tested.
     - A latency has the median C(ms), the C(kind) of disk, and the C(method) V(raw), V(file), V(read) or V(osd).
+    - C(worst_ms) is its slowest request. A disk has the C(medium) V(nvme), V(ssd) or V(hdd), and an OSD has C(rotational).
     - A burn-in has the C(bytes) that were written, those that were C(verified), and C(smart).
   returned: except with O(test=memory)
   type: list

@@ -132,6 +132,7 @@ facts:
         smart:
           description:
             - C(passed), C(worn_percent), C(hours) and C(celsius). Null without C(smartctl) or SMART support, or if asleep.
+            - If the disk reports any, also C(counters) of errors and C(alarms).
           type: dict
         contents:
           description:

@@ -77,7 +77,18 @@ pve_preflight_overrides:
   kvm_usable: no VMs are started on the virtual rack
 
 # All machines share a few processors and one disk, so their speed says nothing
-pve_accept_limits: {network_share: 0.01, corosync_ms: 100, corosync_stop_ms: 1000, disk_noise_ms: 100, memory_share: 0.01}
+pve_accept_limits:
+  network_share: 0.01
+  corosync_ms: 100
+  corosync_stop_ms: 1000
+  disk_noise_ms: 100
+  disk_nvme_ms: 1000
+  disk_ssd_ms: 1000
+  disk_hdd_ms: 1000
+  disk_stall_ms: 60000
+  pool_mib: 0
+  canary_seconds: 900
+  memory_share: 0.01
 pve_accept_known: {pve3/disks: it has a spare disk for a local storage}
 
 pve_access_roles:

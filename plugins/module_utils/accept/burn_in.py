@@ -24,10 +24,18 @@ _EDAC = "/sys/devices/system/edac/mc"
 _FAILED = 2
 
 
+def ecc_errors(machine: Machine) -> dict[str, int]:
+    """Return the C(corrected) and C(uncorrected) errors since the boot. Empty if no memory controller counts them."""
+    found: dict[str, int] = {}
+    for name in sysfs.names(machine, _EDAC):
+        if name.startswith("mc"):
+            for kind, file in (("corrected", "ce_count"), ("uncorrected", "ue_count")):
+                found[kind] = found.get(kind, 0) + (sysfs.number(machine, f"{_EDAC}/{name}/{file}") or 0)
+    return found
+
+
 def _errors(machine: Machine) -> int:
-    """Corrected or not, as the memory controllers have counted them."""
-    folders = (f"{_EDAC}/{name}" for name in sysfs.names(machine, _EDAC) if name.startswith("mc"))
-    return sum(sysfs.number(machine, f"{folder}/{kind}_count") or 0 for folder in folders for kind in ("ce", "ue"))
+    return sum(ecc_errors(machine).values())
 
 
 def of_memory(machine: Machine, guard: Guard, share: float, seconds: int) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from typing import Any
 
 from ..core.errors import ProxmoxError
 from ..node.machine import Machine
-from .disk_targets import MARGIN, Target, reserved
+from .disk_targets import MARGIN, Target, medium, reserved
 from .load import Guard, Suffering, document
 
 # With threads, all of it ends with the module
@@ -25,8 +25,9 @@ _AREA = 1 << 30
 
 
 def measure(machine: Machine, guard: Guard, target: Target, seconds: int) -> dict[str, Any]:
-    """C(ms) is the median. A disk that fails has an C(error) instead."""
+    """C(ms) is the median, and C(worst_ms) the slowest request. A disk that fails has an C(error) instead."""
     found = {"name": target.name, "method": target.method, "kind": target.kind, "serial": target.disk["serial"]}
+    found["medium"] = medium(target.disk)
     try:
         return found | _by_method(machine, guard, target, seconds)
     except Suffering:
@@ -53,8 +54,17 @@ def _by_method(machine: Machine, guard: Guard, target: Target, seconds: int) -> 
 def _fio(guard: Guard, direction: str, options: list[str], seconds: int) -> dict[str, Any]:
     job = ["--name=latency", f"--rw=rand{direction}", "--bs=4k", "--ioengine=psync", f"--runtime={seconds}"]
     answer = document(guard.run([*FIO, *job, *options], seconds), "fio")["jobs"][0]
-    if answer["error"] or not answer[direction]["total_ios"]:
-        error = os.strerror(answer["error"]) if answer["error"] else "no request has ended"
-        return {"error": f"fio: {error}", "broken": answer["error"] in BROKEN}
-    parts = [answer[direction]["clat_ns"], *([answer["sync"]["lat_ns"]] if direction == "write" else [])]
-    return {"ms": round(sum(one["percentile"]["50.000000"] for one in parts) / 1e6, 3)}
+    if error := answer.get("error"):
+        return {"error": f"fio: {os.strerror(error)}", "broken": error in BROKEN}
+    if not answer[direction]["total_ios"]:
+        return {"error": "fio: no request has ended", "broken": True}
+    parts = [answer[direction]["clat_ns"]]
+    if "percentile" not in parts[0]:
+        return {"error": "fio has reported no latency"}
+    # fio never flushes if the first write outlasts the test
+    flushes = answer.get("sync", {}).get("lat_ns", {})
+    if direction == "write" and "percentile" in flushes:
+        parts.append(flushes)
+    median = sum(one["percentile"]["50.000000"] for one in parts)
+    worst = max(one.get("max", median) for one in parts)
+    return {"ms": round(median / 1e6, 3), "worst_ms": round(worst / 1e6, 3)}

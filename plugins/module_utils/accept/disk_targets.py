@@ -22,6 +22,8 @@ from ..node.machine import Machine
 Disk = Mapping[str, Any]
 # Nothing is written this close to the ends, where signatures are. The disk stays empty for all programs.
 MARGIN = 8 * contents.MARGIN
+# From the fastest
+MEDIA = ("nvme", "ssd", "hdd")
 _SMALLEST = 4 * MARGIN
 _FREE = 256 << 20
 _FILE_SYSTEMS = ("ext4", "xfs", "btrfs")
@@ -43,6 +45,13 @@ class Target:
 def is_local(disk: Disk) -> bool:
     remote = disks.is_on_san(disk) or disk["transport"] == "usb"
     return bool(disk["size"]) and not (remote or disk["removable"])
+
+
+def medium(disk: Disk) -> str:
+    """Return one of MEDIA."""
+    if disk["rotational"]:
+        return "hdd"
+    return "nvme" if disk["transport"] == "nvme" else "ssd"
 
 
 def _claimed(machine: Machine, present: Sequence[Disk]) -> set[str]:
@@ -99,7 +108,10 @@ def find(machine: Machine, skip: Collection[str]) -> list[Target]:
     for disk in present:
         if is_local(disk) and disk["name"] not in skip and not _is_osd(disk):
             for target in _of_disk(machine, disk, claimed, mounts):
-                found.setdefault(target.name, target)
+                first = found.setdefault(target.name, target)
+                # a ZFS pool of hard disks may have an SSD as its cache
+                if MEDIA.index(medium(disk)) > MEDIA.index(medium(first.disk)):
+                    found[target.name] = target
     return list(found.values())
 
 

@@ -108,10 +108,12 @@ def osd_latencies(ceph: Ceph, node: str) -> list[dict[str, Any]]:
         apart = " with a DB device" if osd.get("bluefs_dedicated_db") == "1" else ""
         row = {"name": f"osd.{number}", "method": "osd", "kind": f"{classes.get(number) or 'no class'}{apart}"}
         row["devices"] = osd.get("devices", "")
+        row["rotational"] = osd.get("bluestore_bdev_rotational", osd.get("rotational")) != "0"
         try:
             if number not in up:
                 raise ProxmoxError("it is down")
             times = [ceph.tell(number, "bench", count=4096, size=4096)["elapsed_sec"] for _write in range(_WRITES)]
+            row["worst_ms"] = round(max(times) * 1000, 3)
             found.append({**row, "ms": round(statistics.median(times) * 1000, 3)})
         except ProxmoxError as error:
             found.append({**row, "error": str(error)})

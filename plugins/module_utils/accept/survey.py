@@ -16,14 +16,14 @@ from ..cluster.membership import corosync_status, read_membership
 from ..core.kinds import parse_property_string
 from ..node import ifupdown
 from ..node.commands import Command
-from ..node.hardware import facts, nics, sysfs
+from ..node.hardware import disks, facts, nics, sysfs
 from ..node.hardware.devices import Devices
 from ..node.interfaces import file
 from ..node.machine import Machine
 from ..resources.backups.saved import is_on
 from ..resources.content_types import generic
 from ..resources.guests import located
-from . import bonds, own_guests
+from . import bonds, burn_in, own_guests
 from .tools import TOOLS
 
 Data = dict[str, Any]
@@ -43,6 +43,8 @@ def of_node(machine: Machine) -> Data:
         "kernel": sysfs.text(machine, "/proc/sys/kernel/osrelease"),
         "disks": [{key: one[key] for key in _DISK} | {"firmware": _revision(machine, one)} for one in found["disks"]],
         "nics": {one["name"]: {key: one[key] for key in _NIC} | _firmware(machine, one["name"]) for one in cards},
+        "raid_disks": [] if found["container"] else disks.behind_raid(machine),
+        "ecc": burn_in.ecc_errors(machine),
         "interfaces": nics.configured(machine),
         "links": {
             link["ifname"]: _link(link) for link in links if not re.match(r"(tap|fw|veth)\D*\d+[ip]\d", link["ifname"])

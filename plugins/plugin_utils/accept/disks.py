@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The stage C(disks): each disk and OSD against the others of its kind, Ceph's throughput, and the burn-in."""
+"""The stage C(disks): each disk and OSD against its limit and the others of its kind, Ceph's throughput, and the burn-in."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from collections import Counter
 from ...module_utils.accept.disk_targets import is_local
 from ...module_utils.core import units
 from ...module_utils.disks import luns
+from . import damage, disk_limits
 from .model import Answers, Data, Finding, Limits, Node, Outcome, Plan, Rack, Series, answer_to, load_refusal, some
 
 _DISK_SECONDS = 3
@@ -90,7 +91,9 @@ def plan(rack: Rack) -> Plan:
 
 def judge(rack: Rack, answers: Answers) -> Outcome:
     outcome = Outcome()
-    kinds: dict[tuple[str, str], list[tuple[str, Data]]] = {}
+    damage.of_disks(rack, outcome)
+    damage.of_memory(rack, outcome)
+    kinds: dict[tuple[str, str, str], list[tuple[str, Data]]] = {}
     for node in rack.nodes:
         for step in ("latency", "osds") if node in rack.ceph_nodes else ("latency",):
             answer = answer_to(answers, step, node.name)
@@ -100,35 +103,32 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
                 )
             for disk in answer.get("disks", ()):
                 if "ms" in disk:
-                    kinds.setdefault((disk["method"], disk["kind"]), []).append((node.name, disk))
+                    key = (disk["method"], disk["kind"], disk_limits.medium(node, disk))
+                    kinds.setdefault(key, []).append((node.name, disk))
                 else:
                     _unmeasured(node.name, disk, outcome)
-        for disk in (one for one in node.seen["disks"] if (one["smart"] or {}).get("passed") is False):
-            outcome.findings.append(_failing(node.name, disk))
         if rack.settings.burn_in_minutes:
             _burn_in(rack, node, answers, outcome)
-    for (method, kind), disks in sorted(kinds.items()):
-        _compare(f"{_METHODS[method]} {kind}", disks, rack.settings.limits, outcome)
-    if read := [
-        f"{node} {disk['name']}" for (method, _kind), disks in kinds.items() if method == "read" for node, disk in disks
-    ]:
+    read, of_osds = [], set()
+    media = Counter(key[:2] for key in kinds)
+    for (method, kind, medium), disks in sorted(kinds.items()):
+        title = f"{_METHODS[method]} {kind}"
+        if media[method, kind] > 1:
+            title += f" ({disk_limits.TITLES[medium]})"
+        _compare(title, medium, disks, rack.settings.limits, outcome)
+        if method == "read":
+            read += [f"{node} {disk['name']}" for node, disk in disks]
+        elif method == "osd":
+            of_osds.add(medium)
+    if read:
         outcome.notes.append(
             f"Only read, because they are not proven empty and have no file system with room: {some(read)}."
         )
     if spared := _spared(rack):
         outcome.notes.append(f"Not tested, because an absent node may share them: {some(spared)}.")
     if rack.ceph_nodes:
-        _pool(rack.ceph_nodes[0].name, answers, outcome)
+        _pool(rack.ceph_nodes[0].name, disk_limits.pool_mib(rack, of_osds), answers, outcome)
     return outcome
-
-
-def _title(node: str, disk: Data) -> str:
-    detail = disk.get("serial") or disk.get("devices")
-    return f"{node} {disk['name']}" + (f" ({detail})" if detail else "")
-
-
-def _failing(node: str, disk: Data) -> Finding:
-    return Finding(f"{node}/{disk['name']}/smart", _title(node, disk), "SMART predicts its failure", cause="Replace it")
 
 
 def _unfinished(node: str, part: str, what: str, answer: Data, outcome: Outcome) -> None:
@@ -145,43 +145,52 @@ def _unmeasured(node: str, disk: Data, outcome: Outcome) -> None:
     name = f"{node}/{disk['name']}/latency"
     if disk.get("broken"):
         cause = "The disk, its cable or its controller is broken. See dmesg"
-        outcome.findings.append(Finding(name, _title(node, disk), f"fails: {disk['error']}", cause=cause))
+        outcome.findings.append(Finding(name, damage.title(node, disk), f"fails: {disk['error']}", cause=cause))
     else:
-        outcome.gap(name, _title(node, disk), "not measured", disk)
+        outcome.gap(name, damage.title(node, disk), "not measured", disk)
 
 
-def _compare(title: str, disks: list[tuple[str, Data]], limits: Limits, outcome: Outcome) -> None:
+def _compare(title: str, medium: str, disks: list[tuple[str, Data]], limits: Limits, outcome: Outcome) -> None:
     """With the lower median, so that of two disks, the faster one is the measure."""
+    method = disks[0][1]["method"]
+    requests = "reads" if method == "read" else "synchronous writes"
     median = statistics.median_low(disk["ms"] for _node, disk in disks)
-    limit = round(max(median * limits.disk_factor, median + limits.disk_noise_ms), 3)
-    series = Series(title, "ms", limit=limit if len(disks) > 1 else None, noise=limits.disk_noise_ms)
+    relative = round(max(median * limits.disk_factor, median + limits.disk_noise_ms), 3)
+    limit = disk_limits.latency_ms(limits, medium, method)
+    basis = f"for an {disk_limits.TITLES[medium]}, see pve_accept_limits.disk_{medium}_ms"
+    cause = "The disk is failing or throttled, or its write cache or its controller is set differently"
+    if len(disks) > 1 and relative < limit:
+        limit, basis = relative, f"the median of {len(disks)} of its kind is {median:g}"
+    elif median > limit:
+        cause = "Look at its write cache and its controller. SSDs without power-loss protection and SMR disks are slow"
+    series = Series(title, "ms", limit=limit, noise=limits.disk_noise_ms)
     outcome.series.append(series)
-    outcome.checks += len(disks) if len(disks) > 1 else 0
-    if len(disks) == 1:
-        outcome.notes.append(f"{_title(*disks[0])} is the only one of its kind, so its {median:g} ms are not judged.")
+    outcome.checks += len(disks)
     for node, disk in disks:
+        name, subject = f"{node}/{disk['name']}", damage.title(node, disk)
         series.add(node, f"{node} {disk['name']}", disk["ms"], bad=disk["ms"] > limit)
         if disk["ms"] > limit:
-            outcome.findings.append(
-                Finding(
-                    f"{node}/{disk['name']}/latency",
-                    _title(node, disk),
-                    f"{'reads' if disk['method'] == 'read' else 'synchronous writes'} are slow",
-                    f"{disk['ms']:g} ms",
-                    f"at most {limit:g} (the median of {len(disks)} of its kind is {median:g})",
-                    "The disk is failing or throttled, or its write cache or its controller is set differently",
-                )
-            )
+            values = (f"{disk['ms']:g} ms", f"at most {limit:g} ({basis})")
+            outcome.findings.append(Finding(f"{name}/latency", subject, f"{requests} are slow", *values, cause))
+        elif disk.get("worst_ms", 0) > limits.disk_stall_ms:
+            values = (f"{disk['worst_ms']:g} ms", f"at most {limits.disk_stall_ms:g}")
+            hint = "The disk retries, was asleep, or its link was reset. See dmesg"
+            outcome.findings.append(Finding(f"{name}/stall", subject, f"some {requests} stall", *values, hint))
 
 
-def _pool(node: str, answers: Answers, outcome: Outcome) -> None:
+def _pool(node: str, limit: float, answers: Answers, outcome: Outcome) -> None:
     answer = answer_to(answers, "pool", node)
     if "throughput" not in answer:
         _unfinished(node, "pool", "the throughput of Ceph was not measured", answer, outcome)
         return
-    series = Series("Throughput of a scratch pool, from one node", "MiB/s", high=True)
+    series = Series("Throughput of a scratch pool, from one node", "MiB/s", high=True, limit=limit or None)
     for direction, value in answer["throughput"].items():
-        series.add(direction, direction, value)
+        series.add(direction, direction, value, bad=value < limit)
+        outcome.checks += 1
+        if value < limit:
+            values = (f"{value:g} MiB/s", f"at least {limit:g} (see pve_accept_limits.pool_mib)")
+            cause = "Look at the latency of the OSDs, and at the networks of Ceph"
+            outcome.findings.append(Finding(f"all/pool/{direction}", "Ceph", f"{direction}s are slow", *values, cause))
     outcome.series.append(series)
 
 
@@ -209,17 +218,20 @@ def _burn_in(rack: Rack, node: Node, answers: Answers, outcome: Outcome) -> None
             failed.setdefault("disks", of_disks)
         for disk in of_disks.get("disks", ()):
             written[disk["name"]] += disk["verified"]
-            if disk["error"] or (disk["smart"] or {}).get("passed") is False:
-                measured = disk["error"] or "SMART predicts its failure"
+            if measured := damage.in_burn_in(node, disk):
                 name = f"{node.name}/{disk['name']}/burn-in"
                 found.setdefault(
                     name,
-                    Finding(name, _title(node.name, disk), "fails the burn-in", measured, "no error", "Replace it"),
+                    Finding(
+                        name, damage.title(node.name, disk), "fails the burn-in", measured, "no error", "Replace it"
+                    ),
                 )
     for part, answer in failed.items():
         _unfinished(node.name, f"{part}/burn-in", f"the burn-in of its {part} is incomplete", answer, outcome)
     outcome.findings += found.values()
     outcome.checks += len(written)
+    if "disks" not in failed and written.keys() <= {"memory"}:
+        outcome.notes.append(f"No disk of {node.name} was burned in, because none is empty.")
     if written:
         outcome.notes.append(
             f"Burn-in of {node.name}: {', '.join(f'{name} {units.size(size)}' for name, size in written.items())}."

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ...module_utils.core.findings import missing
-from . import function, segments
+from . import function, redundancy, segments
 from .model import Answers, Data, Finding, Node, Outcome, Plan, Rack, Series, answer_to, error_of, some
 from .wiring import Wiring
 
@@ -207,6 +207,7 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
         outcome.notes.append("Corosync has no second link to fail over to.")
     if rack.ceph_nodes and "changes" not in (pool := answer_to(answers, "probe_pool", rack.ceph_nodes[0].name)):
         outcome.gap("all/ceph", "cluster", "Ceph was not measured", pool)
+    redundancy.judge(rack, outcome)
     _of_reset(rack, answers, outcome)
     return outcome
 
@@ -296,6 +297,11 @@ def _of_reset(rack: Rack, answers: Answers, outcome: Outcome) -> None:
             )
     outcome.series += [series] if series.points else []
     _unmeasured(f"{victim.name}/reset", victim.name, watched, outcome)
+    if "canary" not in watched["outages"]:
+        problem = "HA was not tested, because the canary was gone before the reset"
+        outcome.gaps.append(Finding(f"{victim.name}/reset/canary", victim.name, problem))
+    if not any(one["shared"] for one in function.storages(rack, "images", function.hosts(rack))):
+        outcome.notes.append("The HA canary had no disk: without shared storage, HA only recovers replicated guests.")
     if (seconds := watched["outages"].get("canary")) is not None:
         early = ", which was back before HA gave it up" if watched["canary_node"] == victim.hostname else ""
         outcome.notes.append(

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
@@ -19,10 +20,17 @@ _STEP_SECONDS = 8
 _NO_DISKS = ("iscsi", "iscsidirect", "esxi")
 _CAUSES = {
     "create": "Look at its storage",
-    "start": "Look at virtualization in the firmware, and at the storage and the bridge on this node",
+    "start": "The log of the start task on this node has the message of QEMU",
     "migrate": "Look at SSH between the two, the migration network, the firewall, and the storage on the target",
     "backup": "Look at the backup storage",
     "restore": "Look at the backup storage, and at the free space for guests",
+}
+# A migration and a restore start a VM, too (PVE/QemuServer.pm)
+_START_CAUSES = {
+    r"KVM|/dev/kvm": "Turn virtualization on in the firmware of the node, and load the kernel module kvm",
+    r"bridge '|network script": "Look at the bridge on the node",
+    r"[Cc]annot allocate memory": "The node has no free memory",
+    r"start failed|QEMU exited": _CAUSES["start"],
 }
 _LOCKED = "Another process has held the lock of the canary. Look at 'lslocks' and 'journalctl -u qmeventd' on its node"
 
@@ -118,7 +126,16 @@ def plan(rack: Rack) -> Plan:
 def _cause(action: str, answer: Data) -> str:
     if vm_lock.TIMED_OUT.search(error_of(answer)):
         return _LOCKED
+    for pattern, cause in _START_CAUSES.items():
+        if re.search(pattern, error_of(answer)):
+            return cause
     return _CAUSES[action]
+
+
+def _too_slow(name: str, subject: str, action: str, seconds: float, limit: float) -> Finding:
+    values = (f"{seconds:g} s", f"at most {limit:g} s")
+    cause = "The log of its task shows what it has waited for"
+    return Finding(f"{name}/duration", subject, f"the canary's step {action} is slow", *values, cause)
 
 
 def judge(rack: Rack, answers: Answers) -> Outcome:
@@ -127,6 +144,8 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
     series = {name: Series(f"{title} of the canary", "s", noise=3) for name, title in titles.items()}
     # what has failed, and makes the next step pointless
     blocked = ""
+    limit = rack.settings.limits.canary_seconds
+    starts = "seconds" in answer_to(answers, "canary", nodes[0].name, Action("start", nodes[0]).title)
     for one in _actions(rack):
         answer = answer_to(answers, "canary", nodes[0].name, one.title)
         name, subject = f"{one.node.name}/{one.action}", one.node.name
@@ -134,11 +153,17 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
             subject = f"{one.source.name} to {one.node.name}"
         elif one.action in ("backup", "restore"):
             name, subject = f"all/{one.action}", f"storage {_backup_storage(rack)}"
+            # Both start QEMU, also for a VM that is stopped
+            if not starts:
+                subject, blocked = one.node.name, "the canary does not start there"
         if answer.get("seconds") is not None:
             outcome.checks += 1
+            slow = answer["seconds"] > limit
+            if slow:
+                outcome.findings.append(_too_slow(name, subject, one.action, answer["seconds"], limit))
             group = one.action if one.action in ("backup", "restore") else one.node.name
             if one.action != "create":
-                series.get(one.action, series["backup"]).add(group, one.title, answer["seconds"])
+                series.get(one.action, series["backup"]).add(group, one.title, answer["seconds"], bad=slow)
         elif "seconds" in answer or not answer or answer.get("unreachable") or blocked:
             why = (
                 {"msg": blocked or "an earlier step has failed"} if answer and not answer.get("unreachable") else answer
@@ -160,6 +185,9 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
         lacking = "backups, other than a backup server" if _storage(rack) else "the disks of VMs"
         problem = f"no backup was tested, because the nodes have no storage in common for {lacking}"
         outcome.gaps.append(Finding("all/backup", "cluster", problem))
+    if bridge(nodes) is None:
+        problem = "the canary had no network device, because the nodes have no bridge in common"
+        outcome.gaps.append(Finding("all/bridge", "cluster", problem))
     if not rack.settings.kvm:
         outcome.notes.append("The canary ran without KVM, as pve_preflight_overrides allows.")
     return outcome

@@ -12,6 +12,7 @@ from functools import wraps
 from typing import Any, TypeVar
 
 from ...module_utils.core.findings import listed
+from ...module_utils.node.hardware import smart
 
 Data = Mapping[str, Any]
 # By step and host: the results of its calls, each with the C(item) of its call
@@ -30,6 +31,14 @@ class Limits:
     corosync_stop_ms: float = 100
     disk_factor: float = 3
     disk_noise_ms: float = 0.2
+    disk_nvme_ms: float = 2
+    disk_ssd_ms: float = 5
+    disk_hdd_ms: float = 50
+    disk_stall_ms: float = 1000
+    disk_reallocated: float = smart.REALLOCATED
+    disk_worn_percent: float = smart.WORN_PERCENT
+    pool_mib: float | None = None
+    canary_seconds: float = 120
     memory_share: float = 0.75
     link_seconds: float = 10
     ceph_seconds: float = 60

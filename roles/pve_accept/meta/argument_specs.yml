@@ -40,6 +40,38 @@ argument_specs:
           disk_noise_ms:
             type: float
             description: A disk that is this close to the median always passes, by default 0.2.
+          disk_nvme_ms:
+            type: float
+            version_added: 0.4.0
+            description: Median latency of an NVMe disk or its OSD, by default 2. A file system may take twice as long.
+          disk_ssd_ms:
+            type: float
+            version_added: 0.4.0
+            description: The same for a SATA or SAS SSD, by default 5.
+          disk_hdd_ms:
+            type: float
+            version_added: 0.4.0
+            description: The same for a hard disk, by default 50.
+          disk_stall_ms:
+            type: float
+            version_added: 0.4.0
+            description: The slowest single request to a disk or OSD, by default 1000.
+          disk_reallocated:
+            type: float
+            version_added: 0.4.0
+            description: Reallocated sectors or grown defects that a disk may have, by default 16.
+          disk_worn_percent:
+            type: float
+            version_added: 0.4.0
+            description: The part of its rated life that an SSD may have used, by default 90.
+          pool_mib:
+            type: float
+            version_added: 0.4.0
+            description: MiB/s that Ceph has to write and read. By default 15 with hard disks, else 30 to 100 by link speed.
+          canary_seconds:
+            type: float
+            version_added: 0.4.0
+            description: Duration of each step of the canary, such as a migration, by default 120.
           memory_share:
             type: float
             description: The part of the available memory that a burn-in uses, by default 0.75.

@@ -13,9 +13,11 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ..commands import Command
+from ..commands import value as option
 from ..machine import Machine, Unreadable
 from . import contents, sysfs
 from .devices import DISK, Devices
+from .smart import alarms, counters
 
 SECTOR = 512  # unit of /sys/block/*/size
 # prefixes of by-id names that depend on the content of the disk
@@ -49,8 +51,12 @@ TRANSPORTS = (
 )
 # the exit code is a bit mask, mostly about the disk (smartctl(8)); sleeping disks are not woken
 SMARTCTL = Command(
-    ("smartctl", "--json", "--nocheck=standby", "--info", "--health", "--attributes"), ("device",), ok=tuple(range(256))
+    ("smartctl", "--json", "--nocheck=standby", "--info", "--health", "--attributes"),
+    ("device",),
+    {"kind": option("--device"), "log": option("--log")},
+    ok=tuple(range(256)),
 )
+SMARTCTL_SCAN = Command(("smartctl", "--json", "--scan"))
 # vendor names for the remaining life of an SSD in percent (smartmontools, drivedb.h)
 REMAINING_LIFE = (
     "Media_Wearout_Indicator",
@@ -170,14 +176,38 @@ def preferred(by_id: list[str]) -> str | None:
     return min(by_id, key=rank, default=None)
 
 
-def smart_health(machine: Machine, device: str) -> dict[str, Any] | None:
-    """{passed, worn_percent, hours, celsius}, None without smartctl or SMART data."""
+def _smartctl(machine: Machine, command: Command, **given: str) -> dict[str, Any]:
     if not any(machine.path(f"{folder}/smartctl").exists() for folder in ("/usr/sbin", "/usr/bin")):
-        return None
+        return {}
     try:
-        return parse_smart(json.loads(sysfs.output(machine, SMARTCTL, device=device) or "{}"))
+        return dict(json.loads(sysfs.output(machine, command, **given) or "{}"))
     except ValueError:
-        return None
+        return {}
+
+
+def _smart_answer(machine: Machine, **given: str) -> dict[str, Any]:
+    answer = _smartctl(machine, SMARTCTL, **given)
+    if answer.get("device", {}).get("protocol") == "SCSI" and "smart_status" in answer:
+        # only SCSI has its uncorrected errors in this log
+        answer |= _smartctl(machine, SMARTCTL, log="error", **given)
+    return answer
+
+
+def smart_health(machine: Machine, device: str) -> dict[str, Any] | None:
+    """{passed, worn_percent, hours, celsius} and any {counters, alarms}, None without smartctl or SMART data."""
+    return parse_smart(_smart_answer(machine, device=device))
+
+
+def behind_raid(machine: Machine) -> list[dict[str, Any]]:
+    """{name, serial, smart} of the disks that smartctl finds behind RAID controllers, with types such as megaraid,3."""
+    found = []
+    for entry in _smartctl(machine, SMARTCTL_SCAN).get("devices", ()):
+        if re.search(r",\d", entry["type"]):
+            answer = _smart_answer(machine, device=entry["name"], kind=entry["type"])
+            controller = entry["name"].removeprefix("/dev/").replace("/", "")
+            name = f"{controller}-{entry['type'].replace(',', '-')}"
+            found.append({"name": name, "serial": answer.get("serial_number"), "smart": parse_smart(answer)})
+    return found
 
 
 def failing(machine: Machine, devices: Devices) -> list[str]:
@@ -203,6 +233,10 @@ def parse_smart(answer: Mapping[str, Any]) -> dict[str, Any] | None:
         "hours": answer.get("power_on_time", {}).get("hours"),
         "celsius": answer.get("temperature", {}).get("current"),
     }
+    if counted := counters(answer):
+        found["counters"] = counted
+    if raised := alarms(answer):
+        found["alarms"] = raised
     return found if any(value is not None for value in found.values()) else None
 
 

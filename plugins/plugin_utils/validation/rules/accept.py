@@ -30,6 +30,8 @@ def _between(low: int, high: int) -> Callable[[int], None]:
 
 def _limits(limits: Mapping[str, float | None]) -> None:
     for name, value in limits.items():
+        if name in ("disk_reallocated", "disk_worn_percent", "pool_mib") and value == 0:
+            continue
         if value is not None and not 0 < value <= _HIGHEST.get(name, 1e6):
             raise expected(f"a number above 0 and up to {_HIGHEST.get(name, 1e6):.7g}", value).inside(name)
     share, load = limits.get("network_share") or Limits.network_share, limits.get("network_load") or 1

@@ -46,6 +46,12 @@ pve_accept_limits:
   corosync_ms: 2000
   corosync_stop_ms: 3000
   disk_noise_ms: 40
+  disk_nvme_ms: 1000
+  disk_ssd_ms: 1000
+  disk_hdd_ms: 1000
+  disk_stall_ms: 60000
+  pool_mib: 0
+  canary_seconds: 900
   link_seconds: 30
   ha_seconds: 900
   ceph_seconds: 120

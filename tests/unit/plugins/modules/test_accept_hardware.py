@@ -107,6 +107,28 @@ def test_a_mounted_disk_with_room_gets_a_file_without_a_name(disks, tree, monkey
     assert {file.name: file.read_text() for file in (tree.root / "srv").iterdir()} == {"data": "kept\n"}
 
 
+def test_a_write_that_outlasts_the_test_is_measured(disks):
+    (job,) = json.loads(fio().stdout)["jobs"]
+    job |= {"write": {"total_ios": 1, "clat_ns": median(7e9)}, "sync": {"lat_ns": {"max": 0, "N": 0}}}
+    result = disks(Call("", stdout=json.dumps({"jobs": [job]})))[0]
+    assert [(one["ms"], one["worst_ms"]) for one in result["disks"]] == [(7000, 7000), (0.022, 0.022)]
+
+
+def test_a_sas_disk_behind_raid_is_read_with_its_error_log(tree):
+    tree.write("/usr/sbin/smartctl")
+    line = "smartctl --json --nocheck=standby --info --health --attributes /dev/bus/2 --device megaraid,5"
+    devices = [{"name": "/dev/sda", "type": "scsi"}, {"name": "/dev/bus/2", "type": "megaraid,5"}]
+    told = {
+        "smartctl --json --scan": {"devices": devices},
+        line: {"device": {"protocol": "SCSI"}, "smart_status": {"passed": True}, "serial_number": "Z1"},
+        f"{line} --log error": {"scsi_error_counter_log": {"write": {"total_uncorrected_errors": 6}}},
+    }
+    tree.tools.answers |= {command: json.dumps(answer) for command, answer in told.items()}
+    (found,) = survey.disks.behind_raid(tree.machine)
+    assert (found["name"], found["serial"], found["smart"]["counters"]) == ("bus2-megaraid-5", "Z1", {"uncorrected": 6})
+    assert tree.tools.asked == list(told)
+
+
 def test_a_disk_that_is_skipped(disks):
     assert disks(skip=["sda"])[1] == [f"{READ} --readonly --filename=/dev/sdb --direct=1"]
     assert disks(skip=["sda"], test="burn_in")[1] == []
