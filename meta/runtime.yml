@@ -98,6 +98,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     accept_pool:
       action_plugin: baremetal.proxmox.node_module
+    accept_timer:
+      action_plugin: baremetal.proxmox.node_module
     accept_tools:
       action_plugin: baremetal.proxmox.node_module
     accept_watch:

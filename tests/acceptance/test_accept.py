@@ -159,6 +159,15 @@ def test_a_kill_leaves_nothing_after_the_next_run(accept, number):
     ).get("holder")
 
 
+def test_ha_is_armed_again_without_another_run(accept):
+    with accept.running("failure", **CONFIRMED) as running:
+        running.until(runs(accept, "pve1", "ha-manager status | grep -q disarmed"), "HA to be disarmed", 900)
+        running.interrupt()
+    waiting = "ha-manager status | grep -q disarm || test -e /usr/local/lib/baremetal-proxmox-arm-ha"
+    assert runs(accept, "pve1", f"timeout 480 sh -c 'while {waiting}; do sleep 5; done'")()
+    assert accept("sameness", known=KNOWN).run.code == 0
+
+
 def test_a_warning_of_ceph_allows_no_fault_and_no_canary(accept):
     before, writes = accept.state(), len(accept.site.writes("pve1"))
     shell(accept, "pve1", "ceph osd set nobackfill")
@@ -184,6 +193,7 @@ def test_a_node_that_is_lost_in_a_stage_is_in_the_result(accept):
     assert done.statuses["network"] != "passed" and run.code != 0
     assert any(name.startswith("pve3/") for name in done.findings), done.findings
     assert "Has not passed" in (accept.directory / "result.html").read_text()
+    shell(accept, "pve1", "timeout 300 sh -c 'until ceph health | grep -q HEALTH_OK; do sleep 2; done'")
     # the lock does not hold up the next run
     assert accept("sameness", known=KNOWN).run.code == 0
 

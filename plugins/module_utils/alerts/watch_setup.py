@@ -32,7 +32,7 @@ UNIT = "baremetal-proxmox-watch"
 _UNITS = "/etc/systemd/system"
 _TEMPLATES = "/usr/share/pve-manager/templates/default"
 _PACKAGE = __name__.rsplit(".", 2)[0]
-_MAIN = "import sys\n\nfrom collection.alerts.watch import main\n\nsys.exit(main())\n"
+_MAIN = "import sys\n\nfrom collection.{entry} import main\n\nsys.exit(main())\n"
 _SERVICE = f"""
 [Unit]
 Description=Watch the health of the cluster
@@ -90,17 +90,17 @@ def settings(machine: Machine, options: Mapping[str, Any]) -> Iterator[Setting]:
     yield Setting("watch", units, refresh=[DAEMON_RELOAD, _ENABLE, _RESTART], stale=stale)
 
 
-def sources() -> dict[str, str]:
-    """The files of the program by their path in it: the watch, and all that it imports."""
+def sources(entry: str = "alerts.watch") -> dict[str, str]:
+    """The files of the program by their path in it: C(entry), and all that it imports."""
     found: dict[str, str] = {}
-    left = ["alerts.watch"]
+    left = [entry]
     while left:
         name = left.pop()
         path = f"collection/{name.replace('.', '/')}.py"
         if path not in found and (text := _source(name)) is not None:
             found[path] = text
             left += _imported(name, text)
-    return {"__main__.py": _MAIN, **dict(sorted(found.items()))}
+    return {"__main__.py": _MAIN.format(entry=entry), **dict(sorted(found.items()))}
 
 
 def _source(name: str) -> str | None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..accept import background, own_guests, probes, scratch_pool, units
+from ..accept import background, own_guests, probes, rearm, scratch_pool, units
 from ..accept.canary import Canary
 from ..api.connection import Api
 from ..ceph.connection import Ceph
@@ -39,6 +39,10 @@ def _of_node(machine: Machine, check_mode: bool) -> list[str]:
         found.append(path)
         if not check_mode:
             machine.path(path).unlink(missing_ok=True)
+    if rearm.is_needless(machine):
+        found.append(f"{rearm.UNIT}.timer")
+        if not check_mode:
+            rearm.remove(machine)
     return found
 
 

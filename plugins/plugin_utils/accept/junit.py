@@ -53,5 +53,9 @@ def render(result: Data) -> str:
         _suite(top, result, stage["name"], cases)
     if result["leftovers"]:
         _suite(top, result, "cleanup", [("cleanup", "error", " ".join(result["leftovers"]))])
+    if problems := result.get("problems"):
+        _suite(top, result, "verify", [("verify", "failure", "\n".join(problems))])
+    elif all(stage["status"] == NOT_RUN for stage in result["stages"]):
+        _suite(top, result, "verdict", [("verdict", "error", " ".join(result["errors"]))])
     ElementTree.indent(top)
     return _FORBIDDEN.sub("?", ElementTree.tostring(top, encoding="unicode", xml_declaration=True)) + "\n"

@@ -113,13 +113,21 @@ def result(
         errors = ["No stage has tested anything."]
     return {
         "format": FORMAT,
+        "accepted": not errors,
         "time": int(now),
         "cluster": rack.cluster_name,
         "nodes": rack.names,
         "stages": stages,
         "leftovers": leftovers,
+        "problems": [],
         "errors": errors,
     }
+
+
+def with_health(found: Data, problems: list[str]) -> dict[str, Any]:
+    """Add the problems that verify.yml fails for to a result."""
+    errors = [*found["errors"], *(f"verify: {text}" for text in problems)]
+    return {**found, "accepted": not errors, "problems": problems, "errors": errors}
 
 
 def summary(found: Data) -> Iterator[str]:
@@ -127,4 +135,6 @@ def summary(found: Data) -> Iterator[str]:
         accepted = sum(one["known"] is not None for one in (*stage["findings"], *stage["gaps"]))
         detail = stage["reason"] or f"{stage['checks']} checks" + (f", {accepted} known" if accepted else "")
         yield f"{stage['name']}: {stage['status']} ({detail})"
+    if found["problems"]:
+        yield f"verify: {FAILED}"
     yield from (f"Worse than before: {line}" for line in (found.get("since") or {}).get("worse", ()))

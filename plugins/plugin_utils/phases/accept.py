@@ -15,6 +15,7 @@ from ...module_utils.core.findings import Invalid, listed
 from ...module_utils.node.hardware.serials import is_distinctive
 from ..accept import earlier, junit, segments, stages
 from ..accept.model import Limits, Node, Rack, Settings, error_of
+from ..common import repeats
 from ..report import page
 from . import gate, guest, power, result_files, verify
 from .context import Data, Host, cached
@@ -275,6 +276,7 @@ def verdict(host: Host) -> Work:
     found = stages.result(
         _rack(host), plans, lambda step, name: answers(host, step, name), known, leftovers, time.time()
     )
+    found = stages.with_health(found, repeats.merged(verify.all_findings(host), host.run.nodes))
     before = _earlier(host)
     found["since"] = before and earlier.compare(before, found)
     yield Call(returns={"result": found})
@@ -312,7 +314,8 @@ def pages(host: Host) -> list[str]:
 
 @PHASE.step("ansible.builtin.copy", reads=True)
 def page_files(host: Host) -> Work:
-    report = {**verify.report_data(host), "acceptance": host.answer("accept.verdict")["result"], "since": None}
+    found = host.answer("accept.verdict")["result"]
+    report = {**verify.report_data(host, found["problems"]), "acceptance": found, "since": None}
     texts = {path: page.render(report, path.suffix[1:]) for path in map(Path, pages(host))}
     return _write(host, texts, "Page")
 

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.core.effects import Change
+from ..accept.model import error_of
 from . import gate
 from .accept import PHASE, answers, bmc_options, planned
 from .context import Host
@@ -163,8 +164,18 @@ def _halt(host: Host) -> list[Call | Problem]:
     return [Problem("the gate has refused an earlier step")] if refused else []
 
 
+@PHASE.step("accept_timer")
+def timer(host: Host) -> Work:
+    """On all nodes, because any of them may be reset or lose its quorum."""
+    if linked(host):
+        yield Call()
+
+
 @PHASE.step("cluster_gate")
 def enter(host: Host) -> Work:
+    if "msg" in (started := host.answer("accept.timer")):
+        yield Problem(f"the timer that would arm HA again has not started: {error_of(started)}")
+        return
     yield from _halt(host) or [
         gate.call(host, "entered", step="network", timeout=len(planned(host, "link")) * _FAULT_SECONDS)
     ]

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -221,8 +222,22 @@ def result(host: Host) -> Work:
         yield from map(Problem, found["findings"])
 
 
-def report_data(host: Host) -> dict[str, Any]:
-    return _readings(host).data(_findings(host))
+def all_findings(host: Host) -> list[str]:
+    """Return what verify.yml would fail for, also if the tasks that gather a report have stopped halfway."""
+    source = _source(host)
+    if "guests" in source.result("__pve_verify_used"):
+        return _findings(host)
+    why = "no answer"
+    for answer in (source.answer("report.accounts"), *map(source.result, ("__pve_verify_host", "__pve_verify_used"))):
+        why = answer.get("msg") or why
+    return [*_health(host), f"{source.name}: cannot read guests, storages and backups: {why}"]
+
+
+def report_data(host: Host, findings: list[str]) -> dict[str, Any]:
+    readings = _readings(host)
+    if "guests" not in readings.usage:
+        readings = replace(readings, usage={"nodes": [], "guests": [], "storages": [], "errors": []})
+    return readings.data(findings)
 
 
 @REPORT.step("access_info", reads=True)

@@ -15,7 +15,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from ...module_utils.core.units import age, moment, size
-from . import access, plots
+from . import access, plots, verdict
 
 _DATA = re.compile(r'<script type="application/json" id="report">(.*?)</script>', re.DOTALL)
 
@@ -33,6 +33,7 @@ def render(report: dict[str, Any], name: str) -> str:
     )
     environment.filters |= {"size": size, "age": age, "moment": moment, "cell": cell, "sections": access.sections}
     environment.filters["dots"] = plots.dots
+    environment.filters["verdict"] = verdict.of_acceptance
     # "<" would end the script, or begin a comment
     data = Markup(json.dumps(report, separators=(",", ":")).replace("<", "\\u003c"))
     return environment.get_template(f"page.{name}.j2").render(

@@ -10,6 +10,11 @@
   register: __pve_accept_answer
   failed_when: false
 
+- name: Start the timers that arm HA after a kill
+  baremetal.proxmox.step: {name: accept.timer}
+  register: __pve_accept_timer
+  failed_when: false
+
 - name: Test the links of one node after another
   ansible.builtin.include_tasks: links.yml
   loop: "{{ query('baremetal.proxmox.decided', 'accept.linked') }}"

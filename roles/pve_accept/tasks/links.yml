@@ -1,5 +1,10 @@
 ---
 # A stage reports what has failed, and the others go on
+- name: Start the timer again if it has expired during a pause
+  baremetal.proxmox.step: {name: accept.timer}
+  register: __pve_accept_timer
+  failed_when: false
+
 - name: Check that the cluster can spare a link of the node
   baremetal.proxmox.step: {name: accept.enter}
   register: __pve_accept_enter

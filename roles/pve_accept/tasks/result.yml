@@ -1,4 +1,26 @@
 ---
+- name: Read what verify.yml reads
+  # The verdict reports it, so that no measurement is lost if the cluster is too ill
+  ignore_unreachable: true
+  any_errors_fatal: false
+  block:
+    - name: Gather the state of the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_report
+        tasks_from: gather
+        apply: {tags: [always]}
+
+    - name: Test the notification targets
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_verify
+        tasks_from: messages
+        apply: {tags: [always]}
+      when: lookup('baremetal.proxmox.due', 'verify_servers.wanted')
+  rescue:
+    - name: Continue if the cluster cannot be read
+      ansible.builtin.debug:
+        msg: The state of the cluster could not be read completely.
+
 - name: Judge the tests
   baremetal.proxmox.step: {name: accept.verdict}
   register: __pve_accept_verdict
@@ -15,7 +37,6 @@
       proxmox_acceptance: "{{ __pve_accept_verdict.result }}"
   run_once: true
 
-# Before the page, so that nothing is lost if the cluster is too ill for a report
 - name: Write the result as JSON and XML
   baremetal.proxmox.step: {name: accept.data_files, item: localhost}
   diff: false
@@ -34,12 +55,6 @@
 - name: Write the page
   when: lookup('baremetal.proxmox.due', 'accept.pages')
   block:
-    - name: Gather the rest of the report
-      ansible.builtin.include_role:
-        name: baremetal.proxmox.pve_report
-        tasks_from: gather
-        apply: {tags: [always]}
-
     - name: Write the report with the tests
       baremetal.proxmox.step: {name: accept.page_files, item: localhost}
       diff: false

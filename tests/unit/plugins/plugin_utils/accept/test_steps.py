@@ -26,7 +26,7 @@ class HostVars(dict):
     raw_get = dict.get
 
 
-def step(name, host, serial=None, variables=None, tags=("failure",), left=(), **answers):
+def step(name, host, serial=None, variables=None, tags=("failure",), left=(), registered=None, **answers):
     """C(answers): by host and step. C(left): hosts on which a task has failed."""
     site = rack(confirm="prod", burn_in_minutes=1)
     plan = {"stages": json.loads(json.dumps(stages.plan(site, list(tags), list(tags))))}
@@ -37,6 +37,7 @@ def step(name, host, serial=None, variables=None, tags=("failure",), left=(), **
         given = {"plan": plan, "survey": {"node": node.seen}, **answers.get(node.name, {})}
         hostvars[node.name] = {variable_of(f"accept.{key}"): one for key, one in given.items()}
         hostvars[node.name] |= {"inventory_hostname": node.name, "pve_host_name": node.name, **(variables or {})}
+        hostvars[node.name] |= (registered or {}).get(node.name, {})
     shared = {"hostvars": hostvars, "ansible_play_hosts_all": site.names, "groups": {"pve": site.names}}
     shared["ansible_play_hosts"] = [name for name in site.names if name not in left]
     return task(Run({**hostvars[host], **shared}, DataLoader()), f"accept.{name}")
@@ -144,3 +145,9 @@ def test_the_bmc_is_asked_for_the_number_that_the_node_reports():
     (call,) = step("identity", "pve3", "X7", variables).calls
     assert call.arguments == {"address": "bmc3", "serial": "X7", "validate_certs": True}
     assert not step("identity", "pve3", "X7", {**variables, "ansible_run_tags": ["disks"]}).calls
+
+
+def test_ha_is_not_disarmed_if_the_timer_has_failed():
+    assert len(step("timer", "pve2").calls) == 1
+    found = step("enter", "pve1", pve1={"timer": {"msg": "disk full"}})
+    assert not found.calls and "disk full" in found.problems[0]
