@@ -9,17 +9,17 @@
         name: baremetal.proxmox.pve_report
         tasks_from: gather
         apply: {tags: [always]}
-
-    - name: Test the notification targets
-      ansible.builtin.include_role:
-        name: baremetal.proxmox.pve_verify
-        tasks_from: messages
-        apply: {tags: [always]}
-      when: lookup('baremetal.proxmox.due', 'verify_servers.wanted')
   rescue:
     - name: Continue if the cluster cannot be read
       ansible.builtin.debug:
         msg: The state of the cluster could not be read completely.
+
+- name: Test the notification targets
+  ansible.builtin.include_role:
+    name: baremetal.proxmox.pve_verify
+    tasks_from: messages
+    apply: {tags: [always]}
+  when: lookup('baremetal.proxmox.due', 'verify_servers.wanted')
 
 - name: Judge the tests
   baremetal.proxmox.step: {name: accept.verdict}
