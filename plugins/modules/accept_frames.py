@@ -12,8 +12,8 @@ module: accept_frames
 version_added: 0.3.0
 short_description: Send frames on each VLAN and NIC, and tell which arrive
 description:
-  - Broadcasts a few Ethernet frames of an experimental type, up to the full MTU. It configures nothing, and is safe in
-    service.
+  - Broadcasts at least 400 Ethernet frames of an experimental type from each NIC, up to the full MTU.
+  - It configures nothing, and is safe in service.
   - Run each O(step) on all nodes before the next. The NICs are promiscuous while they listen.
   - The members of a bond send with four made-up MAC addresses each, so that the switch does not move the bond's.
 extends_documentation_fragment:
@@ -96,12 +96,25 @@ errors:
   description: Why a NIC could not send, by its name.
   returned: with O(step=send), except in check mode
   type: dict
+rounds:
+  description: How often each NIC has sent each size in each of its segments.
+  returned: with O(step=send), except in check mode
+  type: dict
+  version_added: 0.4.0
+counters:
+  description: The kernel's counters of packets, errors and carrier changes, by NIC.
+  returned: with V(listen) and V(collect), except in check mode
+  type: dict
+  version_added: 0.4.0
 heard:
-  description: The frames received, grouped by C(nic), C(vlan), C(segment) and largest C(size). C(ports) lists the sender IDs.
+  description:
+    - The frames received, grouped by C(nic), C(vlan), C(segment) and largest C(size). C(ports) lists the sender IDs.
+    - In the same order, C(counts) has the numbers of frames, and C(sources) those of their MAC addresses.
+    - C(overflow) counts the frames of all segments that reached the NIC while the listener's buffer was full.
   returned: with O(step=collect), except in check mode
   type: list
   elements: dict
-  sample: [{nic: eno1, vlan: 30, segment: 1, size: 9000, ports: 2 3}]
+  sample: [{nic: eno1, vlan: 30, segment: 1, size: 9000, ports: 2 3, counts: 400 400, sources: 1 1, overflow: 0}]
 lldp:
   description: The C(switch) and C(port) of each NIC, if lldpd is installed and the switch tells.
   returned: with O(step=collect), except in check mode

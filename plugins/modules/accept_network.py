@@ -28,6 +28,17 @@ options:
     description: TCP port of the receiver. By default, the last one for migrations.
     type: int
     default: 60050
+  processes:
+    description: Number of iperf3 processes that share the streams, the same at both ends. They use the ports from O(port)
+      down.
+    type: int
+    default: 1
+    choices: [1, 2, 4, 8]
+    version_added: 0.4.0
+  ping:
+    description: An address to which the latency is measured first.
+    type: str
+    version_added: 0.4.0
   seconds:
     description: How long to send, or the time after which the receiver ends by itself.
     type: int
@@ -67,6 +78,26 @@ corosync:
   description: By link, the milliseconds that nine of ten measurements stayed below. Null if pings get no answer.
   returned: with O(peer), except in check mode
   type: dict
+cpu:
+  description: The load of the busiest iperf3 at either end, in percent of the processors that it can use.
+  returned: with O(peer), except in check mode
+  type: float
+  version_added: 0.4.0
+retransmitted:
+  description: The part of the TCP segments that were sent again. Null if iperf3 does not tell.
+  returned: with O(peer), except in check mode
+  type: float
+  version_added: 0.4.0
+idle_ms:
+  description: The median latency in milliseconds. Null if pings get no answer.
+  returned: with O(ping), except in check mode
+  type: float
+  version_added: 0.4.0
+counters:
+  description: The kernel's counters of packets, errors and carrier changes at the end, by NIC.
+  returned: success, except in check mode
+  type: dict
+  version_added: 0.4.0
 stopped:
   description: Why the load was stopped.
   returned: if corosync has suffered

@@ -768,6 +768,16 @@
   errors:
     - >-
       pve1, pve2, pve3: pve_networks.cluster.vlan: expected 1 to 4094, found 4095
+- name: the speed of a network in Gbit/s
+  set: {pve.pve_networks.cluster.speed: 25}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_networks.cluster.speed: expected Mbit/s from 100 to 1600000, found 25
+- name: the speed of a network with a unit
+  set: {pve.pve_networks.cluster.speed: 25G}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_networks.cluster.speed: expected an integer, found '25G'
 - name: an MTU of a network that is too small
   set: {pve.pve_networks.cluster.mtu: 576}
   errors:

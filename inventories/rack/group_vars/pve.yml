@@ -79,6 +79,7 @@ pve_preflight_overrides:
 # All machines share a few processors and one disk, so their speed says nothing
 pve_accept_limits:
   network_share: 0.01
+  retransmit_share: 1
   corosync_ms: 100
   corosync_stop_ms: 1000
   disk_noise_ms: 100

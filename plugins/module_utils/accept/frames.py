@@ -9,19 +9,25 @@ from __future__ import annotations
 import contextlib
 import ctypes
 import hashlib
+import math
 import select
 import socket
 import struct
 import threading
 import time
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 Data = Mapping[str, Any]
 # IEEE 802: local experimental 1
 ETHERTYPE = 0x88B5
 SMALL = 64
+# The fewest rounds: one for each address of a bond member
 ROUNDS = 4
+# The fewest frames of a port, so that a single lost one is well below the limit
+_SAMPLE = 400
 # Between two frames, so that no storm control steps in
 PAUSE = 0.004
 # The run, the port that has sent it, the segment, and the size
@@ -29,6 +35,7 @@ _PAYLOAD = struct.Struct("!8sHHH")
 # linux/if_packet.h, linux/if_ether.h, asm-generic/socket.h
 _SOL_PACKET, _ADD_MEMBERSHIP, _AUXDATA, _PROMISCUOUS, _ALL = 263, 1, 8, 1, 3
 _ATTACH_FILTER, _FORCE_BUFFER, _VLAN_VALID = 26, 33, 0x10
+_STATISTICS, _BUFFER_BYTES = 6, 16 << 20
 _DETAILS = struct.Struct("=IIIHHHH")
 # Classic BPF: the first 64 bytes of frames of our type. The kernel has taken the VLAN tag off by then.
 _FILTER = ((0x28, 0, 0, 12), (0x15, 0, 1, ETHERTYPE), (0x06, 0, 0, 64), (0x06, 0, 0, 0))
@@ -42,9 +49,29 @@ class Arrival(NamedTuple):
     size: int
 
 
+@dataclass
+class _Tally:
+    """What one NIC has received from one port in one segment."""
+
+    largest: int = 0
+    count: int = 0
+    sources: set[bytes] = field(default_factory=set)
+
+
 def sizes(mtu: int) -> list[int]:
     """Also the limits of a port without large frames, and of one that counts the tag."""
     return sorted({size for size in (SMALL, 1496, 1500, mtu - 4, mtu) if size <= mtu})
+
+
+def per_round(port: Data) -> int:
+    return sum(len(sizes(segment["mtu"])) for segment in port["segments"])
+
+
+def rounds(port: Data) -> int:
+    """Return how often the port sends each size in each segment. All its addresses get the same share."""
+    if not port["segments"]:
+        return 0
+    return ROUNDS * math.ceil(_SAMPLE / (ROUNDS * per_round(port)))
 
 
 def _cookie(run: str) -> bytes:
@@ -78,7 +105,8 @@ def _send(run: str, port: Data, number: int) -> None:
     with socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0) as wire:
         wire.bind((port["nic"], 0))
         source = spare_address(port["nic"], number) if port["bonded"] else wire.getsockname()[4]
-        for segment in port["segments"]:
+        repeats = rounds(port) // ROUNDS
+        for segment in port["segments"] * repeats:
             for size in sizes(segment["mtu"]):
                 wire.send(frame(run, source, port["id"], segment, size))
                 time.sleep(PAUSE)
@@ -88,9 +116,11 @@ def tap(nic: str) -> socket.socket:
     wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)
     program = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *line) for line in _FILTER))
     wire.setsockopt(socket.SOL_SOCKET, _ATTACH_FILTER, struct.pack("HP", len(_FILTER), ctypes.addressof(program)))
-    # not in a container
-    with contextlib.suppress(PermissionError):
-        wire.setsockopt(socket.SOL_SOCKET, _FORCE_BUFFER, 16 << 20)
+    try:
+        wire.setsockopt(socket.SOL_SOCKET, _FORCE_BUFFER, _BUFFER_BYTES)
+    except PermissionError:
+        # a container gets no more than net.core.rmem_max
+        wire.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, _BUFFER_BYTES)
     wire.setsockopt(_SOL_PACKET, _AUXDATA, 1)
     # A NIC filters the VLANs that no guest uses yet. This ends with the socket.
     wire.setsockopt(_SOL_PACKET, _ADD_MEMBERSHIP, struct.pack("iHH8x", socket.if_nametoindex(nic), _PROMISCUOUS, 0))
@@ -114,9 +144,15 @@ def arrived(wire: socket.socket, run: str) -> Iterator[Arrival]:
             yield Arrival(data[6:12], tag & 0xFFF if status & _VLAN_VALID else 0, port, segment, size)
 
 
+def _overflow(wire: socket.socket) -> int:
+    """Return how many frames have arrived while the socket's buffer was full."""
+    _received, dropped = struct.unpack("II", wire.getsockopt(_SOL_PACKET, _STATISTICS, 8))
+    return int(dropped)
+
+
 def listen(run: str, nics: Sequence[str], ready: Callable[[], None], ended: threading.Event) -> list[dict[str, Any]]:
     """RV(baremetal.proxmox.accept_frames#module:heard)."""
-    largest: dict[tuple[str, int, int, int], int] = {}
+    tallies: dict[tuple[str, int, int, int], _Tally] = defaultdict(_Tally)
     with contextlib.ExitStack() as stack:
         taps = {stack.enter_context(tap(nic)): nic for nic in nics}
         ready()
@@ -124,14 +160,25 @@ def listen(run: str, nics: Sequence[str], ready: Callable[[], None], ended: thre
         while not last:
             last = ended.is_set()
             for wire in select.select(list(taps), [], [], 0.2)[0]:
-                for _source, vlan, port, segment, size in arrived(wire, run):
-                    key = (taps[wire], vlan, segment, port)
-                    largest[key] = max(size, largest.get(key, 0))
-    rows: dict[tuple[str, int, int, int], list[int]] = {}
-    for (nic, vlan, segment, port), size in sorted(largest.items()):
-        rows.setdefault((nic, vlan, segment, size), []).append(port)
-    # as text, which costs Ansible far less than a list
-    return [
-        {"nic": nic, "vlan": vlan, "segment": segment, "size": size, "ports": " ".join(map(str, ports))}
-        for (nic, vlan, segment, size), ports in rows.items()
-    ]
+                for one in arrived(wire, run):
+                    tally = tallies[taps[wire], one.vlan, one.segment, one.port]
+                    tally.largest = max(tally.largest, one.size)
+                    tally.count += 1
+                    tally.sources.add(one.source)
+        overflows = {nic: _overflow(wire) for wire, nic in taps.items()}
+    return _rows(tallies, overflows)
+
+
+def _rows(tallies: Mapping[tuple[str, int, int, int], _Tally], overflows: Mapping[str, int]) -> list[dict[str, Any]]:
+    groups: dict[tuple[str, int, int, int], dict[int, _Tally]] = defaultdict(dict)
+    for (nic, vlan, segment, port), tally in sorted(tallies.items()):
+        groups[nic, vlan, segment, tally.largest][port] = tally
+    rows = []
+    for (nic, vlan, segment, size), ports in groups.items():
+        row = {"nic": nic, "vlan": vlan, "segment": segment, "size": size, "overflow": overflows[nic]}
+        # as text, which costs Ansible far less than a list
+        row["ports"] = " ".join(map(str, ports))
+        row["counts"] = " ".join(str(tally.count) for tally in ports.values())
+        row["sources"] = " ".join(str(len(tally.sources)) for tally in ports.values())
+        rows.append(row)
+    return rows

@@ -84,20 +84,28 @@ class Guard:
 
     def run(self, program: Sequence[object], seconds: float) -> Output:
         """Raises Suffering. The exit code is the caller's to judge."""
+        return self.run_all([program], seconds)[0]
+
+    def run_all(self, programs: Sequence[Sequence[object]], seconds: float) -> list[Output]:
+        """Run them at the same time."""
         deadline = Deadline(seconds + _GRACE_SECONDS)
-        job = self.machine.cli.start(_TIED, program=program)
+        jobs, outputs = [], []
         try:
-            while (output := job.wait(_ROUND_SECONDS)) is None:
-                self._look()
-                if not deadline.left:
-                    raise ProxmoxError(f"{program[0]} has not ended after {deadline.seconds:g} s.")
-        except BaseException:
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(job.pid, signal.SIGKILL)
-            raise
-        if output.rc == _NOT_FOUND:
-            raise NotInstalled(f"{program[0]} is not installed on this machine.")
-        return output
+            for program in programs:
+                jobs.append(self.machine.cli.start(_TIED, program=program))
+            for program, job in zip(programs, jobs, strict=True):
+                while (output := job.wait(_ROUND_SECONDS)) is None:
+                    self._look()
+                    if not deadline.left:
+                        raise ProxmoxError(f"{program[0]} has not ended after {deadline.seconds:g} s.")
+                outputs.append(output)
+                if output.rc == _NOT_FOUND:
+                    raise NotInstalled(f"{program[0]} is not installed on this machine.")
+        finally:
+            for job in jobs[len(outputs) :]:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(job.pid, signal.SIGKILL)
+        return outputs
 
     def _look(self) -> None:
         now = links(self.machine) if self.connected else {}

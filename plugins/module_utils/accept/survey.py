@@ -23,14 +23,14 @@ from ..node.machine import Machine
 from ..resources.backups.saved import is_on
 from ..resources.content_types import generic
 from ..resources.guests import located
-from . import bonds, burn_in, own_guests
+from . import bonds, burn_in, nic_speeds, own_guests
 from .tools import TOOLS
 
 Data = dict[str, Any]
 _DRIVER = Command(("ethtool", "--driver"), ("nic",))
 _ROUTES = Command(("ip", "-json"), rest="words")
 _DISK = ("name", "size", "model", "serial", "wwn", "rotational", "transport", "removable", "smart")
-_NIC = ("driver", "carrier", "speed", "lldp")
+_NIC = ("driver", "carrier", "speed", "duplex", "lldp")
 
 
 def of_node(machine: Machine) -> Data:
@@ -42,7 +42,7 @@ def of_node(machine: Machine) -> Data:
         "cpu": {key: found["cpu"][key] for key in ("model", "threads", "microcode")},
         "kernel": sysfs.text(machine, "/proc/sys/kernel/osrelease"),
         "disks": [{key: one[key] for key in _DISK} | {"firmware": _revision(machine, one)} for one in found["disks"]],
-        "nics": {one["name"]: {key: one[key] for key in _NIC} | _firmware(machine, one["name"]) for one in cards},
+        "nics": {one["name"]: _nic(machine, one) for one in cards},
         "raid_disks": [] if found["container"] else disks.behind_raid(machine),
         "ecc": burn_in.ecc_errors(machine),
         "interfaces": nics.configured(machine),
@@ -97,6 +97,13 @@ def _routes(machine: Machine) -> dict[str, str]:
     ]
     direct = (row for row in rows if row.get("dev") and "gateway" not in row and "protocol" not in row)
     return {row["dst"]: row["dev"] for row in direct if "/" not in row["dst"] and row["dst"] != "default"}
+
+
+def _nic(machine: Machine, card: Mapping[str, Any]) -> Data:
+    found = {key: card[key] for key in _NIC} | _firmware(machine, card["name"])
+    if card["carrier"]:
+        found |= nic_speeds.read(machine, card["name"])
+    return found
 
 
 def _firmware(machine: Machine, nic: str) -> Data:

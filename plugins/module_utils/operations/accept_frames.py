@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..accept import echo, frames, switch_ports
+from ..accept import echo, frames, nic_counters, switch_ports
 from ..accept.background import Background
 from ..core.errors import InputError
 from ..core.operation import Operation, Result
@@ -61,19 +61,22 @@ class AcceptFrames(Operation):
         if params["step"] == "listen":
             listener.start(partial(frames.listen, params["run"], nics), max(params["timeout"], 1))
             switch_ports.begin(machine, params["timeout"])
-            return {"changed": False, "listening": True}
+            return {"changed": False, "listening": True, "counters": nic_counters.read(machine)}
         if params["step"] == "answer":
             Background(machine, "responder").start(partial(echo.answer, params["run"], nics), max(params["timeout"], 1))
             return {"changed": False, "listening": True}
         if params["step"] == "send":
-            return {"changed": False, "errors": frames.send(params["run"], params["ports"])}
+            rounds = {port["nic"]: frames.rounds(port) for port in params["ports"]}
+            return {"changed": False, "errors": frames.send(params["run"], params["ports"]), "rounds": rounds}
         heard = listener.end()
-        return {"changed": False, "heard": heard, "lldp": switch_ports.read(machine, nics, params["lldp_seconds"])}
+        lldp = switch_ports.read(machine, nics, params["lldp_seconds"])
+        return {"changed": False, "heard": heard, "lldp": lldp, "counters": nic_counters.read(machine)}
 
     documentation = """
 short_description: Send frames on each VLAN and NIC, and tell which arrive
 description:
-  - Broadcasts a few Ethernet frames of an experimental type, up to the full MTU. It configures nothing, and is safe in service.
+  - Broadcasts at least 400 Ethernet frames of an experimental type from each NIC, up to the full MTU.
+  - It configures nothing, and is safe in service.
   - Run each O(step) on all nodes before the next. The NICs are promiscuous while they listen.
   - The members of a bond send with four made-up MAC addresses each, so that the switch does not move the bond's.
 extends_documentation_fragment:
@@ -125,12 +128,25 @@ errors:
   description: Why a NIC could not send, by its name.
   returned: with O(step=send), except in check mode
   type: dict
+rounds:
+  description: How often each NIC has sent each size in each of its segments.
+  returned: with O(step=send), except in check mode
+  type: dict
+  version_added: 0.4.0
+counters:
+  description: The kernel's counters of packets, errors and carrier changes, by NIC.
+  returned: with V(listen) and V(collect), except in check mode
+  type: dict
+  version_added: 0.4.0
 heard:
-  description: The frames received, grouped by C(nic), C(vlan), C(segment) and largest C(size). C(ports) lists the sender IDs.
+  description:
+    - The frames received, grouped by C(nic), C(vlan), C(segment) and largest C(size). C(ports) lists the sender IDs.
+    - In the same order, C(counts) has the numbers of frames, and C(sources) those of their MAC addresses.
+    - C(overflow) counts the frames of all segments that reached the NIC while the listener's buffer was full.
   returned: with O(step=collect), except in check mode
   type: list
   elements: dict
-  sample: [{nic: eno1, vlan: 30, segment: 1, size: 9000, ports: 2 3}]
+  sample: [{nic: eno1, vlan: 30, segment: 1, size: 9000, ports: 2 3, counts: 400 400, sources: 1 1, overflow: 0}]
 lldp:
   description: The C(switch) and C(port) of each NIC, if lldpd is installed and the switch tells.
   returned: with O(step=collect), except in check mode

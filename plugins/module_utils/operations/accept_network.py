@@ -10,10 +10,22 @@ import ipaddress
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..accept import load, throughput
+from ..accept import load, nic_counters, throughput
 from ..core.errors import InputError
 from ..core.operation import Operation, Result
+from ..network.ping import Target
 from ..node.machine import Machine, require_root
+
+_PINGS = 11
+
+
+def _check_address(name: str, address: str | None) -> None:
+    if address is None:
+        return
+    try:
+        ipaddress.ip_address(address)
+    except ValueError as error:
+        raise InputError(f"{name}: {error}.") from None
 
 
 class AcceptNetwork(Operation):
@@ -22,6 +34,8 @@ class AcceptNetwork(Operation):
         "address": {"type": "str", "required": True},
         "peer": {"type": "str"},
         "port": {"type": "int", "default": 60050},
+        "processes": {"type": "int", "default": 1, "choices": [1, 2, 4, 8]},
+        "ping": {"type": "str"},
         "seconds": {"type": "int", "default": 10},
         "mbit": {"type": "float", "default": 0.0},
         **load.ARGUMENTS,
@@ -32,22 +46,25 @@ class AcceptNetwork(Operation):
         machine, params = Machine(), module.params
         if params["address"] not in machine.addresses():
             raise InputError(f"address: this node does not have {params['address']}.")
-        try:
-            ipaddress.ip_address(params["address"] if params["peer"] is None else params["peer"])
-        except ValueError as error:
-            raise InputError(f"peer: {error}.") from None
-        if params["seconds"] < 1 or params["mbit"] < 0 or not 1 <= params["port"] <= 65535:
+        for name in ("peer", "ping"):
+            _check_address(name, params[name])
+        ports = range(params["port"], params["port"] - params["processes"], -1)
+        if params["seconds"] < 1 or params["mbit"] < 0 or min(ports) < 1 or max(ports) > 65535:
             raise InputError("Expected seconds above 0, mbit of at least 0, and a port from 1 to 65535.")
         if module.check_mode:
             return {"changed": False}
+        found: Result = {"changed": False}
+        if params["ping"]:
+            found["idle_ms"] = load.ping([Target(params["address"], params["ping"])], _PINGS, 1.0)[0]
         if params["peer"] is None:
-            throughput.serve(machine, params["address"], params["port"], params["seconds"])
-            return {"changed": False, "listening": True}
-        guard = load.Guard(machine, params["stop_ms"])
-        found = throughput.measure(
-            guard, params["address"], params["peer"], params["port"], params["seconds"], params["mbit"]
-        )
-        return {"changed": False, **found}
+            throughput.serve(machine, params["address"], ports, params["seconds"])
+            found["listening"] = True
+        else:
+            guard = load.Guard(machine, params["stop_ms"])
+            found |= throughput.measure(
+                guard, params["address"], params["peer"], ports, params["seconds"], params["mbit"]
+            )
+        return found | {"counters": nic_counters.read(machine)}
 
     documentation = """
 short_description: Measure the throughput to another node
@@ -63,6 +80,12 @@ options:
     description: The address to send to. Without it, this node starts to receive.
   port:
     description: TCP port of the receiver. By default, the last one for migrations.
+  processes:
+    description: Number of iperf3 processes that share the streams, the same at both ends. They use the ports from O(port) down.
+    version_added: 0.4.0
+  ping:
+    description: An address to which the latency is measured first.
+    version_added: 0.4.0
   seconds:
     description: How long to send, or the time after which the receiver ends by itself.
   mbit:
@@ -92,6 +115,26 @@ corosync:
   description: By link, the milliseconds that nine of ten measurements stayed below. Null if pings get no answer.
   returned: with O(peer), except in check mode
   type: dict
+cpu:
+  description: The load of the busiest iperf3 at either end, in percent of the processors that it can use.
+  returned: with O(peer), except in check mode
+  type: float
+  version_added: 0.4.0
+retransmitted:
+  description: The part of the TCP segments that were sent again. Null if iperf3 does not tell.
+  returned: with O(peer), except in check mode
+  type: float
+  version_added: 0.4.0
+idle_ms:
+  description: The median latency in milliseconds. Null if pings get no answer.
+  returned: with O(ping), except in check mode
+  type: float
+  version_added: 0.4.0
+counters:
+  description: The kernel's counters of packets, errors and carrier changes at the end, by NIC.
+  returned: success, except in check mode
+  type: dict
+  version_added: 0.4.0
 stopped:
   description: Why the load was stopped.
   returned: if corosync has suffered

@@ -7,8 +7,9 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
+from ..common import switch_port
 from .model import Answers, Data, Rack, answer_to
 from .segments import Segment
 from .wiring import Wiring
@@ -22,18 +23,31 @@ def numbered(rack: Rack) -> list[Place]:
     return [(node.name, nic) for node in rack.nodes for nic in Wiring(node).used() if nic in node.seen["nics"]]
 
 
+@dataclass(frozen=True)
+class Count:
+    """The frames of one port that another has received in a segment, and from how many MAC addresses."""
+
+    frames: int
+    sources: int
+
+
 @dataclass
 class Arrivals:
     """C(nodes): those that have listened and sent. C(lldp): the switch ports.
 
     C(sizes): by number of the segment and sending port, the largest frame that each port of another node has got there.
     C(strays): for each port, the ports in other segments that have got its frames, or whose frames it has got.
+    C(counts) has the keys of C(sizes). C(rounds): how often a port has sent each frame, unless it has failed to.
+    C(overflows): the frames that a port has received, but its listener has missed.
     """
 
     nodes: set[str]
     lldp: dict[Place, str]
     sizes: dict[tuple[int, Place], dict[Place, int]]
     strays: dict[Place, set[Place]]
+    counts: dict[tuple[int, Place], dict[Place, Count]] = field(default_factory=dict)
+    rounds: dict[Place, int] = field(default_factory=dict)
+    overflows: dict[Place, int] = field(default_factory=dict)
 
     @classmethod
     def of(cls, rack: Rack, segments: list[Segment], answers: Answers) -> Arrivals:
@@ -43,15 +57,29 @@ class Arrivals:
             collected = answer_to(answers, "collect", node.name)
             known = {nic: one["lldp"] for nic, one in node.seen["nics"].items() if one["lldp"]}
             for nic, one in {**known, **collected.get("lldp", {})}.items():
-                found.lldp[node.name, nic] = f"{one['switch']} {_port(one)}"
-            if "heard" in collected and "errors" in answer_to(answers, "send", node.name):
+                found.lldp[node.name, nic] = switch_port.title(one)
+            sent = answer_to(answers, "send", node.name)
+            for nic, rounds in sent.get("rounds", {}).items():
+                if nic not in sent["errors"]:
+                    found.rounds[node.name, nic] = rounds
+            if "heard" in collected and "errors" in sent:
                 found.nodes.add(node.name)
             for row in collected.get("heard", ()):
-                for sender in (places[int(number)] for number in row["ports"].split() if int(number) < len(places)):
-                    found._note(sender, (node.name, row["nic"]), row, wires)
+                receiver = (node.name, row["nic"])
+                found.overflows[receiver] = row.get("overflow", 0)
+                for number, count in _senders(row).items():
+                    if number < len(places):
+                        found._note(places[number], receiver, row, count, wires)
         return found
 
-    def _note(self, sender: Place, receiver: Place, row: Data, wires: list[frozenset[tuple[str, str, int]]]) -> None:
+    def _note(
+        self,
+        sender: Place,
+        receiver: Place,
+        row: Data,
+        count: Count | None,
+        wires: list[frozenset[tuple[str, str, int]]],
+    ) -> None:
         if row["segment"] not in range(len(wires)):
             return
         if (*receiver, row["vlan"]) not in wires[row["segment"]]:
@@ -60,12 +88,16 @@ class Arrivals:
         elif sender[0] != receiver[0]:
             sizes = self.sizes[row["segment"], sender]
             sizes[receiver] = max(row["size"], sizes.get(receiver, 0))
+            if count:
+                self.counts.setdefault((row["segment"], sender), {})[receiver] = count
 
     def title(self, place: Place) -> str:
         return " ".join(place) + (f" ({self.lldp[place]})" if place in self.lldp else "")
 
 
-def _port(neighbour: Data) -> str:
-    """Some switches name their ports by MAC address, and put the label into the description."""
-    port = str(neighbour["port"])
-    return str(neighbour.get("description") or port) if port.count(":") == 5 else port
+def _senders(row: Data) -> dict[int, Count | None]:
+    numbers = list(map(int, row["ports"].split()))
+    if "counts" not in row:
+        return dict.fromkeys(numbers)
+    columns = zip(numbers, row["counts"].split(), row["sources"].split(), strict=True)
+    return {number: Count(int(frames), int(sources)) for number, frames, sources in columns}

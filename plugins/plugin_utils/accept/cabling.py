@@ -9,7 +9,7 @@ from __future__ import annotations
 import uuid
 
 from ...module_utils.accept import frames
-from . import cable_faults, configuration, lost_frames, segments
+from . import cable_faults, configuration, frame_counts, link_speeds, lossy_ports, lost_frames, nic_errors, segments
 from .arrivals import Arrivals, numbered
 from .model import Answers, Data, Finding, Outcome, Plan, Rack, answer_to, some
 from .segments import Segment
@@ -36,14 +36,14 @@ def plan(rack: Rack) -> Plan:
                 if port.nic == nic
             ]
             ports.append({"nic": nic, "id": places.index((node.name, nic)), "bonded": used.bonded, "segments": own})
-        most = max(most, sum(len(frames.sizes(one["mtu"])) for port in ports for one in port["segments"]))
+        most = max(most, sum(frames.rounds(port) * frames.per_round(port) for port in ports))
         bare = [{**port, "segments": []} for port in ports]
         found.call("listen", node.name, step="listen", run=run, ports=bare)
         found.call("send", node.name, step="send", run=run, ports=ports)
         found.call("collect", node.name, step="collect", run=run, ports=bare, lldp_seconds=_LLDP_SECONDS)
-    found.lines = [f"read link, LACP state and switch port of {len(places)} NICs"]
+    found.lines = [f"read link, error counters, LACP state and switch port of {len(places)} NICs"]
     found.lines += [f"send frames of {one.mtu} bytes in {one.title} on {some(list(one.ports))}" for one in tested]
-    found.seconds = most * frames.ROUNDS * frames.PAUSE + _LLDP_SECONDS
+    found.seconds = most * frames.PAUSE + _LLDP_SECONDS
     return found
 
 
@@ -57,15 +57,20 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
     outcome.findings += configuration.findings(rack)
     losses: list[lost_frames.Loss] = []
     barriers: list[lost_frames.Barrier] = []
-    for number, segment in enumerate(tested):
-        one = lost_frames.Passage(rack, number, segment, arrivals, excused)
+    passages = [lost_frames.Passage(rack, number, one, arrivals, excused) for number, one in enumerate(tested)]
+    paths = frame_counts.paths(passages, arrivals)
+    lossy = lossy_ports.judge(paths, arrivals, rack.settings.limits.frame_loss, outcome)
+    for one in passages:
         losses += one.losses()
         barriers += one.barriers()
         outcome.findings += one.misrouted()
-        outcome.grids.append(one.grid())
+        partly = {(path.sender[0], path.receiver[0]) for path in lossy if path.segment == one.number}
+        outcome.grids.append(one.grid(partly))
         outcome.checks += len(one.senders)
     outcome.findings += [*lost_frames.of_barriers(barriers, arrivals), *lost_frames.of_ports(losses, arrivals)]
     _limits(rack, arrivals, answers, outcome)
+    _single_members(rack, outcome)
+    link_speeds.judge(rack, arrivals, excused, outcome)
     rows = [
         (
             node.name,
@@ -79,7 +84,19 @@ def judge(rack: Rack, answers: Answers) -> Outcome:
     ]
     outcome.checks += len(rows)
     outcome.table("Switch ports", ("Node", "NIC", "Bond", "Link", "Switch port"), rows)
+    readings = {name: [*answers("listen", name), *answers("collect", name)] for name in rack.names}
+    nic_errors.judge(rack, readings, arrivals, outcome)
     return outcome
+
+
+def _single_members(rack: Rack, outcome: Outcome) -> None:
+    single = []
+    for node in rack.nodes:
+        for name, bond in node.seen["bonds"].items():
+            if len(bond["members"]) == 1:
+                single.append(f"{node.name} {name}")
+    if single:
+        outcome.notes.append(f"Bonds with one member, which cannot fail over: {some(single)}.")
 
 
 def _speed(nic: Data | None) -> str:

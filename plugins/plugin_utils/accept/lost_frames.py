@@ -14,7 +14,7 @@ from .model import Data, Finding, Rack, some
 from .segments import Segment
 
 # In a grid, where a space stands for no test
-PASSES, SHORT, LOST = ".", "m", "x"
+PASSES, SHORT, PARTLY, LOST = ".", "m", "p", "x"
 _HEADER = 18
 
 
@@ -45,7 +45,7 @@ class Passage:
     def __init__(
         self, rack: Rack, number: int, segment: Segment, arrivals: Arrivals, excused: Collection[Place]
     ) -> None:
-        self.segment, self.arrivals = segment, arrivals
+        self.number, self.segment, self.arrivals = number, segment, arrivals
         self.seen = {node.name: node.seen for node in rack.nodes}
         self.ports = {
             node: [(node, one.nic) for one in own] for node, own in segment.ports.items() if node in arrivals.nodes
@@ -142,8 +142,11 @@ class Passage:
                     "The cables are swapped",
                 )
 
-    def grid(self) -> Data:
-        """A row for each sender, with the worst of its ports, or in a mesh the best."""
+    def grid(self, partly: Collection[tuple[str, str]]) -> Data:
+        """A row for each sender, with the worst of its ports, or in a mesh the best.
+
+        C(partly): the pairs of nodes between which some of the frames are lost.
+        """
         nodes = list(self.segment.ports)
 
         def cell(sender: str, receiver: str) -> str:
@@ -151,10 +154,12 @@ class Passage:
                 return " "
             sizes = [self._size(place, self.ports[receiver]) for place in self.ports[sender]]
             size = max(sizes) if self.is_mesh else min(sizes)
+            if size >= self.segment.mtu and (sender, receiver) in partly:
+                return PARTLY
             return PASSES if size >= self.segment.mtu else SHORT if size else LOST
 
         rows = ["".join(cell(sender, receiver) for receiver in nodes) for sender in nodes]
-        lossy = not {SHORT, LOST}.isdisjoint("".join(rows))
+        lossy = not {SHORT, PARTLY, LOST}.isdisjoint("".join(rows))
         return {"title": self.segment.title, "mtu": self.segment.mtu, "nodes": nodes, "rows": rows, "lossy": lossy}
 
 

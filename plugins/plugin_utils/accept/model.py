@@ -27,6 +27,13 @@ class Limits:
 
     network_share: float = 0.7
     network_load: float = 1
+    link_mbit: float = 1000
+    storage_link_mbit: float = 10000
+    link_factor: float = 10
+    frame_loss: float = 0.005
+    nic_errors: float = 10
+    nic_error_share: float = 0.0001
+    retransmit_share: float = 0.05
     corosync_ms: float = 5
     corosync_stop_ms: float = 100
     disk_factor: float = 3

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 
 from ...module_utils.accept.disk_targets import is_local
 from ...module_utils.core import units
+from . import memory_notes
 from .model import Answers, Data, Finding, Node, Outcome, Plan, Rack, some
 from .wiring import Wiring
 
@@ -78,10 +79,13 @@ def _memories(rack: Rack) -> dict[str, str]:
 def judge(rack: Rack, _answers: Answers) -> Outcome:
     outcome, memories = Outcome(), _memories(rack)
     values: dict[Key, dict[str, list[str]]] = {}
+    unread: dict[Key, list[str]] = {}
     for node in rack.nodes:
         for key, value in _properties(node, memories[node.name]):
             if value:
                 values.setdefault(key, {}).setdefault(value, []).append(node.name)
+            else:
+                unread.setdefault(key, []).append(node.name)
     rows = []
     for (part, check), holders in values.items():
         total = sum(map(len, holders.values()))
@@ -90,6 +94,9 @@ def judge(rack: Rack, _answers: Answers) -> Outcome:
             outcome.findings += _differences(part, check, holders, total)
         for value, names in holders.items():
             rows.append((_words(part, check), value, "all" if len(names) == len(rack.nodes) else some(names)))
+    for key, names in unread.items():
+        rows.append((_words(*key), "not read", some(names)))
+    memory_notes.add(rack, outcome)
     if len(rack.nodes) < 2:
         outcome.notes.append("There is no second node to compare with.")
     outcome.table("Hardware and versions", ("What", "Value", "Nodes"), rows)

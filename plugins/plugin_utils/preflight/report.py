@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from ..common import switch_port
 from ..common.repeats import merged
 from .limits import GIB, LIMITS, Machine, number
 from .machine import label
@@ -137,6 +138,6 @@ def _contents(disk: dict[str, Any]) -> str:
 def _nic(nic: dict[str, Any]) -> str:
     speed = f"{nic['speed']} Mbit/s" if nic["speed"] else "speed unknown"
     link = {True: "link up", False: "NO LINK", None: "down"}[nic["carrier"]]
-    switch = f"{nic['lldp']['switch']} {nic['lldp']['port']}" if nic["lldp"] else ""
+    switch = switch_port.title(nic["lldp"]) if nic["lldp"] else ""
     parts = [nic["driver"], nic["mac"], speed, link, f"MTU {nic['mtu']}", switch]
     return f"{nic['name']}: {', '.join(part for part in parts if part)}"

@@ -14,6 +14,7 @@ from typing import Any
 from ...module_utils.core.findings import Finding
 from ...module_utils.health import backups, capacity
 from ..ceph.status import first_answer, good_osds, unmuted_checks
+from ..common import switch_port
 from ..preflight.machine import label
 from .ages import failed_drills, left_out
 
@@ -127,7 +128,7 @@ def _nic(nic: Mapping[str, Any]) -> dict[str, Any]:
         "name": nic["name"],
         "link": bool(nic["carrier"]),
         "speed": nic["speed"],
-        "switch": f"{lldp['switch']} {lldp['port']}" if lldp else None,
+        "switch": switch_port.title(lldp) if lldp else None,
     }
 
 

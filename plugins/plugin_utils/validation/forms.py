@@ -62,7 +62,9 @@ _FORMS: dict[str, Option] = {
     **dict.fromkeys(("pve_host_address", "pbs_server_address", "pve_cluster_qdevice_address"), _ADDRESS),
     **dict.fromkeys(("pve_ceph_network", "pve_ceph_cluster_network", "pve_ceph_rgw_address"), _ADDRESS),
     "pve_guest_defaults": {"options": guest_keys.FORM},
-    "pve_networks": {"each": {"options": {"cidr": _ADDRESS, "gateway": _ADDRESS, "vlan": _INT, "mtu": _INT}}},
+    "pve_networks": {
+        "each": {"options": {"cidr": _ADDRESS, "gateway": _ADDRESS, "vlan": _INT, "mtu": _INT, "speed": _INT}}
+    },
     "pve_restore_guests": {"read": read_guests},
     "pve_install_mac": _MAC,
     **dict.fromkeys(("pve_base_proxy", "pve_alerts_heartbeat"), _TRIMMED),

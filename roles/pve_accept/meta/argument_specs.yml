@@ -28,9 +28,37 @@ argument_specs:
           network_load:
             type: float
             description: The most to send, as a part of the link speed. The default of 1 sends all that a bond takes.
+          link_mbit:
+            type: float
+            version_added: 0.4.0
+            description: The slowest link in Mbit/s, by default 1000. The C(speed) of a network has precedence.
+          storage_link_mbit:
+            type: float
+            version_added: 0.4.0
+            description: The slowest link for Ceph or storage on a card that supports this speed, by default 10000.
+          link_factor:
+            type: float
+            version_added: 0.4.0
+            description: How many times slower than its card a link may be, by default 10. Management and corosync are exempt.
+          frame_loss:
+            type: float
+            version_added: 0.4.0
+            description: The part of its frames that a port may lose, by default 0.005.
+          nic_errors:
+            type: float
+            version_added: 0.4.0
+            description: The number of new errors in one stage at which a NIC fails, by default 10.
+          nic_error_share:
+            type: float
+            version_added: 0.4.0
+            description: The part of its packets with errors at which a NIC fails, by default 0.0001.
+          retransmit_share:
+            type: float
+            version_added: 0.4.0
+            description: The part of the load that TCP may send again, by default 0.05.
           corosync_ms:
             type: float
-            description: Latency of each link of corosync under load, by default 5.
+            description: Latency of each link of corosync under load, and of each idle network, by default 5.
           corosync_stop_ms:
             type: float
             description: Latency at which all load stops, by default 100.
@@ -109,7 +137,7 @@ argument_specs:
         description: Install lldpd, iperf3, fio and stress-ng where a stage needs them. Their services stay off.
       pve_accept_port:
         type: int
-        description: TCP port for iperf3. By default 60050, and 7300 in the networks of Ceph.
+        description: TCP port for iperf3. By default 60050, and 7300 in a network of Ceph that is not for management.
       pve_accept_storage:
         type: str
         description: Storage for the disk of the canary. By default, one that all nodes have, and a shared one first.

@@ -76,4 +76,4 @@ argument_specs:
         description: >-
           Networks by name. Each has a C(cidr) and optionally a C(gateway), C(mtu), C(vlan) and C(purposes), a list of
           C(management), C(cluster), C(storage), C(ceph_public), C(ceph_cluster), C(migration), C(backup) and C(guests). If
-          set, every host address must belong to one of them.
+          set, every host address must belong to one of them. With C(speed), C(accept.yml) expects that many Mbit/s of each link.

@@ -16,7 +16,15 @@ from ...accept.model import Limits
 from ..inventory import Inventory
 from .restore import read_all
 
-_HIGHEST = {"network_share": 1, "network_load": 1, "memory_share": 0.9, "link_seconds": 40}
+_HIGHEST = {
+    "network_share": 1,
+    "network_load": 1,
+    "frame_loss": 1,
+    "nic_error_share": 1,
+    "retransmit_share": 1,
+    "memory_share": 0.9,
+    "link_seconds": 40,
+}
 _SUFFIXES = (".html", ".md", ".json", ".xml")
 
 

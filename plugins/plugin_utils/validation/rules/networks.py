@@ -19,6 +19,8 @@ from ..specs import NOTHING, Checker
 
 VARIABLE = "pve_networks"
 VLANS = range(1, 4095)
+# The lowest refuses 1, 10 or 25, which mean Gbit/s
+SPEEDS = range(100, 1_600_001)
 CIDR = "a network in CIDR notation such as 192.0.2.0/24"
 PURPOSES = ["management", "cluster", "storage", "ceph_public", "ceph_cluster", "migration", "backup", "guests"]
 # An argument spec cannot describe keys that users choose
@@ -29,6 +31,7 @@ ENTRY: dict[str, Any] = {
         "gateway": {"type": "str", "description": "Address of its router."},
         "mtu": {"type": "int", "description": "MTU in bytes."},
         "vlan": {"type": "int", "description": "VLAN ID."},
+        "speed": {"type": "int", "description": "Speed of each of its links in Mbit/s, which accept.yml expects."},
         "purposes": {"type": "list", "elements": "str", "choices": PURPOSES, "description": "What it is used for."},
     },
 }
@@ -86,6 +89,8 @@ def _problems(place: Place, net: Any, entry: Mapping[str, Any]) -> Iterator[Find
         yield place.inside("mtu").wrong(f"{MTU.start} to {MTU.stop - 1}", entry["mtu"])
     if entry.get("vlan") is not None and entry["vlan"] not in VLANS:
         yield place.inside("vlan").wrong(f"{VLANS.start} to {VLANS.stop - 1}", entry["vlan"])
+    if entry.get("speed") is not None and entry["speed"] not in SPEEDS:
+        yield place.inside("speed").wrong(f"Mbit/s from {SPEEDS.start} to {SPEEDS.stop - 1}", entry["speed"])
 
 
 def _gateway(place: Place, net: Any, text: Any) -> Iterator[Finding]:

@@ -43,6 +43,9 @@ pve_accept_limits:
   network_share: 0.0001
   # the switch is a program, and loses frames at a few hundredths of the speed that the NICs claim
   network_load: 0.0005
+  # and whenever a machine waits for a core for too long
+  frame_loss: 0.2
+  retransmit_share: 1
   corosync_ms: 2000
   corosync_stop_ms: 3000
   disk_noise_ms: 40

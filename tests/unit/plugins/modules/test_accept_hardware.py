@@ -197,6 +197,25 @@ def test_wrong_arguments_start_no_load(disks, wrong):
     assert next(iter(wrong)) in result["msg"] and started == []
 
 
+def test_link_modes_and_slot_are_read(tree):
+    tree.tools.answers["ethtool eno1"] = (
+        "Settings for eno1:\n\tSupported link modes:   1000baseT/Full\n\t     25000baseCR/Full\n\t     10000baseT/Full\n"
+        "\tSupported pause frame use: No\n\tAdvertised link modes:  1000baseT/Full 10000baseT/Full\n"
+        "\tLink partner advertised link modes:  1000baseT/Full\n\t     40000baseCR4/Full\n\tSpeed: 1000Mb/s\n"
+    )
+    tree.tools.answers[query(" ".join(TOOLS)).argv] = ""
+    for name, text in {
+        "current_link_width": 2,
+        "current_link_speed": "5.0 GT/s PCIe",
+        "max_link_speed": "Unknown",
+    }.items():
+        tree.write(f"/sys/class/net/eno1/device/{name}", text)
+    node = survey.of_node(tree.machine)
+    nic = node["nics"]["eno1"]
+    assert (nic["max_speed"], nic["common_speed"], nic["max_pcie"]) == (25000, 1000, None)
+    assert nic["pcie"] == {"title": "x2 at 5 GT/s", "mbit": 8000}
+
+
 def test_what_is_read_of_a_node(tree, monkeypatch):
     tree.tools.answers["ethtool --driver eno1"] = "driver: i40e\nfirmware-version: 9.20 0x8000d95e 22.0.9\n"
     tools = query(" ".join(TOOLS), "fio")
@@ -207,6 +226,7 @@ def test_what_is_read_of_a_node(tree, monkeypatch):
         "ip -json -details address show",
         "lldpctl -f json",
         "ethtool --driver eno1",
+        "ethtool eno1",
         "ethtool --driver eno2",
         "ip -json -4 route",
         "ip -json -6 route",

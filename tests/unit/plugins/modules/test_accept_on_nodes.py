@@ -116,6 +116,36 @@ def test_throughput_is_what_the_receiver_has_counted(run):
     assert (result["changed"], result["mbit"], result["corosync"]) == (False, 16.8, {})
 
 
+@pytest.mark.parametrize(("version", "cpu"), [("3.12", 98.0), ("3.18", 24.5)])
+def test_several_processes_share_the_streams(run, monkeypatch, version, cpu):
+    monkeypatch.setattr(os, "cpu_count", lambda: 32)
+    end = {
+        "sum_sent": {"bytes": 1448 * 990, "retransmits": 10},
+        "sum_received": {"bits_per_second": 5e6},
+        "cpu_utilization_percent": {"host_total": 52.5, "remote_total": 98.0},
+    }
+    shown = json.dumps({"start": {"version": f"iperf {version}", "tcp_mss_default": 1448}, "end": end})
+    first = CLIENT.replace("--parallel 8", "--parallel 4")
+    clients = [Call(first, stdout=shown), Call(first.replace("60050", "60049"), stdout=shown)]
+    result = run(NETWORK, *clients, address=OWN, peer=PEER, seconds=1, mbit=10, processes=2)
+    assert (result["mbit"], result["cpu"], result["retransmitted"]) == (10, cpu, 0.01)
+
+
+def test_each_process_has_a_server_and_counters_are_read(run, tmp_path):
+    for folder in ("eth0/device", "eth0/statistics", "tap100i0/statistics"):
+        (tmp_path / "sys/class/net" / folder).mkdir(parents=True)
+    (tmp_path / "sys/class/net/eth0/statistics/rx_crc_errors").write_text("17\n")
+    calls, running = [query("iperf3", "iperf3"), units()], []
+    for unit, port in ((SERVER, 60050), (f"{SERVER}-60049", 60049)):
+        start = Call(
+            f"systemd-run --quiet --collect --unit {unit} --property RuntimeMaxSec=10"
+            f" iperf3 --server --one-off --bind {OWN} --port {port}"
+        )
+        calls += [listening(), units(*running), start, listening(f"{OWN}:{port}")]
+        running.append(unit)
+    assert run(NETWORK, *calls, address=OWN, processes=2)["counters"] == {"eth0": {"rx_crc_errors": 17}}
+
+
 def test_iperf3_reports_an_error_with_exit_code_0(run):
     refused = json.dumps({"intervals": [], "end": {}, "error": "unable to connect to server: Connection refused"})
     result = run(NETWORK, Call(CLIENT, stdout=refused), address=OWN, peer=PEER, seconds=1, mbit=10)
@@ -131,6 +161,8 @@ def test_iperf3_reports_an_error_with_exit_code_0(run):
         {"seconds": 0},
         {"mbit": -1},
         {"port": 0},
+        {"port": 3, "processes": 4},
+        {"ping": ""},
         {"port": 65536},
     ],
 )

@@ -14,6 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import pa
 
 from ...filter import test_report
 from .racks import GIB, node, rack, run
+from .test_links import counted
 
 MARKUP = "<img src=x onerror=alert(1)>\x01"
 
@@ -43,6 +44,11 @@ def test_the_page_has_findings_as_text(name):
     assert "pve2 lan0 (sw1 Eth1/7): VLAN 30 does not pass" in text and "Known: on order" in text
     assert "143.5 s after the reset of pve3" in text and "to 2310 Mbit/s" in text
     assert "<img" not in text.replace("\\<", "") and "Healthy" not in text
+
+
+def test_the_grid_shows_partial_loss():
+    result = run(rack(), "cabling", answers=counted(rack(), outgoing={"pve2/eno1": 0.1}))
+    assert "pve2 to pve3: some frames are lost" in rendered(result)
 
 
 @pytest.mark.system
