@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import ipaddress
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -53,7 +54,7 @@ class AcceptNetwork(Operation):
             raise InputError("Expected seconds above 0, mbit of at least 0, and a port from 1 to 65535.")
         if module.check_mode:
             return {"changed": False}
-        found: Result = {"changed": False}
+        found: dict[str, Any] = {"changed": False}
         if params["ping"]:
             found["idle_ms"] = load.ping([Target(params["address"], params["ping"])], _PINGS, 1.0)[0]
         if params["peer"] is None:

@@ -176,7 +176,10 @@ def _retransmits(segment: Segment, edges: list[Edge], limits: Limits, outcome: O
         outcome.checks += 1
         series.add(edge.sender, subject, percent, bad=percent > limit)
         if percent > limit:
-            name, problem = f"{edge.sender}/{segment.name}/retransmits", f"too many TCP retransmissions in {segment.title}"
+            name, problem = (
+                f"{edge.sender}/{segment.name}/retransmits",
+                f"too many TCP retransmissions in {segment.title}",
+            )
             cause = "A cable or a switch loses frames under load, or a bond reorders them"
             outcome.findings.append(Finding(name, subject, problem, f"{percent:g}%", f"at most {limit:g}%", cause))
     if series.points:
