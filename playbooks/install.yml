@@ -1,5 +1,5 @@
 ---
-# Installs Proxmox VE or Proxmox Backup Server on machines that have a BMC in the inventory and no operating system.
+# Installs Proxmox VE or Proxmox Backup Server on machines that have a BMC or a pve_install_method, and no operating system.
 # Run site.yml afterwards.
 - name: Validate
   ansible.builtin.import_playbook: validate.yml

@@ -5,24 +5,28 @@
 from __future__ import annotations
 
 import datetime
-import hashlib
 import json
 import os
 import secrets
-import shutil
 import socket
 import subprocess
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
+from types import ModuleType
 from typing import Any
+from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleActionFail
 from ansible.module_utils.common.validation import check_type_dict
 from ansible.plugins.action import ActionBase
 
+from ..module_utils.core.errors import ProxmoxError
+from ..module_utils.core.findings import Finding
 from ..module_utils.core.parsers import tidied
 from ..module_utils.node.files import write
+from ..module_utils.node.hardware.serials import is_distinctive
+from ..plugin_utils.install import boot_server, dhcp, iso, methods
 from ..plugin_utils.install import server as install_server
 from ..plugin_utils.install.answer import answer, problems
 from ..plugin_utils.install.images import PRODUCTS, Product
@@ -39,6 +43,9 @@ SPEC = {
     "product": {"type": "str", "choices": list(PRODUCTS), "default": "pve"},
     "address": {"type": "str"},
     "port": {"type": "int", "default": 8443},
+    "boot_port": {"type": "int", "default": 8480},
+    "ipxe": {"type": "path", "default": "/usr/lib/ipxe/snponly.efi"},
+    "dhcp_server": {"type": "str", "choices": list(dhcp.SERVERS), "default": "dnsmasq"},
     "state": {"type": "str", "choices": ["present", "withdrawn", "absent"], "default": "present"},
 }
 YEARS = 10
@@ -49,7 +56,7 @@ class ActionModule(ActionBase):
 
     TRANSFERS_FILES = False
     _requires_connection = False
-    _supports_check_mode = False
+    _supports_check_mode = True
 
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
@@ -58,16 +65,33 @@ class ActionModule(ActionBase):
         given = plain(given)
         directory = _state_directory(given["directory"], given["host"])
         try:
-            directory.mkdir(mode=0o700, parents=True, exist_ok=True)
-            with install_server.locked(directory):
-                if given["state"] == "present":
-                    result["url"] = _offer(directory, given)
-                else:
-                    for kind in ("json", "asked", "report") if given["state"] == "absent" else ("json",):
-                        (directory / f"{given['host']}.{kind}").unlink(missing_ok=True)
+            result |= _preview(directory, given) if self._task.check_mode else _apply(directory, given)
         except OSError as error:
             raise AnsibleActionFail(f"{error.filename or directory}: {error.strerror}.") from error
+        except ProxmoxError as error:
+            raise AnsibleActionFail(str(error)) from error
+        if "url" in result and _method(given).over_network:
+            result["dhcp"] = _dhcp_lines(given, result["url"])
         return result | {"changed": False}
+
+
+def _apply(directory: Path, given: Mapping[str, Any]) -> dict[str, Any]:
+    directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with install_server.locked(directory):
+        if given["state"] == "present":
+            return {"url": _offer(directory, given)}
+        for kind in ("json", "asked", "report") if given["state"] == "absent" else ("json",):
+            (directory / f"{given['host']}.{kind}").unlink(missing_ok=True)
+    return {}
+
+
+def _preview(directory: Path, given: Mapping[str, Any]) -> dict[str, Any]:
+    if given["state"] != "present":
+        return {}
+    if given["image"] and not Path(given["image"]).exists():
+        # An earlier task may download it
+        return {"warnings": [f"{PRODUCTS[given['product']].iso}: there is no file {given['image']} on the controller."]}
+    return {"url": _offer(directory, given, check_mode=True)}
 
 
 def _state_directory(directory: str, host: str) -> Path:
@@ -79,16 +103,11 @@ def _state_directory(directory: str, host: str) -> Path:
     return Path(directory)
 
 
-def _offer(directory: Path, given: Mapping[str, Any]) -> str:
-    product = PRODUCTS[given["product"]]
-    variables = _checked(given["host"], given["variables"], product)
-    machine = {
-        # YAML reads some as numbers
-        "serial": str(variables.get("pve_install_serial") or ""),
-        "mac": str(variables.get("pve_install_mac") or "").lower(),
-        "answer": answer(variables),
-        "secret": secrets.token_urlsafe(32),
-    }
+def _offer(directory: Path, given: Mapping[str, Any], check_mode: bool = False) -> str:
+    host, product = given["host"], PRODUCTS[given["product"]]
+    variables = _checked(host, given["variables"], product)
+    method = _method(given)
+    _refuse(host, _file_problems(directory, given, variables))
     address = given["address"] or _own_address(variables["pve_host_address"])
     if ":" in address:
         # proxmox-installer-common/src/http.rs since 9.0: rustls takes the brackets of such a URL for a name
@@ -96,14 +115,88 @@ def _offer(directory: Path, given: Mapping[str, Any]) -> str:
             f"Proxmox's installer cannot connect to the IPv6 address {address}. Set pve_install_address to a host name."
         )
     url = f"https://{address}:{given['port']}"
+    if check_mode:
+        return url
+    if not install_server.running(directory):
+        # The answers of a killed run: their machines may have a system by now
+        for file in (*directory.glob("*.json"), directory / "strangers"):
+            file.unlink(missing_ok=True)
     _make_identity(directory)
     if given["image"]:
-        _prepare(Path(given["image"]), directory, url, product)
+        _refuse(host, _other_images(directory, given))
+        _prepare(Path(given["image"]), directory, url, product, method)
     for kind in ("asked", "report"):
-        (directory / f"{given['host']}.{kind}").unlink(missing_ok=True)
-    write(directory / f"{given['host']}.json", json.dumps(machine), 0o600)
-    _start(directory, given["port"], url)
+        (directory / f"{host}.{kind}").unlink(missing_ok=True)
+    write(directory / f"{host}.json", json.dumps(_machine(given, variables)), 0o600)
+    if not install_server.running(directory):
+        _start(install_server, directory, given["port"], url, "pve_install_port")
+    if method.over_network:
+        _serve_network(directory, given, url)
     return url
+
+
+def _method(given: Mapping[str, Any]) -> methods.Method:
+    return methods.chosen(given["variables"].get("pve_install_method"))
+
+
+def _machine(given: Mapping[str, Any], variables: Mapping[str, Any]) -> dict[str, Any]:
+    """What the servers know about it."""
+    method = _method(given)
+    # YAML reads some as numbers
+    serial = str(variables.get("pve_install_serial") or "").strip()
+    return {
+        "serial": serial,
+        "distinctive": is_distinctive(serial),
+        "mac": str(variables.get("pve_install_mac") or "").lower(),
+        "product": given["product"],
+        "image": given["image"],
+        "method": method.name,
+        "answer": answer(variables),
+        "secret": secrets.token_urlsafe(32),
+        "ticket": secrets.token_hex(16) if method.over_network else None,
+    }
+
+
+def _file_problems(directory: Path, given: Mapping[str, Any], variables: Mapping[str, Any]) -> Iterator[Finding]:
+    product, method = PRODUCTS[given["product"]], _method(given)
+    # pve_install_media is a copy of the prepared image
+    image = Path(given["image"] or directory / product.image)
+    if not given["image"] and method is not methods.MEDIA:
+        yield Finding(product.iso, f"required with the method {method.name}")
+    elif image.is_file():
+        yield from iso.problems(iso.read(image), product, variables.get("pve_install_answer") or {})
+    elif given["image"]:
+        yield Finding(product.iso, f"there is no file {image} on the controller")
+    if method is methods.HTTP and not Path(given["ipxe"]).is_file():
+        problem = f"there is no file {given['ipxe']} on the controller"
+        yield Finding("pve_install_ipxe", problem, "Install the package ipxe")
+
+
+def _other_images(directory: Path, given: Mapping[str, Any]) -> Iterator[Finding]:
+    """There is one prepared image for each product, and another machine may be reading it."""
+    for name, other in install_server.Machines(directory):
+        shared = name != given["host"] and other.get("product") == given["product"]
+        if shared and other["image"] not in (None, given["image"]):
+            problem = f"{name} is being installed from {other['image']}"
+            yield Finding(PRODUCTS[given["product"]].iso, problem, "Run the playbook again when it is done")
+            return
+
+
+def _serve_network(directory: Path, given: Mapping[str, Any], url: str) -> None:
+    if Path(given["ipxe"]).is_file():
+        write(directory / boot_server.LOADER, Path(given["ipxe"]).read_bytes())
+    write(directory / "dhcp.conf", _dhcp_lines(given, url))
+    if not install_server.running(directory, boot_server.RUNNING):
+        _start(boot_server, directory, given["boot_port"], url, "pve_install_boot_port")
+
+
+def _dhcp_lines(given: Mapping[str, Any], url: str) -> str:
+    return dhcp.lines(given["dhcp_server"], f"http://{urlsplit(url).hostname}:{given['boot_port']}")
+
+
+def _refuse(host: str, findings: Iterable[Finding]) -> None:
+    if errors := [f"{host}: {one}" for one in findings if not one.warning]:
+        raise AnsibleActionFail("\n".join(errors))
 
 
 def _checked(host: str, given: Mapping[str, Any], product: Product) -> dict[str, Any]:
@@ -117,8 +210,7 @@ def _checked(host: str, given: Mapping[str, Any], product: Product) -> dict[str,
                 variables[name] = check_type_dict(value) if option["type"] == "dict" else value
             except (TypeError, ValueError):
                 raise AnsibleActionFail(f"{host}: {name}: expected {meaning(option)}.") from None
-    if errors := [f"{host}: {one}" for one in problems(variables, product) if not one.warning]:
-        raise AnsibleActionFail("\n".join(errors))
+    _refuse(host, problems(variables, product))
     return variables
 
 
@@ -157,59 +249,35 @@ def _make_identity(directory: Path) -> None:
     write(directory / "server.pem", text.decode(), 0o600)
 
 
-def _prepare(image: Path, directory: Path, url: str, product: Product) -> None:
-    """Adds to the image where the installer gets its answer.
-
-    C(proxmox-auto-install-assistant prepare-iso) does the same, but takes the secret as an argument, which other users can see.
-    """
-    secret = f"{url}/{(directory / 'secret').read_text()}"
-    write(directory / product.url, f"{secret}/{product.image}", 0o600)
-    settings = {"url": f"{secret}/answer", "cert_fingerprint": install_server.fingerprint(directory)}
-    found = image.stat()
-    source = json.dumps([settings, str(image), found.st_size, found.st_mtime_ns])
-    made, target = directory / product.digest, directory / product.image
-    digest = hashlib.sha256(source.encode()).hexdigest()
-    if target.exists() and made.exists() and made.read_text() == digest:
-        return
-    made.unlink(missing_ok=True)
-    if "auto-installer-capable" not in _xorriso("-indev", str(image), "-ls", "/"):
-        raise AnsibleActionFail(f"{image} is no {product.title} image, or too old for automated installations.")
-    # the boot loader finds the image by this date
-    report = _xorriso("-indev", str(image), "-report_system_area", "cmd").splitlines()
-    date = next(line.split()[-1].strip("'") for line in report if line.startswith("-volume_date uuid"))
-    shutil.copyfile(image, target)
-    target.chmod(0o600)
-    file = directory / "auto-installer-mode.toml"
-    write(file, 'mode = "http"\n' + install_server.toml({"http": settings}), 0o600)
-    keep = ("-boot_image", "any", "keep", "-volume_date", "uuid", date)
-    _xorriso(*keep, "-dev", str(target), "-map", str(file), "/auto-installer-mode.toml")
-    file.unlink()
-    write(made, digest, 0o600)
+def _prepare(image: Path, directory: Path, url: str, product: Product, method: methods.Method) -> None:
+    """Adds to the image where the installer gets its answer."""
+    secret = (directory / "secret").read_text()
+    if method.over_network:
+        secret = install_server.network_secret(secret)
+    settings = {"url": f"{url}/{secret}/answer", "cert_fingerprint": install_server.fingerprint(directory)}
+    if method.over_network:
+        iso.split(image, settings, boot_server.files_of(directory, product.name))
+    else:
+        write(directory / product.url, f"{url}/{secret}/{product.image}", 0o600)
+        iso.prepare(image, settings, directory / product.image, directory / product.digest)
 
 
-def _xorriso(*arguments: str) -> str:
-    try:
-        done = subprocess.run(["xorriso", *arguments], capture_output=True, text=True, check=False)
-    except FileNotFoundError as error:
-        raise AnsibleActionFail("xorriso is required on the controller. Install its package.") from error
-    if done.returncode:
-        raise AnsibleActionFail(f"xorriso {arguments[1]}: {done.stderr.strip().splitlines()[-1]}")
-    return done.stdout
-
-
-def _start(directory: Path, port: int, url: str) -> None:
+def _start(program: ModuleType, directory: Path, port: int, url: str, variable: str) -> None:
     """The server ends with this run, whose process is the parent of this one."""
-    if install_server.running(directory):
-        return
-    (directory / "strangers").unlink(missing_ok=True)
-    command = [sys.executable, install_server.__file__, str(directory), str(port), url, str(os.getppid())]
+    collections = Path(program.__file__).parents[program.__name__.count(".")]
+    command = [sys.executable, "-P", "-m", program.__name__, str(directory), str(port), url, str(os.getppid())]
     with (directory / "server.log").open("w+") as log:
         server = subprocess.Popen(
-            command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, start_new_session=True
+            command,
+            env={**os.environ, "PYTHONPATH": str(collections)},
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=log,
+            start_new_session=True,
         )
         with server.stdout as output:
             if output.readline():
                 return
         log.seek(0)
         problem = log.read().strip().splitlines()[-1]
-        raise AnsibleActionFail(f"The answer server cannot start: {problem}. Set pve_install_port to another one.")
+        raise AnsibleActionFail(f"The server cannot start: port {port}: {problem}. Set {variable} to another one.")

@@ -17,6 +17,7 @@ description:
     is left, or when Ansible ends.
   - When the machine has its answer, there is a file C(HOST.asked) in the directory. C(HOST.report) has the SSH host key of the
     installed system.
+  - If C(pve_install_method) in O(variables) is V(pxe) or V(http), it also starts an HTTP server that boots the machine with iPXE.
   - The role C(baremetal.proxmox.pve_install) runs these steps in the right order.
 options:
   host:
@@ -47,6 +48,22 @@ options:
     description: TCP port of the server.
     type: int
     default: 8443
+  boot_port:
+    description: TCP port of the server for network boots.
+    type: int
+    default: 8480
+    version_added: 0.4.0
+  ipxe:
+    description: The program that UEFI HTTP boot loads.
+    type: path
+    default: /usr/lib/ipxe/snponly.efi
+    version_added: 0.4.0
+  dhcp_server:
+    description: The syntax of RV(dhcp).
+    type: str
+    choices: [dnsmasq, isc, kea]
+    default: dnsmasq
+    version_added: 0.4.0
   state:
     description: V(withdrawn) no longer offers the answer, V(absent) also removes what is left of the installation.
     type: str
@@ -54,8 +71,8 @@ options:
     default: present
 attributes:
   check_mode:
-    description: Skipped in check mode.
-    support: none
+    description: Checks the answer and the image, but writes and starts nothing.
+    support: full
   diff_mode:
     description: Has no differences to return.
     support: none
@@ -65,6 +82,7 @@ attributes:
     support: full
 requirements:
   - xorriso, for O(image)
+  - zstd, for network boots
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -91,4 +109,9 @@ url:
   description: URL of the server, without its secret part.
   returned: if O(state=present)
   type: str
+dhcp:
+  description: The lines for the site's DHCP server. They are also in the file C(dhcp.conf) of the directory.
+  returned: for network boots
+  type: str
+  version_added: 0.4.0
 """

@@ -12,20 +12,23 @@ from __future__ import annotations
 import re
 import secrets
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
 from ...module_utils.core.findings import Finding
+from ...module_utils.node.hardware.serials import is_distinctive
 from ...module_utils.node.interfaces import terms
 from ..common.ip import address, network
+from . import methods
 from .images import PVE, Product
 from .options import option_problems, section
 
 VARIABLES = (
     "pve_host_name", "pve_host_domain", "pve_host_address", "pve_networks", "pve_network_interfaces",
     "pve_install_serial", "pve_install_mac", "pve_install_disks", "pve_install_filesystem", "pve_install_dns",
-    "pve_install_root_password", "pve_install_ssh_keys", "pve_install_answer",
+    "pve_install_root_password", "pve_install_ssh_keys", "pve_install_answer", "pve_install_method",
 )  # fmt: skip
 RAID = ("zfs", "btrfs")
 MAC = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}")
@@ -33,6 +36,9 @@ MAC = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}")
 HASH = re.compile(r"\$(?:[1567y]|2[aby]|gy)\$\S+")
 SHORTEST_PASSWORD = 8
 _BY_ID = re.compile(r"/dev/disk/by-id/([\w.:+=@-]+)")
+# systemd.net-naming-scheme(7)
+_KERNEL_NAME = re.compile(r"eth\d+|(?:en|ib|wl)(?:[abcdiopPsuvX]\w*\d\w*|x[0-9a-f]{12})|ib\d+")
+_LABEL = re.compile(r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?")
 _PARTITION = re.compile(r"-part\d+$")
 # Properties that have the rest of a link's name, with what may follow (udev rules 60-persistent-storage)
 _PROPERTIES = (
@@ -73,8 +79,7 @@ def answer(given: Mapping[str, Any]) -> dict[str, Any]:
                 "timezone": "UTC",
                 kind: password,
                 "root-ssh-keys": _keys(given),
-                # so that the BMC can eject the image before the next boot
-                "reboot-mode": "power-off",
+                "reboot-mode": methods.chosen(given.get("pve_install_method")).reboot_mode,
             },
             "network": {
                 "source": "from-answer",
@@ -150,7 +155,7 @@ class _Management:
         self.gateway = (self.interface or {}).get(key) or home.get("gateway")
         self.tagged = False
         mac = given.get("pve_install_mac")
-        self.nic = {"ID_NET_NAME_MAC": f"*{str(mac).replace(':', '').lower()}"} if mac else self._nic()
+        self.nic = _by_mac(mac) if mac else self._nic()
 
     def _within(self, one: Mapping[str, Any]) -> bool:
         net = network(one.get("cidr")) if isinstance(one, Mapping) else None
@@ -170,15 +175,60 @@ class _Management:
             return None
         match = one.get("match") or {}
         if match.get("mac"):
-            return {"ID_NET_NAME_MAC": f"*{match['mac'].replace(':', '').lower()}"}
-        return {"ID_PATH": f"pci-{match['pci']}"} if match.get("pci") else {"INTERFACE": str(one["name"])}
+            return _by_mac(match["mac"])
+        return {"ID_PATH": f"pci-{match['pci']}".lower()} if match.get("pci") else _by_name(str(one["name"]))
 
 
-def problems(given: Mapping[str, Any], product: Product = PVE) -> Iterator[Finding]:
-    """What stands in the way of an answer file."""
+def _by_mac(mac: object) -> dict[str, str]:
+    return {"ID_NET_NAME_MAC": "*" + re.sub(r"\W", "", str(mac).lower())}
+
+
+def _by_name(name: str) -> dict[str, str]:
+    """It may be an alternative name of the NIC. Any property counts."""
+    found = {"INTERFACE": name}
+    if name.startswith("enx"):
+        found["ID_NET_NAME_MAC"] = name
+    elif name.startswith(("enp", "enP")):
+        found["ID_NET_NAME_PATH"] = name
+    return found
+
+
+def problems(given: Mapping[str, Any], product: Product = PVE, *, installing: bool = True) -> Iterator[Finding]:
+    """What stands in the way of an answer file. Unless C(installing), the machine may have its system already."""
     if product is not PVE and given.get("pve_install_filesystem") == "btrfs":
         yield Finding("pve_install_filesystem", f"the installer of {product.title} has no btrfs")
     yield from map(product.worded, _problems(given))
+    for finding in _installer_problems(given):
+        yield replace(product.worded(finding), warning=not installing)
+
+
+def _installer_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
+    """What an installed system may have, but the installer does not take."""
+    management = _Management(given)
+    name = (management.nic or {}).get("INTERFACE")
+    if name and not _KERNEL_NAME.fullmatch(name):
+        problem = f"the installer would not find {name}, because it only knows names such as eno1"
+        yield Finding("pve_network_interfaces", problem, f"Set pve_install_mac, or give {name} a match")
+    for variable in ("pve_host_name", "pve_host_domain"):
+        value = str(given.get(variable) or "")
+        if value and not all(_LABEL.fullmatch(label) for label in value.split(".")):
+            yield Finding(variable, f"the installer refuses '{value}'", "Use letters, digits and inner hyphens")
+    if management.gateway and address(management.gateway) is None:
+        yield Finding("pve_networks", f"the installer needs an IP address as gateway, found '{management.gateway}'")
+
+
+def _method_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
+    name = given.get("pve_install_method")
+    if name and name not in methods.METHODS:
+        yield Finding("pve_install_method", f"expected one of {', '.join(methods.METHODS)}, found '{name}'")
+    method, serial = methods.chosen(name), str(given.get("pve_install_serial") or "")
+    if method is not methods.MEDIA and serial and not is_distinctive(serial) and not given.get("pve_install_mac"):
+        problem = f"'{serial}' is a factory default, so another machine that boots the installer could be erased"
+        yield Finding("pve_install_serial", problem, "Set pve_install_mac")
+    password = str(given.get("pve_install_root_password") or "")
+    if method.over_network and password and not HASH.fullmatch(password):
+        problem = "during the installation, whoever poses as this machine in its network can read it"
+        yield Finding("pve_install_root_password", problem, "Use its hash: openssl passwd -6", warning=True)
 
 
 def _problems(given: Mapping[str, Any]) -> Iterator[Finding]:
@@ -187,6 +237,7 @@ def _problems(given: Mapping[str, Any]) -> Iterator[Finding]:
     mac = given.get("pve_install_mac")
     if mac and not MAC.fullmatch(str(mac).lower()):
         yield Finding("pve_install_mac", f"expected a MAC address such as 52:54:00:12:34:56, found '{mac}'")
+    yield from _method_problems(given)
     yield from _disk_problems(given)
     yield from _network_problems(given)
     password = str(given.get("pve_install_root_password") or "")

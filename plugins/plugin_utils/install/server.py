@@ -9,7 +9,7 @@ A program of its own, which needs only Python's standard library. Its directory 
     server.pem    certificate and key
     secret        first part of all paths; whoever does not know it gets 404
     proxmox.iso   the installer, for BMCs. proxmox-backup.iso is that of a backup server.
-    HOST.json     a machine to install: serial, mac, answer, and the secret for its report
+    HOST.json     a machine to install: serial, mac, answer, and the secret for its report. See boot_server.py for its ticket.
     HOST.asked    the machine has its answer, and gets no other
     HOST.report   the SSH host key of the installed system
     strangers     machines that asked in vain
@@ -31,11 +31,13 @@ import http.server
 import json
 import os
 import re
+import socket
+import socketserver
 import ssl
 import sys
 import threading
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -50,7 +52,7 @@ def toml(answer: Mapping[str, Mapping[str, Any]]) -> str:
     def text(value: Any) -> str:
         if isinstance(value, Mapping):
             return "{" + ", ".join(f"{key} = {text(one)}" for key, one in value.items()) + "}"
-        return json.dumps(value, ensure_ascii=False)
+        return json.dumps(value, ensure_ascii=False).replace("\x7f", r"\u007f")
 
     lines = (
         line
@@ -66,6 +68,11 @@ def fingerprint(directory: Path) -> str:
     return hashlib.sha256(ssl.PEM_cert_to_DER_cert(certificate)).hexdigest()
 
 
+def network_secret(secret: str) -> str:
+    """For the image that travels unencrypted. It only opens the answers of machines that boot from the network."""
+    return hmac.new(secret.encode(), b"network", "sha256").hexdigest()
+
+
 @contextlib.contextmanager
 def locked(directory: Path, name: str = "lock") -> Iterator[None]:
     with (directory / name).open("w") as file:
@@ -73,8 +80,8 @@ def locked(directory: Path, name: str = "lock") -> Iterator[None]:
         yield
 
 
-def running(directory: Path) -> bool:
-    with (directory / "running").open("w") as file:
+def running(directory: Path, name: str = "running") -> bool:
+    with (directory / name).open("w") as file:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
@@ -95,19 +102,31 @@ class Machines:
             with contextlib.suppress(FileNotFoundError):
                 yield path.stem, json.loads(path.read_text())
 
-    def answer(self, machine: Mapping[str, Any]) -> tuple[str, dict[str, Any]] | None:
+    def answer(self, machine: Mapping[str, Any], over_network: bool = False) -> tuple[str, dict[str, Any]] | None:
         """Name and file of the machine that describes itself like this, the first time it asks."""
         serials = {str(part["serial"]) for part in (machine.get("dmi") or {}).values() if part.get("serial")}
         macs = {str(one.get("mac")).lower() for one in machine.get("network_interfaces") or ()}
+        product = (machine.get("product") or {}).get("product")
         with self.lock:
             for name, wanted in self:
+                wrong_stick = wanted.get("method") == "stick" and product != wanted["product"]
+                if wrong_stick or (over_network and not wanted.get("ticket")):
+                    continue
                 marks = [mark in found for mark, found in ((wanted["serial"], serials), (wanted["mac"], macs)) if mark]
-                if marks and all(marks) and not self._file(name, "asked").exists():
+                if marks and all(marks) and not self.has_asked(name):
                     self._file(name, "asked").touch()
                     return name, wanted
-            with self._file("strangers").open("a") as file:
-                print(f"serial number {' or '.join(sorted(serials))}, MAC {', '.join(sorted(macs))}", file=file)
+        self.note_stranger(serials, macs)
         return None
+
+    def has_asked(self, name: str) -> bool:
+        return self._file(name, "asked").exists()
+
+    def note_stranger(self, serials: set[str], macs: set[str]) -> None:
+        """The run shows this line, and anybody in the network may have sent the numbers."""
+        line = f"serial number {' or '.join(sorted(serials)) or 'unknown'}, MAC {', '.join(sorted(macs))}"
+        with self._file("strangers").open("a") as file:
+            print(re.sub(r"[^\w ,.:/+-]", "?", line, flags=re.ASCII)[:500], file=file)
 
     def report(self, secret: str, report: Mapping[str, Any]) -> bool:
         key = _KEY.match(str((report.get("ssh-public-host-keys") or {}).get("ed25519")))
@@ -123,18 +142,35 @@ class Machines:
         return self.directory / ".".join(name)
 
 
-class Server(http.server.ThreadingHTTPServer):
-    daemon_threads = True
+class BaseServer(socketserver.ThreadingTCPServer):
+    """Listens on IPv4, and on IPv6 if the controller has it."""
 
-    def __init__(self, directory: Path, port: int, url: str) -> None:
+    daemon_threads = allow_reuse_address = True
+    request_queue_size = 128
+
+    def __init__(self, directory: Path, port: int, handler: type[BaseHandler]) -> None:
         self.machines = Machines(directory)
+        self.address_family = socket.AF_INET6 if socket.has_dualstack_ipv6() else socket.AF_INET
+        super().__init__(("", port), handler)
+
+    def server_bind(self) -> None:
+        if self.address_family == socket.AF_INET6:
+            self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
+        super().server_bind()
+
+    def handle_error(self, request: Any, client_address: Any) -> None:
+        """Connections break, and what they were about may be a secret."""
+
+
+class Server(BaseServer):
+    def __init__(self, directory: Path, port: int, url: str) -> None:
         self.images = {name: directory / name for name in ("proxmox.iso", "proxmox-backup.iso")}
         self.secret = (directory / "secret").read_text()
-        self.url = f"{url}/{self.secret}"
+        self.url = url
         self.fingerprint = fingerprint(directory)
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.tls.load_cert_chain(directory / "server.pem")
-        super().__init__(("", port), Handler)
+        super().__init__(directory, port, Handler)
 
     def get_request(self) -> tuple[Any, Any]:
         connection, address = super().get_request()
@@ -142,36 +178,14 @@ class Server(http.server.ThreadingHTTPServer):
         # the handshake follows in the thread of the connection
         return self.tls.wrap_socket(connection, server_side=True, do_handshake_on_connect=False), address
 
-    def handle_error(self, request: Any, client_address: Any) -> None:
-        """Connections break, and what they were about may be a secret."""
 
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    server: Server
+class BaseHandler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     server_version = sys_version = ""
+    timeout = 60
 
-    def do_POST(self) -> None:
-        length = int(self.headers.get("Content-Length") or 0)
-        if not (path := self._path()) or length > LONGEST_REQUEST:
-            return self._send(404)
-        content = json.loads(self.rfile.read(length))
-        if path == ["answer"]:
-            found = self.server.machines.answer(content)
-            if found is None:
-                return self._send(404, b"No answer for this machine")
-            report = {
-                "url": f"{self.server.url}/report/{found[1]['secret']}",
-                "cert-fingerprint": self.server.fingerprint,
-            }
-            text = toml({**found[1]["answer"], "post-installation-webhook": report})
-            return self._send(200, text.encode(), "application/toml")
-        known = len(path) == 2 and path[0] == "report" and self.server.machines.report(path[1], content)
-        return self._send(200 if known else 404)
-
-    def do_GET(self) -> None:
-        """The image, from where the BMC wants it."""
-        image = self.server.images.get("/".join(self._path()))
+    def _send_file(self, image: Path | None, kind: str = "application/octet-stream") -> None:
+        """From where the client wants it."""
         if image is None or not image.exists():
             return self._send(404)
         size = image.stat().st_size
@@ -180,22 +194,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if first > last:
             return self._send(416)
         span = {"Content-Range": f"bytes {first}-{last}/{size}"} if part else {}
-        self._head(
-            206 if part else 200, "application/octet-stream", last - first + 1, {"Accept-Ranges": "bytes", **span}
-        )
+        self._head(206 if part else 200, kind, last - first + 1, {"Accept-Ranges": "bytes", **span})
         if self.command == "GET":
             with image.open("rb") as file:
                 file.seek(first)
                 for _start in range(first, last + 1, 1 << 20):
                     self.wfile.write(file.read(min(1 << 20, last + 1 - file.tell())))
-
-    do_HEAD = do_GET
-
-    def _path(self) -> list[str]:
-        """What follows the secret. Empty without it."""
-        _empty, secret, *path = f"{self.path}/".encode("latin-1").split(b"/")
-        known = hmac.compare_digest(secret, self.server.secret.encode())
-        return [part.decode("latin-1") for part in path if part] if known else []
 
     def _send(self, status: int, body: bytes = b"", kind: str = "text/plain") -> None:
         self._head(status, kind, len(body))
@@ -212,13 +216,53 @@ class Handler(http.server.BaseHTTPRequestHandler):
         """Paths are secrets."""
 
 
+class Handler(BaseHandler):
+    server: Server
+
+    def do_POST(self) -> None:
+        length = int(self.headers.get("Content-Length") or 0)
+        over_network = bool(self._path(network_secret(self.server.secret)))
+        secret = network_secret(self.server.secret) if over_network else self.server.secret
+        if not (path := self._path(secret)) or length > LONGEST_REQUEST:
+            return self._send(404)
+        content = json.loads(self.rfile.read(length))
+        if path == ["answer"]:
+            found = self.server.machines.answer(content, over_network)
+            if found is None:
+                return self._send(404, b"No answer for this machine")
+            report = {
+                "url": f"{self.server.url}/{secret}/report/{found[1]['secret']}",
+                "cert-fingerprint": self.server.fingerprint,
+            }
+            text = toml({**found[1]["answer"], "post-installation-webhook": report})
+            return self._send(200, text.encode(), "application/toml")
+        known = len(path) == 2 and path[0] == "report" and self.server.machines.report(path[1], content)
+        return self._send(200 if known else 404)
+
+    def do_GET(self) -> None:
+        self._send_file(self.server.images.get("/".join(self._path(self.server.secret))))
+
+    do_HEAD = do_GET
+
+    def _path(self, expected: str) -> list[str]:
+        """What follows the secret. Empty without it."""
+        _empty, secret, *path = f"{self.path}/".encode("latin-1").split(b"/")
+        known = hmac.compare_digest(secret, expected.encode())
+        return [part.decode("latin-1") for part in path if part] if known else []
+
+
 def main() -> None:
     directory, port, url, run = Path(sys.argv[1]), int(sys.argv[2]), sys.argv[3], int(sys.argv[4])
-    with locked(directory, "running"):
+    serve(directory, "running", run, lambda: Server(directory, port, url))
+
+
+def serve(directory: Path, lock: str, run: int, listen: Callable[[], BaseServer]) -> None:
+    """Until no machine is left, or the process C(run) has ended."""
+    with locked(directory, lock):
         try:
-            server = Server(directory, port, url)
+            server = listen()
         except OSError as error:
-            sys.exit(f"port {port}: {error.strerror}")
+            sys.exit(error.strerror)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         print("ready", flush=True)
         with contextlib.suppress(ProcessLookupError):

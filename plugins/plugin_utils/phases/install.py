@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""playbooks/install.yml: Proxmox's installer, booted through the BMC of a machine without an operating system."""
+"""playbooks/install.yml: Proxmox's installer, booted on a machine without an operating system."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 from ...module_utils.core import installed
 from ...module_utils.core.effects import Change
 from ...module_utils.core.errors import InputError
-from ..install import answer, images
+from ..install import answer, images, methods
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
@@ -74,11 +74,37 @@ def has_bmc(host: Host) -> bool:
     return "pve_install_bmc_address" in host.values
 
 
+def _method(host: Host) -> methods.Method:
+    protocol = host.values.get("pve_install_bmc_protocol") if has_bmc(host) else None
+    return methods.chosen(host.values.get("pve_install_method"), protocol)
+
+
+def _by_hand(host: Host) -> bool:
+    """Whether somebody has to start the machine."""
+    method = _method(host)
+    return method is methods.STICK or (method.over_network and not has_bmc(host))
+
+
+def _boot_options(host: Host) -> Data:
+    method = _method(host)
+    if method is methods.MEDIA:
+        return {"media": _image(host) or _ANY_IMAGE, "boot": method.device}
+    return {"boot": method.device} if method.device else {}
+
+
+def _how_to_repeat(host: Host) -> str:
+    """Only a virtual drive shows that a machine is on because of us."""
+    first = "" if _method(host) is methods.MEDIA else "Turn the machine off. "
+    return f"{first}Run the playbook again to start over."
+
+
 @PHASE.decision
 def takes_part(host: Host) -> bool:
     """A backup server may have a BMC only for shutdowns."""
     server = _product(host) is images.PBS
-    return has_bmc(host) and (not server or images.PBS.iso in host.values or images.PBS.media in host.values)
+    if server and images.PBS.iso not in host.values and images.PBS.media not in host.values:
+        return False
+    return has_bmc(host) or _by_hand(host)
 
 
 @PHASE.decision
@@ -111,20 +137,21 @@ def spared(host: Host) -> Work:
 @PHASE.step("bmc", reads=True)
 def machine(host: Host) -> Work:
     """In check mode. Reports a wrong address, password or serial number, or a missing drive, before anything is changed."""
-    mac = host.values.pick(mac="pve_install_mac")
-    yield Call(bmc_options(host, media=_image(host) or _ANY_IMAGE, boot="cd", **mac))
+    if has_bmc(host):
+        yield Call(bmc_options(host, **_boot_options(host), **host.values.pick(mac="pve_install_mac")))
 
 
 @PHASE.step(reads=True)
 def check(host: Host) -> Work:
     """Only our own image proves an interrupted installation."""
     found, product = host.answer("install.machine"), _product(host)
-    if not (_again(host) or found["machine"]["power"] == "off" or found["already_inserted"]):
+    is_on = "machine" in found and found["machine"]["power"] != "off"
+    if is_on and not (_again(host) or found["already_inserted"]):
         yield Problem(
             f"{host.name} is on, but does not answer on SSH, so it may have an operating system."
             " If it has none, turn it off and run the playbook again."
         )
-    elif found["machine"]["power"] != "off" and not found.get("identified"):
+    elif is_on and not (found.get("identified") or _by_hand(host)):
         yield Problem(
             f"{host.name}: pve_install_bmc_address: this BMC may belong to another machine, which is on: it shows neither"
             " pve_install_mac nor a pve_install_serial that is more than a factory default."
@@ -142,27 +169,59 @@ def offer(host: Host) -> Work:
     product = _product(host)
     server = host.values.pick(image=product.iso, address="pve_install_address", port="pve_install_port")
     variables = {name: host.values.get(product.own(name), "") for name in answer.VARIABLES}
+    variables["pve_install_method"] = _method(host).name
+    if _method(host).over_network:
+        server |= host.values.pick(**{name: f"pve_install_{name}" for name in ("boot_port", "ipxe", "dhcp_server")})
     yield _answer(host, variables=variables, product=product.name, **server)
+
+
+@PHASE.step(reads=True)
+def instructions(host: Host) -> Work:
+    if lines := host.answer("install.offer").get("dhcp"):
+        yield Note(f"The DHCP server of the management network needs these lines:\n{lines}")
+    if host.run.check_mode or not _by_hand(host):
+        return
+    if _method(host) is methods.STICK:
+        yield Note(
+            f"{host.name}: boot it from a stick with {_path(host, 'directory') / _product(host).image}."
+            " When it has turned itself off, remove the stick and turn it on."
+        )
+    else:
+        yield Note(f"{host.name}: boot it from the network now.")
 
 
 @PHASE.step("bmc")
 def boot(host: Host) -> Work:
     """Only an insertion shows that the BMC has the license and reaches the image, so it comes before the power is cut."""
+    if _by_hand(host):
+        return
     guarded = bmc_options(host, require_identity=True, **host.values.pick(mac="pve_install_mac"))
-    yield Call({**guarded, "media": _image(host)}, [Change("insert", "the installer's image")])
+    if _method(host) is methods.MEDIA:
+        yield Call({**guarded, "media": _image(host)}, [Change("insert", "the installer's image")])
     yield Call({**guarded, "power": "off"}, [Change("turn off", host.name)])
-    yield Call(bmc_options(host, media=_image(host), boot="cd", power="on"), [Change("boot", "the installer")])
+    yield Call(bmc_options(host, **_boot_options(host), power="on"), [Change("boot", "the installer")])
+
+
+@PHASE.step("install_wait", reads=True)
+def attended(host: Host) -> Work:
+    """One wait for all that are started by hand, in any order. The next steps fail those that are still missing."""
+    offered = [one for one in map(host.run.host, host.run.play) if "url" in one.answer("install.offer")]
+    if awaited := [one for one in offered if _by_hand(one)]:
+        timeout = max(one.values["pve_install_timeout"] for one in awaited)
+        directory = str(_path(awaited[0], "directory"))
+        yield Call({"hosts": [one.name for one in awaited], "directory": directory, "timeout": timeout})
 
 
 @PHASE.step("ansible.builtin.wait_for", reads=True)
 def asked(host: Host) -> Work:
-    seconds, url = host.values["pve_install_boot_timeout"], host.answer("install.offer")["url"]
+    seconds = host.values["pve_install_timeout" if _by_hand(host) else "pve_install_boot_timeout"]
+    url = host.answer("install.offer")["url"]
     message = (
         f"{host.name}: the installer has not asked for its answer file within {seconds} s. The console shows whether the"
         f" machine has booted the image, got an address by DHCP, and reaches {url}. Machines with other"
-        f" serial numbers or MAC addresses are in {_path(host, 'directory')}/strangers. Run the playbook again to start over."
+        f" serial numbers or MAC addresses are in {_path(host, 'directory')}/strangers. {_how_to_repeat(host)}"
     )
-    yield Call({"path": str(_file(host, "asked")), "timeout": seconds, "msg": message})
+    yield Call({"path": str(_file(host, "asked")), "timeout": 1 if _by_hand(host) else seconds, "msg": message})
 
 
 @PHASE.step("ansible.builtin.wait_for", reads=True)
@@ -170,9 +229,9 @@ def ended(host: Host) -> Work:
     seconds = host.values["pve_install_timeout"]
     message = (
         f"{host.name}: the installation has not ended within {seconds} s. The console shows where it stopped."
-        " Run the playbook again to start over."
+        f" {_how_to_repeat(host)}"
     )
-    yield Call({"path": str(_file(host, "report")), "timeout": seconds, "msg": message})
+    yield Call({"path": str(_file(host, "report")), "timeout": 1 if _by_hand(host) else seconds, "msg": message})
 
 
 @PHASE.step("install_answer")
@@ -196,13 +255,21 @@ def trust(host: Host) -> Work:
 
 @PHASE.step("bmc", reads=True)
 def media(host: Host) -> Work:
-    yield Call(bmc_options(host))
+    if _method(host) is methods.MEDIA:
+        yield Call(bmc_options(host))
 
 
 @PHASE.step("bmc")
 def start(host: Host) -> Work:
-    wait = {} if host.answer("install.media")["machine"]["media"] is None else {"wait_for": "off"}
-    options = bmc_options(host, eject=True, power="on", timeout=host.values["pve_install_boot_timeout"], **wait)
+    if _by_hand(host):
+        if _method(host) is methods.STICK:
+            yield Note(f"{host.name}: installed. If it is still off, remove the stick and turn it on.")
+        return
+    options = dict(bmc_options(host, power="on", timeout=host.values["pve_install_boot_timeout"]))
+    if _method(host) is methods.MEDIA:
+        options["eject"] = True
+        if host.answer("install.media")["machine"]["media"] is not None:
+            options["wait_for"] = "off"
     yield Call(options, [Change("start", "the installed system")])
 
 

@@ -3,8 +3,8 @@ argument_specs:
   main:
     short_description: Install Proxmox VE on bare machines
     description:
-      - Boots machines from Proxmox's installer through their BMC, and answers its questions from the inventory.
-      - Machines without C(pve_install_bmc_address) and machines with an operating system are left alone.
+      - Boots machines from Proxmox's installer, and answers its questions from the inventory.
+      - Machines with neither a BMC nor C(pve_install_method), and those with an operating system, are left alone.
     options:
       pve_install_bmc_address:
         type: str
@@ -31,6 +31,12 @@ argument_specs:
       pve_install_bmc_ca_path:
         type: path
         description: File on the controller with the CA certificates of the BMCs. The default is that of the system.
+      pve_install_method:
+        type: str
+        choices: [media, pxe, http, stick]
+        description: >-
+          How the machine gets the installer: from the virtual drive of its BMC, over the network by PXE or UEFI HTTP boot, or
+          from a stick. Only V(media) needs a BMC. The default is V(media), and V(pxe) with IPMI.
       pve_install_serial:
         type: str
         description: Serial number or Dell service tag of the machine. Required unless C(pve_install_mac) is set.
@@ -65,7 +71,7 @@ argument_specs:
         default: {}
         description: >-
           Additional options of Proxmox's answer file by section, such as V({global: {keyboard: de}}). Valid sections are
-          C(global), C(disk-setup) and C(first-boot).
+          C(global), C(network), C(disk-setup) and C(first-boot).
       pve_install_iso:
         type: path
         description: ISO image of Proxmox VE 8.4 or later on the controller.
@@ -90,6 +96,19 @@ argument_specs:
         type: int
         default: 8443
         description: TCP port on the controller for the installer.
+      pve_install_boot_port:
+        type: int
+        default: 8480
+        description: TCP port on the controller for machines that boot from the network.
+      pve_install_dhcp_server:
+        type: str
+        choices: [dnsmasq, isc, kea]
+        default: dnsmasq
+        description: The DHCP server of the management network. The run shows the lines that it needs for network boots.
+      pve_install_ipxe:
+        type: path
+        default: /usr/lib/ipxe/snponly.efi
+        description: File on the controller with the iPXE that UEFI HTTP boot loads.
       pve_install_directory:
         type: path
         default: ~/.ansible/baremetal_proxmox_install
@@ -105,4 +124,4 @@ argument_specs:
       pve_install_timeout:
         type: int
         default: 3600
-        description: Seconds that the installation may take.
+        description: Seconds that the installation may take, and that the run waits for the next machine started by hand.

@@ -10,23 +10,32 @@
   baremetal.proxmox.step: {name: install.check}
 
 - name: Install
-  when: not ansible_check_mode
   block:
     - name: Offer the answer file
       baremetal.proxmox.step: {name: install.offer}
       register: __pve_install_offer
 
-    - name: Boot the installer
-      baremetal.proxmox.step: {name: install.boot}
-      delegate_to: localhost
+    - name: Show what has to be done by hand
+      baremetal.proxmox.step: {name: install.instructions}
 
-    - name: Wait for the installer
-      baremetal.proxmox.step: {name: install.asked}
-      delegate_to: localhost
+    - name: Run the installer
+      when: not ansible_check_mode
+      block:
+        - name: Boot the installer
+          baremetal.proxmox.step: {name: install.boot}
+          delegate_to: localhost
 
-    - name: Wait for the end of the installation
-      baremetal.proxmox.step: {name: install.ended}
-      delegate_to: localhost
+        - name: Wait for the machines that are started by hand
+          baremetal.proxmox.step: {name: install.attended}
+          run_once: true
+
+        - name: Wait for the installer
+          baremetal.proxmox.step: {name: install.asked}
+          delegate_to: localhost
+
+        - name: Wait for the end of the installation
+          baremetal.proxmox.step: {name: install.ended}
+          delegate_to: localhost
   always:
     - name: Withdraw the answer file
       baremetal.proxmox.step: {name: install.withdrawal}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Machines that C(playbooks/install.yml) installs: those with a BMC."""
+"""Machines that C(playbooks/install.yml) installs: those with a BMC, or with a method that needs none."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from dataclasses import replace
 from ....module_utils.core.findings import Finding
 from ....module_utils.security.keys import login_problem, public_key
 from ...install import answer as install_answer
+from ...install import methods
 from ...install.images import PBS, PVE
 from ..inventory import Host, Inventory
 
@@ -19,15 +20,16 @@ BMC = "pve_install_bmc_address"
 
 
 def machines(inventory: Inventory) -> Iterator[Finding]:
-    for host in _with_bmc(inventory):
+    for host in _installed(inventory):
         for name in ("pve_install_bmc_username", "pve_install_bmc_password"):
-            if not host.get(name) and name not in host.broken:
+            if host.get(BMC) is not None and not host.get(name) and name not in host.broken:
                 yield host.place(name).finding(f"required with {BMC}")
         product = PVE if host.name in inventory.hosts else PBS
         if not host.get(product.iso) and not host.get(product.media):
             yield host.place(product.iso).finding(f"required: the ISO image of {product.title} on the controller")
         given = {name: host.get(product.own(name)) for name in install_answer.VARIABLES}
-        for finding in install_answer.problems(given, product):
+        given["pve_install_method"] = _method(host).name
+        for finding in install_answer.problems(given, product, installing=False):
             if finding.path.partition("[")[0].partition(".")[0] not in host.broken:
                 yield replace(finding, host=host.name)
         if host.get("pve_install_reinstall") and not host.get("pve_allow_reinstall"):
@@ -36,7 +38,7 @@ def machines(inventory: Inventory) -> Iterator[Finding]:
 
 
 def ssh_keys(inventory: Inventory) -> Iterator[Finding]:
-    for host in _with_bmc(inventory):
+    for host in _installed(inventory):
         for place, line in host.items("pve_install_ssh_keys"):
             if public_key(line) and (problem := login_problem(line)):
                 yield place.finding(problem, warning=True)
@@ -44,7 +46,7 @@ def ssh_keys(inventory: Inventory) -> Iterator[Finding]:
 
 def data_disks(inventory: Inventory) -> Iterator[Finding]:
     """The installer must not erase the disks of OSDs and storages."""
-    for host in _with_bmc(inventory):
+    for host in _installed(inventory):
         disks = [disk for disk in host.get("pve_install_disks", ()) if disk]
         for variable in ("pve_ceph_osds", "pve_storage_local", "pbs_server_disks"):
             for disk in install_answer.also_selected(disks, _paths(host.get(variable))):
@@ -64,14 +66,20 @@ def duplicates(inventory: Inventory) -> Iterator[Finding]:
     """A machine has one name."""
     for variable in ("pve_install_serial", "pve_install_mac"):
         owners: dict[str, str] = {}
-        for host in _with_bmc(inventory):
+        for host in _installed(inventory):
             value = str(host.get(variable) or "").lower()
             if value and owners.setdefault(value, host.name) != host.name:
                 yield host.place(variable).finding(f"'{value}' is already used by {owners[value]}")
 
 
-def _with_bmc(inventory: Inventory) -> Iterator[Host]:
-    return (host for host in inventory.all() if host.get(BMC) is not None)
+def _method(host: Host) -> methods.Method:
+    return methods.chosen(host.get("pve_install_method"), host.get("pve_install_bmc_protocol"))
+
+
+def _installed(inventory: Inventory) -> Iterator[Host]:
+    for host in inventory.all():
+        if host.get(BMC) is not None or methods.chosen(host.get("pve_install_method")) is not methods.MEDIA:
+            yield host
 
 
 RULES = (machines, ssh_keys, data_disks, duplicates)

@@ -12,7 +12,7 @@ import yaml
 
 COLLECTION = Path(__file__).resolve().parents[4]
 # these run no module on a machine
-ON_THE_CONTROLLER = {"step", "host_connection",
+ON_THE_CONTROLLER = {"step", "host_connection", "install_wait",
     "guest_address", "install_answer", "install_check", "inventory_files", "preflight_verdict", "validate_inventory",
 }  # fmt: skip
 

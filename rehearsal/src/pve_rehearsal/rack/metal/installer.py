@@ -17,10 +17,12 @@ DATE = "2026061017045600"
 KEYS = {"ecdsa": "ecdsa-sha2-nistp256 AAAAE2V root@pve", "ed25519": "ssh-ed25519 AAAAC3N root@pve", "rsa": "unknown"}
 
 
-def make_image(directory: Path) -> Path:
-    """An image that can be prepared like Proxmox's. It does not boot."""
+def make_image(directory: Path, more: dict[str, bytes] | None = None) -> Path:
+    """An image that can be prepared like Proxmox's. It does not boot. `more`: further files."""
     files, image = directory / "files", directory / "proxmox-ve.iso"
-    files.mkdir()
+    (files / "boot").mkdir(parents=True)
+    for name, content in {"boot/linux26": b"kernel", "boot/initrd.img": b"initrd", **(more or {})}.items():
+        (files / name).write_bytes(content)
     (files / "auto-installer-capable").touch()
     (files / "boot.img").write_bytes(bytes(2048))
     boot = ["-b", "boot.img", "-no-emul-boot", "-boot-load-size", "4", f"--modification-date={DATE}"]

@@ -21,7 +21,14 @@ ESSENTIAL = """
 set -e
 mkdir -p "$1/etc/initramfs-tools/conf.d" "$1/usr/share/initramfs-tools/modules.d"
 echo MODULES=list > "$1/etc/initramfs-tools/conf.d/live"
-printf '%s\\n' virtio_pci virtio_scsi sr_mod isofs > "$1/usr/share/initramfs-tools/modules.d/live"
+printf '%s\\n' virtio_pci virtio_scsi sr_mod isofs loop > "$1/usr/share/initramfs-tools/modules.d/live"
+# Over the network, the image is a file of the initrd, and the command line is Proxmox's
+install -D -m 755 /dev/stdin "$1/etc/initramfs-tools/scripts/init-premount/network" <<'END'
+#!/bin/sh
+[ "$1" != prereqs ] && [ -e /proxmox.iso ] || exit 0
+losetup /dev/loop0 /proxmox.iso
+echo 'ROOT=/dev/loop0 ROOTFSTYPE=iso9660 readonly=y init=/install' > /conf/param.conf
+END
 cp PROGRAMS "$1/"
 """
 
@@ -38,6 +45,7 @@ initrd /boot/initrd.img
 boot
 END
 touch "$root/auto-installer-capable"
+printf "%s='%s'\\n" PRODUCT pve RELEASE 9.3 > "$root/.cd-info"
 """
 
 

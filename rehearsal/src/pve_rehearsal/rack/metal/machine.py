@@ -18,6 +18,8 @@ from pve_rehearsal.rack.model import Node, Spec
 CABLES = "../../cables"
 # Holds the path of the CD that the next boot is from.
 BOOT_ONCE = "boot-once"
+# Holds pxe or http. While it exists, each boot tries the network first.
+NETBOOT = "netboot"
 RESETS = {"guest-reset", "host-qmp-system-reset"}
 
 
@@ -47,8 +49,9 @@ def run(rack_dir: Path, spec: Spec, node: Node) -> str:
     once = directory / BOOT_ONCE
     image = once.read_text() if once.exists() else None
     once.unlink(missing_ok=True)
+    netboot = (directory / NETBOOT).read_text() if (directory / NETBOOT).exists() else ""
     kvm = accelerator.kvm_works(directory)
-    command = qemu.command(spec, node, directory, CABLES, kvm, image=image)
+    command = qemu.command(spec, node, directory, CABLES, kvm, image=image, netboot=netboot)
     if not kvm:
         # Otherwise each timer tick of one machine takes the processor, and its caches, from another
         command = ["chrt", "--batch", "0", *command]

@@ -17,6 +17,10 @@ OOB = "oob.sock"
 FIRMWARE = (Path("/usr/share/OVMF/OVMF_CODE_4M.fd"), Path("/usr/share/OVMF/OVMF_VARS_4M.fd"))
 VARIABLES = "efivars.fd"
 PAYLOAD = "payload.raw"
+_WITHOUT_PXE = (
+    *("-fw_cfg", "name=opt/org.tianocore/IPv4PXESupport,string=no"),
+    *("-fw_cfg", "name=opt/org.tianocore/IPv6PXESupport,string=no"),
+)
 SCSI_SLOT, SERIAL_SLOT, SATA_SLOT, WATCHDOG_SLOT, RNG_SLOT = 4, 5, 6, 7, 8
 # virtio and nvme disks have a slot each, below and above the NICs'.
 DISK_SLOTS = (9, 10, 11, 12, 13, 14, 15, 16, 17, 26, 27, 28, 29, 30)
@@ -43,7 +47,14 @@ def _cpu(node: Node, kvm: bool) -> str:
     return ",".join([model, *changes])
 
 
-def _nics(spec: Spec, node: Node, cables: str) -> list[str]:
+def _nic_boot(node: Node, boots: bool) -> str:
+    """UEFI has its own network stack. A BIOS needs the ROM of the card, which is iPXE."""
+    if not boots:
+        return "romfile="
+    return "bootindex=0" if node.firmware == "bios" else "bootindex=0,romfile="
+
+
+def _nics(spec: Spec, node: Node, cables: str, boots: bool) -> list[str]:
     words = []
     for slot in range(len(node.nics)):
         ours, theirs = f"{cables}/{socket_of(node, slot)}", f"{cables}/{port_of(node, slot)}"
@@ -52,7 +63,7 @@ def _nics(spec: Spec, node: Node, cables: str) -> list[str]:
             f"dgram,id=net{slot},local.type=unix,local.path={ours},remote.type=unix,remote.path={theirs}",
             "-device",
             f"virtio-net-pci,id={nic_id(slot)},netdev=net{slot},mac={network.hardware_address(spec, node, slot)},"
-            f"addr={FIRST_SLOT + slot:#x},romfile=,speed=10000,duplex=full",
+            f"addr={FIRST_SLOT + slot:#x},{_nic_boot(node, boots and slot == 0)},speed=10000,duplex=full",
         ]
     return words
 
@@ -126,12 +137,18 @@ def _clock(node: Node, now: datetime.datetime) -> list[str]:
 
 
 def _installer(image: str | None) -> list[str]:
-    """The image in the CD drive, to boot from, and the disk with what it installs."""
+    """The image in the CD drive, to boot from."""
     if image is None:
         return []
     return [
         *("-drive", f"if=none,id=cd,media=cdrom,readonly=on,format=raw,file={image}"),
         *("-device", "scsi-cd,bus=scsi.0,scsi-id=20,drive=cd,bootindex=0"),
+    ]
+
+
+def _payload() -> list[str]:
+    """The disk with what the installer installs."""
+    return [
         *("-drive", f"if=none,id=payload,readonly=on,format=raw,file={PAYLOAD}"),
         *("-device", "scsi-hd,bus=scsi.0,scsi-id=21,drive=payload,serial=payload"),
     ]
@@ -145,10 +162,11 @@ def command(
     kvm: bool,
     now: datetime.datetime | None = None,
     image: str | None = None,
+    netboot: str = "",
 ) -> list[str]:
     """QEMU of one machine; `directory` is the node's, which is also QEMU's working directory, `cables` from there.
 
-    C(image): the CD to boot from.
+    C(image): the CD to boot from. C(netboot): pxe or http, to try the first NIC before the disk.
     """
     machine = "q35,kernel-irqchip=split" if node.iommu and kvm else "q35" if node.iommu else "pc"
     return [
@@ -172,6 +190,8 @@ def command(
         *("-device", f"virtio-rng-pci,addr={RNG_SLOT:#x}"),
         *(["-device", f"i6300esb,addr={WATCHDOG_SLOT:#x}"] if node.watchdog else []),
         *_installer(image),
+        *(_payload() if image or netboot else []),
+        *(_WITHOUT_PXE if netboot == "http" else []),
         *_disks(node, directory),
-        *_nics(spec, node, cables),
+        *_nics(spec, node, cables, bool(netboot)),
     ]
