@@ -29,7 +29,7 @@ export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 export ANSIBLE_COLLECTIONS_PATH := $(STATE)/collections
 
 HOST_PACKAGES := debian-archive-keyring git gnupg iproute2 mmdebstrap mount openssh-client python3 python3-venv systemd-container util-linux wget xorriso zstd
-METAL_PACKAGES := bzip2 dnsmasq-base e2fsprogs qemu-system-x86 qemu-utils xz-utils
+METAL_PACKAGES := bzip2 dnsmasq-base e2fsprogs ipxe ovmf qemu-system-x86 qemu-utils xz-utils
 BROWSER_PACKAGES := chromium
 
 .PHONY: help

@@ -6,7 +6,6 @@ QEMU machines behind a Redfish server, which switches them and inserts the image
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 import re
@@ -18,7 +17,8 @@ from typing import Any
 
 import pytest
 import redfish
-from pve_rehearsal.rack import host, kernel, network, state
+from install_under_test import addresses, inside
+from pve_rehearsal.rack import host, state
 from pve_rehearsal.rack.image import ImageStore
 from pve_rehearsal.rack.machine import node_dir
 from pve_rehearsal.rack.metal import live, machine
@@ -68,29 +68,6 @@ class Metal(redfish.Machine):
 
     def cut(self) -> None:
         self.rack.cut(self.node)
-
-
-@contextlib.contextmanager
-def inside(rack: Rack) -> Iterator[None]:
-    """In the rack's network, with all threads and processes that begin meanwhile."""
-    with open("/proc/thread-self/ns/net") as own, open(network.handle(rack.directory)) as its:
-        kernel.setns(its.fileno(), kernel.CLONE_NEWNET)
-        try:
-            yield
-        finally:
-            kernel.setns(own.fileno(), kernel.CLONE_NEWNET)
-
-
-@contextlib.contextmanager
-def addresses(directory: Path) -> Iterator[None]:
-    """A DHCP server for the installer."""
-    command = ["dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--port=0", "--user=root"]
-    command += ["--dhcp-range=10.99.0.200,10.99.0.220", f"--dhcp-leasefile={directory}/leases", "--pid-file="]
-    with subprocess.Popen(command) as server:
-        try:
-            yield
-        finally:
-            server.terminate()
 
 
 @pytest.fixture(scope="module", name="rack")

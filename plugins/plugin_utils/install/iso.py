@@ -4,8 +4,8 @@
 
 """Reads Proxmox's ISO image, and prepares it for automated installations.
 
-C(proxmox-auto-install-assistant prepare-iso) has the same output, also with C(--pxe). But it is only packaged for Debian, and takes
-the secret as an argument, which other users can see.
+C(proxmox-auto-install-assistant prepare-iso) has the same output, also with C(--pxe). But it is only packaged for Debian, and
+takes the secret as an argument, which other users can see.
 """
 
 from __future__ import annotations

@@ -45,7 +45,7 @@ initrd /boot/initrd.img
 boot
 END
 touch "$root/auto-installer-capable"
-printf "%s='%s'\\n" PRODUCT pve RELEASE 9.3 > "$root/.cd-info"
+{ echo "PRODUCT='pve'"; echo "RELEASE='9.3'"; } > "$root/.cd-info"
 """
 
 
