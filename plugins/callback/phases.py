@@ -69,6 +69,8 @@ def duration(seconds: float) -> str:
 
 def wrapped(text: str) -> str:
     """A line that is too long for the terminal, broken between words and indented."""
+    if "\n" in text:
+        return "\n".join(map(wrapped, text.split("\n")))
     width = shutil.get_terminal_size().columns
     if len(text) <= width:
         return text

@@ -302,3 +302,22 @@ def test_awx_needs_consent_for_a_machine_that_is_off(site: Site, monkeypatch: py
 
     site.converge("-e", "pve_install_reinstall=yes pve_allow_reinstall=y pve_install_disks=/dev/disk/by-id/ata-A")
     assert site.machines[0].installed["disk-setup"]["filter"] == {"ID_SERIAL": "A"}
+
+
+@pytest.mark.parametrize("site", [3], indirect=True)
+def test_one_stick_for_all_machines(site: Site) -> None:
+    for variables in site.hosts.values():
+        del variables["pve_install_bmc_address"]
+    site.variables |= {"pve_install_method": "stick", "pve_install_timeout": 10}
+    site.machines[0].up.touch()
+    output = ""
+    with site.start("--forks=1") as process:
+        for line in process.stdout:
+            output += line
+            if line == "Still waiting for: pve2, pve3.\n":
+                site.machines[2].boot("Cd", str(site.state / "proxmox.iso"))
+            elif line == "Installed: pve3. Still waiting for: pve2.\n":
+                site.machines[2].up.touch()
+    assert "Not installed: pve2." in output
+    assert [bool(machine.installed) for machine in site.machines] == [False, False, True]
+    assert (site.directory / "known_hosts").read_text() == "192.0.2.13 ssh-ed25519 AAAAC3N\n"

@@ -33,9 +33,12 @@ SPEC = {
 
 @pytest.fixture(name="rack")
 def fixture_rack():
-    with Rack.running(parse_spec(SPEC, "the test", "acceptance-netboot")) as rack, around.inside(rack):
-        with around.running([sys.executable, around.__file__, rack.name, "pve1"]):
-            yield rack
+    with (
+        Rack.running(parse_spec(SPEC, "the test", "acceptance-netboot")) as rack,
+        around.inside(rack),
+        around.running([sys.executable, around.__file__, rack.name, "pve1"]),
+    ):
+        yield rack
 
 
 def inventory(rack, directory):

@@ -37,7 +37,7 @@ HASH = re.compile(r"\$(?:[1567y]|2[aby]|gy)\$\S+")
 SHORTEST_PASSWORD = 8
 _BY_ID = re.compile(r"/dev/disk/by-id/([\w.:+=@-]+)")
 # systemd.net-naming-scheme(7)
-_KERNEL_NAME = re.compile(r"eth\d+|(?:en|ib|wl)(?:[abcdiopPsuvX]\w*\d\w*|x[0-9a-f]{12})|ib\d+")
+_KERNEL_NAME = re.compile(r"eth\d+|(?:en|ib|wl)(?:[bcdiopPsuvX]\d\w*|a\w+i\d+|x[0-9a-f]{12})|ib\d+")
 _LABEL = re.compile(r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?")
 _PARTITION = re.compile(r"-part\d+$")
 # Properties that have the rest of a link's name, with what may follow (udev rules 60-persistent-storage)

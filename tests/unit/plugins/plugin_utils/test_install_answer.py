@@ -267,3 +267,48 @@ def test_bond_and_vlan_of_the_installer() -> None:
 def test_a_network_that_the_installer_refuses(network, path) -> None:
     found = problems({**HOST, "pve_install_answer": {"network": network}})
     assert [one.path for one in found] == [f"pve_install_answer.network.{path}"]
+
+
+def through(nic):
+    bridge = {"name": "vmbr0", "bridge_ports": [nic["name"]], "addresses": ["192.0.2.11/24"]}
+    return {**HOST, "pve_install_mac": "", "pve_network_interfaces": [{"type": "eth", **nic}, bridge]}
+
+
+@pytest.mark.parametrize(
+    "nic, properties",
+    [
+        ({"name": "lan", "match": {"pci": "0000:AF:00.1"}}, {"ID_PATH": "pci-0000:af:00.1"}),
+        ({"name": "lan", "match": {"mac": "52-54-00-AA-00-01"}}, {"ID_NET_NAME_MAC": "*525400aa0001"}),
+        ({"name": "enp2s0f1np1"}, {"INTERFACE": "enp2s0f1np1", "ID_NET_NAME_PATH": "enp2s0f1np1"}),
+        ({"name": "enxaabbccddeeff"}, {"INTERFACE": "enxaabbccddeeff", "ID_NET_NAME_MAC": "enxaabbccddeeff"}),
+    ],
+)
+def test_a_nic_as_udev_writes_it(nic, properties):
+    assert list(problems(through(nic))) == []
+    assert answer(through(nic))["network"]["filter"] == properties
+
+
+@pytest.mark.parametrize(
+    "given, path",
+    [
+        *((through({"name": name}), "pve_network_interfaces") for name in ("nic1", "lan", "enmgmt0", "ensan0")),
+        ({**HOST, "pve_host_name": "pve_1"}, "pve_host_name"),
+        ({**HOST, "pve_host_domain": "example.org."}, "pve_host_domain"),
+    ],
+)
+def test_what_only_the_installer_refuses_does_not_stop_other_playbooks(given, path):
+    assert [(one.path, one.warning) for one in problems(given)] == [(path, False)]
+    assert [(one.path, one.warning) for one in problems(given, installing=False)] == [(path, True)]
+
+
+@pytest.mark.parametrize("method", ["pxe", "http", "stick"])
+def test_a_factory_serial_number_would_erase_other_machines(method):
+    given = through({"name": "eno1"}) | {"pve_install_serial": "0123456789", "pve_install_root_password": "$6$ab$cd"}
+    assert list(problems(given)) == []
+    assert [one.path for one in problems(given | {"pve_install_method": method})] == ["pve_install_serial"]
+    assert list(problems(given | {"pve_install_method": method, "pve_install_mac": HOST["pve_install_mac"]})) == []
+
+
+def test_every_character_of_a_password_is_valid_toml():
+    made = answer({**HOST, "pve_install_root_password": "".join(map(chr, range(1, 300)))})
+    assert tomllib.loads(toml(made)) == made

@@ -83,3 +83,34 @@ def test_no_new_state_inside_the_installed_collection(name, tmp_path):
         task(run(**given), "install.survey")
     path.mkdir(parents=True)
     assert task(run(**given), "install.survey").calls
+
+
+def bmc_calls(**variables):
+    given = run(**variables)
+    calls = [call for step in ("machine", "boot", "media", "start") for call in task(given, f"install.{step}").calls]
+    login = ("address", "validate_certs", "protocol", "timeout")
+    return [{name: value for name, value in call.arguments.items() if name not in login} for call in calls]
+
+
+@pytest.mark.parametrize(
+    ("variables", "device"), [({"pve_install_bmc_protocol": "ipmi"}, "pxe"), ({"pve_install_method": "http"}, "http")]
+)
+def test_a_network_boot_needs_no_virtual_drive(variables, device):
+    assert bmc_calls(pve_install_bmc_address="bmc1", **variables) == [
+        {"boot": device},
+        {"require_identity": True, "power": "off"},
+        {"boot": device, "power": "on"},
+        {"power": "on"},
+    ]
+
+
+@pytest.mark.parametrize("method", ["pxe", "http", "stick"])
+def test_a_machine_without_a_bmc_is_awaited(method):
+    given = run(pve_install_method=method, __pve_install_offer={"url": "https://controller.example:8443"})
+    assert decided(given, "install.takes_part")
+    assert bmc_calls(pve_install_method=method) == []
+    assert task(given, "install.attended").calls[0].arguments["hosts"] == ["pve1"]
+
+
+def test_the_protocol_of_a_group_does_not_install_a_machine_without_a_bmc():
+    assert not decided(run(pve_install_bmc_protocol="ipmi"), "install.takes_part")
