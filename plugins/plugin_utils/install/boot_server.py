@@ -28,9 +28,11 @@ LOADER = "ipxe.efi"
 _FILES = ("vmlinuz", "initrd.img", "proxmox.iso")
 # netX is the NIC that has booted
 _MACS = "".join(f"&mac=${{net{number}/mac}}" for number in "X01234567")
-# After a success, UEFI would open its menu instead of trying the next device
-_QUESTION = f"""#!ipxe
-chain --autofree machine?serial=${{serial:uristring}}&serial=${{board-serial:uristring}}{_MACS} ||
+_NUMBERS = "serial=${serial:uristring}&serial=${board-serial:uristring}" + _MACS
+# In a relative URL, iPXE would take all before the first colon of a MAC address for the scheme.
+# After a success, UEFI would open its menu instead of trying the next device.
+_QUESTION = """#!ipxe
+chain --autofree http://{host}/machine?{numbers} ||
 exit 1
 """
 _NOTHING = """#!ipxe
@@ -55,7 +57,7 @@ class Handler(BaseHandler):
     def do_GET(self) -> None:
         url = urlsplit(self.path)
         if url.path == "/boot.ipxe":
-            self._send(200, _QUESTION.encode())
+            self._send(200, _QUESTION.format(host=self.headers["Host"], numbers=_NUMBERS).encode())
         elif url.path == "/machine":
             self._send(200, self._script(parse_qs(url.query)).encode())
         elif url.path == f"/{LOADER}":

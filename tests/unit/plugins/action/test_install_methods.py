@@ -140,7 +140,9 @@ class TestServers:
     @pytest.mark.skipif(not socket.has_dualstack_ipv6(), reason="needs IPv6")
     def test_both_listen_on_ipv6(self, controller):
         controller.offer()
-        assert controller.get("boot.ipxe", "::1").startswith(b"#!ipxe")
+        assert (
+            f" http://[::1]:{controller.options['boot_port']}/machine?" in controller.get("boot.ipxe", "::1").decode()
+        )
         assert installer.request(f"https://[::1]:{controller.options['port']}/") == (404, b"")
 
     def test_a_second_image_does_not_replace_the_first(self, controller):
