@@ -38,6 +38,7 @@ SHORTEST_PASSWORD = 8
 _BY_ID = re.compile(r"/dev/disk/by-id/([\w.:+=@-]+)")
 # systemd.net-naming-scheme(7)
 _KERNEL_NAME = re.compile(r"eth\d+|(?:en|ib|wl)(?:[bcdiopPsuvX]\d\w*|a\w+i\d+|x[0-9a-f]{12})|ib\d+")
+_LONGEST_NAME = 253
 _LABEL = re.compile(r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?")
 _PARTITION = re.compile(r"-part\d+$")
 # Properties that have the rest of a link's name, with what may follow (udev rules 60-persistent-storage)
@@ -213,6 +214,8 @@ def _installer_problems(given: Mapping[str, Any]) -> Iterator[Finding]:
         value = str(given.get(variable) or "")
         if value and not all(_LABEL.fullmatch(label) for label in value.split(".")):
             yield Finding(variable, f"the installer refuses '{value}'", "Use letters, digits and inner hyphens")
+    if len(f"{given.get('pve_host_name')}.{given.get('pve_host_domain')}") > _LONGEST_NAME:
+        yield Finding("pve_host_domain", f"the installer refuses a full name of more than {_LONGEST_NAME} characters")
     if management.gateway and address(management.gateway) is None:
         yield Finding("pve_networks", f"the installer needs an IP address as gateway, found '{management.gateway}'")
 

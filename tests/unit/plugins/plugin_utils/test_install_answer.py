@@ -294,6 +294,7 @@ def test_a_nic_as_udev_writes_it(nic, properties):
         *((through({"name": name}), "pve_network_interfaces") for name in ("nic1", "lan", "enmgmt0", "ensan0")),
         ({**HOST, "pve_host_name": "pve_1"}, "pve_host_name"),
         ({**HOST, "pve_host_domain": "example.org."}, "pve_host_domain"),
+        ({**HOST, "pve_host_domain": "abcd." * 50 + "org"}, "pve_host_domain"),
     ],
 )
 def test_what_only_the_installer_refuses_does_not_stop_other_playbooks(given, path):
