@@ -62,6 +62,8 @@ def _converge(module: Module, bmc: Client, mac: str | None) -> dict[str, Any]:
     if params["wait_for"] and not module.check_mode:
         bmc.wait_for_power(params["wait_for"])
     before = bmc.state()
+    for warning in bmc.warnings:
+        module.warn(warning)
     if params["boot"] and params["boot"] == before.boot and not bmc.has_boot_options():
         before = replace(before, boot=None)
     after = replace(

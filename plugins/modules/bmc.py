@@ -16,6 +16,7 @@ description:
   - Waits for O(wait_for), turns the machine off, changes the medium, sets the boot device, and turns the machine on, in
     this order and as far as requested.
   - If the BMC lacks the virtual drive or the boot device, the module fails before its first change, also in check mode.
+  - Power and network boot also work if virtual media is missing, forbidden or broken.
 options:
   address:
     description: Host name or IP address of the BMC, optionally with a port.
@@ -74,7 +75,8 @@ options:
     default: false
     version_added: 0.3.0
   media:
-    description: URL of an ISO image for the virtual CD drive. The BMC has to reach it. Any other image is ejected.
+    description: URL of an ISO image for the virtual CD drive. The BMC has to reach it. Any other image is ejected. The
+      module waits until the drive has the image.
     type: str
   eject:
     description: Whether to eject the image.
@@ -95,7 +97,7 @@ options:
     choices: [uefi, bios]
     version_added: 0.4.0
   boot_url:
-    description: URL for O(boot=http). Without it, the machine asks the DHCP server.
+    description: URL for O(boot=http). Without it, the machine asks the DHCP server. Few BMCs take a URL.
     type: str
   timeout:
     description: Total time limit for all steps in seconds.

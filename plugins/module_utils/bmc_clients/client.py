@@ -59,6 +59,7 @@ class Client(ABC):
         self.host = address["host"].strip("[]")
         self.port = int(address["port"]) if address["port"] else None
         self.params = params
+        self.warnings: list[str] = []
         self.name = f"BMC {params['address']}"
         self.deadline = Deadline(params["timeout"])
 
@@ -105,7 +106,7 @@ class Client(ABC):
 
     def turn(self, wanted: str) -> None:
         # Dell's boot action may have turned it on
-        if self.power() != wanted:
+        if self.power() not in (wanted, f"powering{wanted}"):
             self.switch(wanted)
         self.wait_for_power(wanted)
 

@@ -13,6 +13,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, NoReturn
 
 from ..core.errors import ProxmoxError
+from .answers import nested, task_failure
+from .service import Service
 
 if TYPE_CHECKING:
     from sushy.resources.manager.manager import Manager
@@ -31,31 +33,42 @@ class Idrac:
     manager: Manager
 
     @classmethod
-    def find(cls, name: str, system: System) -> Idrac | None:
+    def find(cls, service: Service, system: System) -> Idrac | None:
         """Return None for other vendors, and for firmware that follows the standard."""
-        if not str(system.manufacturer).lower().startswith("dell"):
+        dell = str(system.manufacturer).lower().startswith("dell") or nested(system.json, "Oem", "Dell") is not None
+        try:
+            managers = service.managers(system)
+        except service.unreadable:
+            if dell:
+                raise
             return None
-        # a blade also lists the manager of its chassis
-        manager = next((one for one in system.managers if one.manager_type and one.manager_type.value == "BMC"), None)
-        if manager is None or str(manager.firmware_version).partition(".")[0] in _STANDARD_FIRMWARE:
-            return None
-        return cls(name, manager)
+        for manager in managers:
+            # Old firmware and resold machines show no brand. A blade also lists the manager of its chassis.
+            is_idrac = manager.identity.startswith("iDRAC") or (dell and manager.json.get("ManagerType") == "BMC")
+            if is_idrac and str(manager.firmware_version).partition(".")[0] not in _STANDARD_FIRMWARE:
+                return cls(service.name, manager)
+        return None
 
     def can_use(self, drive: str) -> bool:
         """iDRAC 10 only works with its first virtual drive. Models have names such as C(17G Monolithic)."""
         generation = str(self.manager.model)[:2]
         return drive == "1" or not generation.isdecimal() or int(generation) < _FIRST_GENERATION_OF_IDRAC_10
 
-    def require_boot_action(self) -> None:
+    def has_boot_action(self) -> bool:
         extension = self.manager.get_oem_extension("Dell")
-        if not getattr(extension, "import_system_configuration_uri", None):
-            raise ProxmoxError(f"{self.name} cannot boot from its virtual CD drive.", hint="Update its firmware.")
+        return bool(getattr(extension, "import_system_configuration_uri", None))
 
     def boot_virtual_cd_once(self) -> None:
         import sushy
 
         extension = self.manager.get_oem_extension("Dell")
-        extension.set_virtual_boot_device(sushy.VirtualMediaType.CD, persistent=False, system=_NoReboot(self.name))
+        answer = extension.set_virtual_boot_device(
+            sushy.VirtualMediaType.CD, persistent=False, system=_NoReboot(self.name)
+        )
+        failure = task_failure(answer)
+        # An interrupted run may have left the same setting
+        if failure and "no changes" not in failure.lower():
+            raise ProxmoxError(f"{self.name} cannot set the boot device: {failure}.")
 
 
 @dataclass(frozen=True)

@@ -27,6 +27,7 @@ description:
   - Waits for O(wait_for), turns the machine off, changes the medium, sets the boot device, and turns the machine on, in this
     order and as far as requested.
   - If the BMC lacks the virtual drive or the boot device, the module fails before its first change, also in check mode.
+  - Power and network boot also work if virtual media is missing, forbidden or broken.
 options:
   address:
     description: Host name or IP address of the BMC, optionally with a port.
@@ -64,7 +65,9 @@ options:
     description: Restart the machine as the last step, without shutting down the operating system. This is always a change.
     version_added: 0.3.0
   media:
-    description: URL of an ISO image for the virtual CD drive. The BMC has to reach it. Any other image is ejected.
+    description: >-
+      URL of an ISO image for the virtual CD drive. The BMC has to reach it. Any other image is ejected. The module waits until
+      the drive has the image.
   eject:
     description: Whether to eject the image.
   boot:
@@ -78,7 +81,7 @@ options:
       - By default, Redfish leaves the mode as it is. IPMI cannot do that, and asks for V(uefi).
     version_added: 0.4.0
   boot_url:
-    description: URL for O(boot=http). Without it, the machine asks the DHCP server.
+    description: URL for O(boot=http). Without it, the machine asks the DHCP server. Few BMCs take a URL.
   timeout:
     description: Total time limit for all steps in seconds.
 requirements:
