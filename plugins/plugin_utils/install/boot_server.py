@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import hmac
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
@@ -68,26 +68,25 @@ class Handler(BaseHandler):
     def do_HEAD(self) -> None:
         self.do_GET()
 
-    def _waiting(self) -> Iterator[dict[str, Any]]:
-        machines = self.server.machines
-        for name, offer in machines:
-            if offer.get("ticket") and not machines.has_asked(name):
-                yield offer
+    def _is_waiting(self, host: str, offer: Mapping[str, Any]) -> bool:
+        return bool(offer["ticket"]) and not self.server.machines.has_asked(host)
 
     def _script(self, query: Mapping[str, list[str]]) -> str:
         """One number is enough, because iPXE may see only one NIC. The answer server compares all."""
         serials = {one.strip() for one in query.get("serial", ())}
         macs = {one.lower() for one in query.get("mac", ())}
-        for offer in self._waiting():
+        for host, offer in self.server.machines:
             if offer["mac"] in macs or (offer["distinctive"] and offer["serial"] in serials):
-                return _INSTALLER.format(ticket=offer["ticket"])
+                return _INSTALLER.format(ticket=offer["ticket"]) if self._is_waiting(host, offer) else _NOTHING
         self.server.machines.note_stranger(serials, macs)
         return _NOTHING
 
     def _file(self, path: str) -> Path | None:
         ticket, _slash, name = path.lstrip("/").partition("/")
-        for offer in self._waiting():
-            if name in _FILES and hmac.compare_digest(ticket.encode(), offer["ticket"].encode()):
+        if name not in _FILES:
+            return None
+        for host, offer in self.server.machines:
+            if self._is_waiting(host, offer) and hmac.compare_digest(ticket.encode(), offer["ticket"].encode()):
                 return files_of(self.server.machines.directory, offer["product"]) / name
         return None
 

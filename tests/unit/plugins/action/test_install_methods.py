@@ -96,6 +96,7 @@ class TestServers:
         answer = installer.fetch_answer(controller.network_image, installer.description("X7", MAC))
         assert answer["global"]["reboot-mode"] == "reboot"
         assert (controller.files(f"mac={MAC}"), controller.get(image)) == ([], 404)
+        assert not (controller.directory / "strangers").exists()
         assert installer.report(answer) == 200
 
     def test_other_machines_get_nothing(self, controller):
