@@ -26,7 +26,8 @@ notes:
   - Disks only grow. Removing a disk keeps its volume as an unused disk of the VM.
   - Settings that Proxmox cannot apply to a running VM are pending until it restarts. The module returns them as RV(pending),
     and restarts the VM only with O(config[].restart).
-  - New VMs use VirtIO, the CPU type V(x86-64-v2-AES) and the OS type V(l26), unless you set others.
+  - New VMs use VirtIO, the CPU type V(x86-64-v2-AES) and the OS type V(l26), unless you set others. On arm64, they get
+    the CPU type V(host) and the firmware V(ovmf).
   - New volumes are V(qcow2) on storages that need it for snapshots, unless the volume or the storage has a C(format).
   - The C(size) of an EFI disk or a TPM state is ignored, because Proxmox sets it.
   - To remove a VM, repeat its VMID and name in O(allow_remove), such as V(110 web). Its disks are destroyed, and it is

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import platform
 import re
 import uuid
 from itertools import islice
@@ -15,6 +16,7 @@ from typing import Any
 from ..api.connection import Api
 from ..core.errors import ProxmoxError, TaskError
 from ..core.wait import Deadline
+from ..node import architectures
 from ..node.machine import Machine
 from ..resources.backups.catalog import Catalog
 from ..resources.backups.saved import is_on
@@ -71,12 +73,16 @@ class Canary:
         mark = f"Made by accept.yml {uuid.uuid4().hex}. It is removed by the next run."
         record = Record(self._spare(node, first), mark, [])
         own_guests.store(self.machine, record)
+        # An ARM machine has no firmware but UEFI
+        hardware: dict[str, Any] = {"memory": 128}
+        if platform.machine() == architectures.ARM:
+            hardware = {"memory": 512, "bios": "ovmf"}
         self.api.post(
             f"/nodes/{node}/qemu",
             vmid=record.vmid,
             name=NAME,
             description=mark,
-            memory=128,
+            **hardware,
             kvm=kvm,
             scsihw="virtio-scsi-single",
             scsi0=f"{storage}:1" if storage else None,

@@ -19,6 +19,7 @@ NUMBERS = {
     "umbrella": 21,
 }
 CHOICES = ["quincy", "reef", "squid", "tentacle", "umbrella"]
+FOR_ARM = CHOICES[CHOICES.index("tentacle") :]
 # This pve-manager made Tentacle the default. Before, it was a preview at best.
 _TENTACLE_SINCE = (9, 1, 13)
 # It is optional

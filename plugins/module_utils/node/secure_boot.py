@@ -9,6 +9,7 @@ Facts: pve-docs, system-booting.adoc; the UEFI specification, 3.1 (boot options)
 
 from __future__ import annotations
 
+import platform
 import re
 import struct
 from collections.abc import Iterator, Mapping, Sequence
@@ -17,13 +18,14 @@ from typing import Any
 
 from ..core.errors import ProxmoxError
 from ..core.findings import listed
+from . import architectures
 from .hardware import firmware, sysfs
 from .machine import Machine
 
 PACKAGE = "proxmox-secure-boot-support"
 _ESP = "/boot/efi"
-_REMOVABLE = "EFI/BOOT/BOOTX64.EFI"
-_PACKAGED = "/usr/lib/shim/shimx64.efi.signed"
+_REMOVABLE = "EFI/BOOT/BOOT{}.EFI"
+_PACKAGED = "/usr/lib/shim/shim{}.efi.signed"
 _ACTIVE = 1
 # Its own line in the SBAT section. Debian's shim names Proxmox, too, among the boot loaders that it revokes
 _VENDOR = b"shim.proxmox,"
@@ -76,12 +78,14 @@ def require_kernel(machine: Machine, packages: Sequence[Mapping[str, Any]]) -> N
 
 def _shim(machine: Machine) -> Path | None:
     """The file that the firmware starts. proxmox-boot-tool copies it from the package to partitions that are not mounted."""
+    suffix = "aa64" if platform.machine() == architectures.ARM else "x64"
+    packaged, removable = machine.path(_PACKAGED.format(suffix)), _REMOVABLE.format(suffix)
     if firmware.proxmox_boot_uuids(machine):
-        return machine.path(_PACKAGED) if machine.path(_PACKAGED).is_file() else None
+        return packaged if packaged.is_file() else None
     # FAT ignores case
     esp = machine.path(_ESP)
     files = {str(path.relative_to(esp)).lower(): path for path in esp.rglob("*") if path.is_file()}
-    return next((files[name.lower()] for name in (*_boot_files(machine), _REMOVABLE) if name.lower() in files), None)
+    return next((files[name.lower()] for name in (*_boot_files(machine), removable) if name.lower() in files), None)
 
 
 def _boot_files(machine: Machine) -> Iterator[str]:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...module_utils.core.findings import Finding
+from ...module_utils.node import architectures, ceph_releases
 from . import networks
 from .layout import Layout
 from .members import Members
@@ -82,6 +83,9 @@ def _releases(nodes: Mapping[str, Any], hosts: Sequence[str], release: str) -> I
         offered = OFFERED.get(debian, (release,))
         if release not in offered:
             problem = f"expected one of {', '.join(offered)} for Debian {debian}, found {release}"
+            yield Finding("pve_ceph_release", problem, host=host)
+        elif nodes[host].get("architecture") == architectures.ARM and release not in ceph_releases.FOR_ARM:
+            problem = f"expected {ceph_releases.FOR_ARM[0]} or later on arm64, found {release}"
             yield Finding("pve_ceph_release", problem, host=host)
 
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils.core.findings import Finding, listed
+from ...module_utils.node import architectures
 from ...module_utils.node import ceph_releases as releases
 
 # The Proxmox VE that a new machine gets
@@ -64,7 +65,8 @@ def _installed(
     newer_than_known = releases.number(node["ceph"]["version"]) > releases.NUMBERS[offered[-1]]
     if name not in offered and node["debian"]["release"] in OFFERED and not newer_than_known:
         # Debian's own packages: Proxmox has no repository of that release
-        return Choice(named or node["ceph"].get("repository_release") or "squid", True)
+        usual = releases.FOR_ARM[0] if node.get("architecture") == architectures.ARM else "squid"
+        return Choice(named or node["ceph"].get("repository_release") or usual, True)
     for variable, other in asked.items():
         if other and other != name:
             newer = releases.NUMBERS.get(other, 0) > releases.number(node["ceph"]["version"])

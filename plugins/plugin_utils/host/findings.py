@@ -13,6 +13,7 @@ from typing import Any
 
 from ...module_utils.core import identifiers
 from ...module_utils.core.findings import Finding
+from ...module_utils.node import architectures
 
 
 @dataclass(frozen=True)
@@ -62,8 +63,8 @@ def host_problems(
     release = node["debian"]["release"]
     if release not in releases:
         findings.append(Finding("", f"expected Debian {' or '.join(releases)}, found {release or 'no Debian'}"))
-    if node["architecture"] != "x86_64":
-        findings.append(Finding("", f"expected the architecture x86_64, found {node['architecture']}"))
+    if unsupported := architectures.problem(node["architecture"], release):
+        findings.append(Finding("", unsupported))
     if not identifiers.NODE.fullmatch(name):
         findings.append(Finding(f"{role}_name", f"expected {identifiers.NODE_MEANING}, found '{name}'"))
     elif node["proxmox"]["installed"] and node["hostname"] != name:

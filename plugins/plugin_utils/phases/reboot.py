@@ -7,14 +7,21 @@
 from __future__ import annotations
 
 from ...module_utils.core.effects import INTERRUPTS, Change
+from ...module_utils.node import architectures
 from . import debian, gate
 from .context import Host
 from .host import KERNEL_MARK, config, may_reboot, unfinished, upgrade
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("reboot", tags=["host"], title="host")
-# The headers depend on a Debian kernel, and apt would install another one for them
-_DEBIAN_KERNEL = [f"linux-{part}-{name}" for part in ("image", "headers") for name in ("amd64", "cloud-amd64", "6.*")]
+
+
+def _debian_kernels(host: Host) -> list[str]:
+    """The headers depend on a Debian kernel, and apt would install another one for them."""
+    flavors = ["amd64", "cloud-amd64"]
+    if host.node.get("architecture") == architectures.ARM:
+        flavors = ["arm64", "cloud-arm64", "arm64-16k"]
+    return [f"linux-{part}-{name}" for part in ("image", "headers") for name in (*flavors, "6.*")]
 
 
 def _has_debian_kernel(host: Host) -> bool:
@@ -121,7 +128,7 @@ def booted(host: Host) -> Work:
 @PHASE.step("ansible.builtin.apt", leaf=True, checkable=False)
 def debian_kernel(host: Host) -> Work:
     if _switches(host) and _has_debian_kernel(host):
-        options = {"name": [*_DEBIAN_KERNEL, "os-prober"], "state": "absent", "lock_timeout": 300}
+        options = {"name": [*_debian_kernels(host), "os-prober"], "state": "absent", "lock_timeout": 300}
         yield Call(options, [Change("remove", "the Debian kernels and os-prober")])
 
 

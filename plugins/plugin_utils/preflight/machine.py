@@ -11,6 +11,7 @@ from typing import Any
 
 from ...module_utils.ceph.osd.disk_safety import possible_leftovers
 from ...module_utils.core.findings import Finding
+from ...module_utils.node import architectures
 from ..common.switches import read_switch
 from .limits import GIB, Machine, number
 
@@ -23,8 +24,8 @@ Check = Callable[[Machine], Iterator[Finding]]
 def system(machine: Machine) -> Iterator[Finding]:
     releases = machine.limits["debian_releases"]
     architecture, release = machine.facts["architecture"], machine.facts["debian"]["release"]
-    if architecture != "x86_64":
-        yield machine.finding("architecture", f"expected x86_64, found {architecture}")
+    if problem := architectures.problem(architecture, release):
+        yield machine.finding("architecture", problem)
     if release not in releases:
         expected = f"expected Debian {' or '.join(releases)}"
         yield machine.finding("debian_release", f"{expected}, found {release or 'another system'}")
@@ -37,7 +38,12 @@ def system(machine: Machine) -> Iterator[Finding]:
 
 def processor(machine: Machine) -> Iterator[Finding]:
     cpu = machine.facts["cpu"]
-    if not cpu["virtualization"]:
+    arm = machine.facts["architecture"] == architectures.ARM
+    # ARM has no flag for it. Proxmox's installer looks for the device, too (Proxmox/Install/RunEnv.pm).
+    if arm and not cpu["kvm"]["present"]:
+        hint = "The firmware has to start Linux at EL2" if machine.bare else "Enable nested virtualization for this VM"
+        yield machine.finding("cpu_virtualization", "no hardware virtualization: /dev/kvm does not exist", hint)
+    elif not arm and not cpu["virtualization"]:
         yield machine.finding(
             "cpu_virtualization",
             f"no hardware virtualization (vmx or svm) on {cpu['model'] or 'this CPU'}",
@@ -49,7 +55,8 @@ def processor(machine: Machine) -> Iterator[Finding]:
         expected = f"expected at least {number(machine.limits['threads'])} CPU threads"
         yield machine.finding("cpu_threads", f"{expected}, found {cpu['threads']}")
     if not cpu["iommu"]["enabled"]:
-        yield machine.finding("iommu", "IOMMU is disabled", "Enable VT-d or AMD-Vi in the firmware")
+        unit = "the SMMU" if arm else "VT-d or AMD-Vi"
+        yield machine.finding("iommu", "IOMMU is disabled", f"Enable {unit} in the firmware")
 
 
 def memory(machine: Machine) -> Iterator[Finding]:

@@ -78,6 +78,8 @@ def _cpu(cpu: dict[str, Any]) -> str:
     kvm = "KVM" if cpu["kvm"]["usable"] else "no KVM"
     iommu = f", IOMMU with {cpu['iommu']['groups']} groups" if cpu["iommu"]["enabled"] else ""
     flag = cpu["virtualization"] or "no vmx or svm"
+    if cpu["vendor"] == "ARM":
+        flag = "arm64"
     cores = f"{cpu['sockets']} x {cpu['cores'] // max(1, cpu['sockets'])} cores"
     return f"{cpu['model'] or UNKNOWN}, {cores}, {cpu['threads']} threads, {flag}, {kvm}{iommu}"
 

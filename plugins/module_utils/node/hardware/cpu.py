@@ -27,6 +27,10 @@ def cpu(machine: Machine) -> dict[str, Any]:
     """Active cores and threads. C(virtualization) is the flag vmx or svm, which firmware can hide."""
     processors = _processors(sysfs.text(machine, "/proc/cpuinfo") or "")
     first = processors[0] if processors else {}
+    if "CPU implementer" in first:
+        # ARM has only numbers for them
+        model = f"ARM implementer {first['CPU implementer']} part {first.get('CPU part')}"
+        first = {"model name": model, "vendor_id": "ARM", **first}
     flags = first.get("flags", "").split()
     sockets = {entry.get("physical id", "0") for entry in processors}
     cores = {

@@ -455,6 +455,9 @@ class ManagedGuest(ExistingGuests):
         files = Files(api, {volume_id(one) for one in api.expected(GuestImage)})
         yield from drained.divert_clones(new, rows)
         yield from newcomers.place(self, api, new, Placement(rows, drained.reasons), files, ActiveStorages(api, rows))
+        architectures = {row["node"]: row.get("host-arch") for row in rows if row["type"] == "node"}
+        for change in new:
+            yield from self.fit(change, architectures.get(self._node(api, change)))
         yield from Cloning(self, api).obstacles(changes)
         yield from newcomers.outside_next_id(api, [one for one in new if one.key not in guests])
         yield from newcomers.clones_to_older_nodes(api, new, rows)
@@ -475,6 +478,10 @@ class ManagedGuest(ExistingGuests):
                 if volume not in volumes:
                     problem = f"{missing('volume', volume, volumes)} on {node}"
                     yield change.finding(place, problem, pending=True, absent=f"volume {volume}")
+
+    def fit(self, change: Any, architecture: str | None) -> Iterable[Finding]:
+        """Adjust a new guest to the architecture of its node. Proxmox names none for x86."""
+        return ()
 
     @staticmethod
     def _node(api: Any, change: Any) -> str:

@@ -33,7 +33,7 @@ from ...core.kinds import (
 )
 from ...core.parsers import read_keys, read_mac
 from ...core.resource import Field, Item
-from . import cloud_init, foreign, passwords, vm_fields
+from . import arm, cloud_init, foreign, passwords, vm_fields
 from .common import ManagedGuest
 from .container import SERVERS
 from .fields import ADDRESSING, CREATION, FIELDS, Part
@@ -200,7 +200,8 @@ class VirtualMachine(ManagedGuest):
         "Disks only grow. Removing a disk keeps its volume as an unused disk of the VM.",
         "Settings that Proxmox cannot apply to a running VM are pending until it restarts. The module returns them as"
         " RV(pending), and restarts the VM only with O(config[].restart).",
-        "New VMs use VirtIO, the CPU type V(x86-64-v2-AES) and the OS type V(l26), unless you set others.",
+        "New VMs use VirtIO, the CPU type V(x86-64-v2-AES) and the OS type V(l26), unless you set others."
+        " On arm64, they get the CPU type V(host) and the firmware V(ovmf).",
         "New volumes are V(qcow2) on storages that need it for snapshots, unless the volume or the storage has a C(format).",
         "The C(size) of an EFI disk or a TPM state is ignored, because Proxmox sets it.",
         "To remove a VM, repeat its VMID and name in O(allow_remove), such as V(110 web). Its disks are destroyed, and it is"
@@ -565,6 +566,10 @@ class VirtualMachine(ManagedGuest):
                 yield from cloud_init.hidden_drives(change, change.present.values)
             elif not change.goal.values.get("clone"):
                 yield from cloud_init.hidden_drives(change, {})
+
+    def fit(self, change: Any, architecture: str | None) -> Iterable[Finding]:
+        if not self.copied(change.goal.values):
+            yield from arm.adapt(change, self._given[change.key].values, architecture)
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         values = change.goal.values

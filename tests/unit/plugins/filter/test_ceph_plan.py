@@ -222,3 +222,10 @@ def test_disks_that_go_are_given_to_the_module():
 def test_nobody_answers_who_could_administer():
     found = plan({"a": ceph(mons="123", out="123"), "b": {}, "c": {}}, nodes("b", "c"), hosts=["a"])
     assert (found["first"], found["findings"]) == ("a", [])
+
+
+@pytest.mark.parametrize(("release", "expected"), [("squid", 3), ("tentacle", 0)])
+def test_arm64_has_no_squid(release, expected):
+    machines = {name: {**node, "architecture": "aarch64"} for name, node in nodes().items()}
+    findings = plan(known(none()), machines, release=release)["findings"]
+    assert ["expected tentacle or later on arm64" in finding for finding in findings] == [True] * expected

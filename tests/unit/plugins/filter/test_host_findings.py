@@ -44,10 +44,10 @@ CASES = {
         ["h: expected Debian bookworm or trixie, found no Debian"],
     ),
     "another architecture": (
-        node(architecture="aarch64"),
+        node(architecture="riscv64"),
         "pve1",
         "10.99.0.11",
-        ["h: expected the architecture x86_64, found aarch64"],
+        ["h: expected the architecture x86_64 or aarch64, found riscv64"],
     ),
     "a bad name": (
         node(),
@@ -88,7 +88,7 @@ CASES = {
         "x",
         [
             "h: expected Debian bookworm or trixie, found buster",
-            "h: expected the architecture x86_64, found armv7l",
+            "h: expected the architecture x86_64 or aarch64, found armv7l",
             "h: pve_host_name: expected at most 63 letters, digits and hyphens, not beginning or ending with a hyphen,"
             " found '-'",
             "h: pve_host_address: expected an IP address of this host, found 'x'",

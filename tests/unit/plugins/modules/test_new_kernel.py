@@ -210,10 +210,12 @@ def test_any_shim_will_do_without_secure_boot(server):
 
 
 @pytest.mark.parametrize(("shim", "failed"), [(PROXMOX, False), (DEBIAN, True)])
-def test_the_packaged_shim_counts_with_proxmox_boot_tool(server, shim, failed):
+@pytest.mark.parametrize(("architecture", "file"), [("x86_64", "shimx64"), ("aarch64", "shimaa64")])
+def test_the_packaged_shim_counts_with_proxmox_boot_tool(server, shim, failed, architecture, file, monkeypatch):
+    monkeypatch.setattr("platform.machine", lambda: architecture)
     server.secure_boot({}, running="6.14.8-2-pve")
     write(server.machine, "/etc/kernel/proxmox-boot-uuids", "ABCD-1234\n")
-    write(server.machine, "/usr/lib/shim/shimx64.efi.signed", shim)
+    write(server.machine, f"/usr/lib/shim/{file}.efi.signed", shim)
     assert bool(server.upgrade().get("failed")) is failed
 
 

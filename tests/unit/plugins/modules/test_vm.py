@@ -406,3 +406,27 @@ def test_a_vm_that_runs_elsewhere_is_not_imported(api: StandIn, monkeypatch: Any
     message = refused(api, {"vmid": "113", "source": {"volume": ERP, "storage": "tank"}})
     assert "config[113].source: the VM is running. Shut it down, because its disks would change" in message
     assert "config[113].source.storage: required" in refused(api, {"vmid": "113", "source": {"volume": ERP}})
+
+
+@pytest.mark.parametrize("state", ["merged", "replaced"])
+@pytest.mark.parametrize(("stated", "cpu"), [({}, "host"), ({"kvm": False}, "max"), ({"cpu": "max"}, "max")])
+def test_a_new_vm_suits_an_arm_node(api, monkeypatch, state, stated, cpu):
+    send = api.send
+
+    def on_arm(method, path, params, timeout):
+        answer = send(method, path, params, timeout)
+        return [{**row, "host-arch": "aarch64"} for row in answer] if path == "/cluster/resources" else answer
+
+    monkeypatch.setattr(api, "send", on_arm)
+    vm = {"vmid": 110, "disks": {"ide0": {"media": "cdrom", "file": ISO}}, "adapt": ["ide0"], **stated}
+    assert "x86" not in str(run(api, vm, state=state, check=True))
+    run(api, vm, state=state)
+    ((_method, _path, sent),) = api.writes
+    assert (sent["cpu"], sent["bios"], sent["scsi2"], sent.get("ide0")) == (cpu, "ovmf", f"{ISO},media=cdrom", None)
+    assert not run(api, vm, state=state)["changed"]
+
+
+def test_an_emulated_arm_vm_stays_so_after_the_import_of_its_disk(api):
+    run(api, {"vmid": 110, "arch": "aarch64", "disks": {"scsi0": {"storage": "tank", "import_from": IMAGE}}})
+    config = api.call("GET", CONFIG)
+    assert (config["cpu"], config["bios"]) == ("max", "ovmf")

@@ -38,6 +38,21 @@ def _set(*path: str, value: Any) -> Callable[[Rack], None]:
     return change
 
 
+def _arm(*, kvm: bool) -> Callable[[Rack], None]:
+    def change(rack: Rack) -> None:
+        facts = rack.facts["pve2"]
+        facts["architecture"], facts["cpu"]["virtualization"] = "aarch64", None
+        facts["cpu"]["kvm"] |= {"present": kvm, "usable": kvm}
+
+    return change
+
+
+def test_arm64_needs_no_cpu_flag() -> None:
+    rack = Rack()
+    _arm(kvm=True)(rack)
+    assert rack.verdict().failures == []
+
+
 def _nic(name: str, **changes: Any) -> Callable[[Rack], None]:
     def change(rack: Rack) -> None:
         next(nic for nic in rack.facts["pve2"]["nics"] if nic["name"] == name).update(changes)
@@ -106,7 +121,8 @@ LOST = {"received": 0, "rtt_ms": None, "passed": None, "largest": None}
 SDB = "/dev/disk/by-id/ata-SDB"
 USED = [{"device": "/dev/sdb", "what": "filesystem", "text": "filesystem ext4"}]
 FAULTS: dict[str, tuple[Callable[[Rack], None], list[tuple[str, str]]]] = {
-    "another architecture": (_set("architecture", value="aarch64"), [("fail", "architecture")]),
+    "arm64 without KVM": (_arm(kvm=False), [("fail", "cpu_virtualization")]),
+    "another architecture": (_set("architecture", value="riscv64"), [("fail", "architecture")]),
     "an old Debian": (
         _set("debian", "release", value="bullseye"),
         [("fail", "debian_release")],
