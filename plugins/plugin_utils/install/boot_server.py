@@ -9,12 +9,13 @@ A program like the answer server, with the same directory and the same lifetime:
     /ipxe.efi      iPXE, for UEFI HTTP boot
     /boot.ipxe     has the machine ask again, with its numbers
     /machine       the installer for a machine whose answer is waiting. Any other goes on to its next boot device.
-    /TICKET/FILE   kernel, initrd and image, until that machine has its answer
+    /TICKET/FILE   vmlinuz and initrd.img, until that machine has its answer
 """
 
 from __future__ import annotations
 
 import hmac
+import stat
 import sys
 from collections.abc import Mapping
 from pathlib import Path
@@ -25,7 +26,6 @@ from .server import BaseHandler, BaseServer, serve
 
 RUNNING = "booting"
 LOADER = "ipxe.efi"
-_FILES = ("vmlinuz", "initrd.img", "proxmox.iso")
 # netX is the NIC that has booted
 _MACS = "".join(f"&mac=${{net{number}/mac}}" for number in "X01234567")
 _NUMBERS = "serial=${serial:uristring}&serial=${board-serial:uristring}" + _MACS
@@ -42,7 +42,6 @@ echo No installation is waiting for this machine.
 _INSTALLER = """#!ipxe
 kernel {ticket}/vmlinuz ramdisk_size=16777216 rw quiet initrd=initrd.img splash=silent proxmox-start-auto-installer
 initrd {ticket}/initrd.img
-initrd {ticket}/proxmox.iso proxmox.iso
 boot
 """
 
@@ -63,7 +62,7 @@ class Handler(BaseHandler):
         elif url.path == f"/{LOADER}":
             self._send_file(self.server.machines.directory / LOADER, "application/efi")
         else:
-            self._send_file(self._file(url.path))
+            self._send_installer(url.path)
 
     def do_HEAD(self) -> None:
         self.do_GET()
@@ -81,14 +80,44 @@ class Handler(BaseHandler):
         self.server.machines.note_stranger(serials, macs)
         return _NOTHING
 
-    def _file(self, path: str) -> Path | None:
-        ticket, _slash, name = path.lstrip("/").partition("/")
-        if name not in _FILES:
-            return None
+    def _files(self, ticket: str) -> Path | None:
         for host, offer in self.server.machines:
             if self._is_waiting(host, offer) and hmac.compare_digest(ticket.encode(), offer["ticket"].encode()):
-                return files_of(self.server.machines.directory, offer["product"]) / name
+                return files_of(self.server.machines.directory, offer["product"])
         return None
+
+    def _send_installer(self, path: str) -> None:
+        ticket, _slash, name = path.lstrip("/").partition("/")
+        files = self._files(ticket)
+        if files and name == "vmlinuz":
+            self._send_file(files / name)
+        elif files and name == "initrd.img":
+            self._send_initrd(files / name, files / "proxmox.iso")
+        else:
+            self._send(404)
+
+    def _send_initrd(self, initrd: Path, image: Path) -> None:
+        """With the image in a second archive. Proxmox's script leaves that to iPXE, but Debian 12's cannot do it with UEFI."""
+        initrd_size, image_size = initrd.stat().st_size, image.stat().st_size
+        between = _padding(initrd_size) + _cpio_header(image.name, image_size)
+        end = _padding(image_size) + _cpio_header("TRAILER!!!", 0)
+        self._head(200, "application/octet-stream", initrd_size + len(between) + image_size + len(end))
+        if self.command == "GET":
+            for path, following in ((initrd, between), (image, end)):
+                with path.open("rb") as file:
+                    self.connection.sendfile(file)
+                self.wfile.write(following)
+
+
+def _cpio_header(name: str, size: int) -> bytes:
+    """The format newc: inode, mode, owner, group, links, time, size, four device numbers, length of the name, checksum."""
+    fields = (1, stat.S_IFREG | 0o644, 0, 0, 1, 0, size, 0, 0, 0, 0, len(name) + 1, 0)
+    header = "070701" + "".join(f"{field:08x}" for field in fields) + f"{name}\0"
+    return header.encode() + _padding(len(header))
+
+
+def _padding(size: int) -> bytes:
+    return bytes(-size % 4)
 
 
 def main() -> None:

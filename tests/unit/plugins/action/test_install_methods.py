@@ -90,12 +90,15 @@ class TestServers:
         lines = controller.offer()["dhcp"]
         assert f"dhcp-boot=tag:ipxe,http://127.0.0.1:{controller.options['boot_port']}/boot.ipxe\n" in lines
         assert (controller.directory / "dhcp.conf").read_text() == lines
-        kernel, initrd, image = controller.files(f"serial=&mac={OTHER}&mac={MAC.upper()}&mac=")
-        assert (controller.get(kernel), gzip.decompress(controller.get(initrd))) == (b"kernel", b"early files")
-        assert controller.get(image) == controller.network_image.read_bytes()
+        kernel, initrd = controller.files(f"serial=&mac={OTHER}&mac={MAC.upper()}&mac=")
+        assert controller.get(kernel) == b"kernel"
+        first, _magic, second = controller.get(initrd).partition(b"070701")
+        assert (gzip.decompress(first), len(first) % 4) == (b"early files", 0)
+        size, name, content = int(second[48:56], 16), second[104:116], second[118:]
+        assert (name, content[:size]) == (b"proxmox.iso\0", controller.network_image.read_bytes())
         answer = installer.fetch_answer(controller.network_image, installer.description("X7", MAC))
         assert answer["global"]["reboot-mode"] == "reboot"
-        assert (controller.files(f"mac={MAC}"), controller.get(image)) == ([], 404)
+        assert (controller.files(f"mac={MAC}"), controller.get(initrd)) == ([], 404)
         assert not (controller.directory / "strangers").exists()
         assert installer.report(answer) == 200
 
@@ -106,7 +109,7 @@ class TestServers:
             assert controller.files(query) == []
         assert (controller.directory / "strangers").read_text().splitlines()[-1] == "serial number ????x??, MAC "
         ticket = controller.files("serial=K7%20Q2%20")[0].partition("/")[0]
-        assert {controller.get(path) for path in ("x/proxmox.iso", "secret", f"{ticket}/../secret")} == {404}
+        assert {controller.get(path) for path in ("x/initrd.img", "secret", f"{ticket}/../secret")} == {404}
 
     def test_the_unencrypted_image_opens_nothing_of_other_methods(self, controller):
         controller.offer("pve2", method="media", mac=OTHER)
