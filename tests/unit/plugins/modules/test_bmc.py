@@ -215,6 +215,7 @@ def reinstall(run, bmc, machine, tmp_path):
 
     def step(name, **variables):
         given, paths = {**REINSTALL, "pve_install_directory": str(tmp_path), **variables}, []
+        given["pve_install_bmc_address"] = bmc.address
         for call in task(play(**given), f"install.{name}").calls:
             result = run(check=name == "machine", **call.arguments)
             paths += [path.partition("/")[2] for _method, path, _content in bmc.writes]
