@@ -18,7 +18,6 @@ from ..api.client import Client
 from ..api.connection import Api
 from ..api.session import Pvesh
 from ..core.errors import ProxmoxError
-from ..core.findings import listed
 from ..core.wait import Deadline
 from ..gate.arming import Arming
 from ..lease import lock
@@ -58,17 +57,6 @@ def _is_busy(state: State, run: str | None) -> bool:
     return any(step.run != run and step.until > now for step in state.steps.values())
 
 
-def _require_no_stranded_guest(api: Api) -> None:
-    """A node that was cut off with its watchdog closed does not fence itself, so HA would start its guests twice."""
-    offline = {row["name"] for row in api.get("/cluster/status") if row["type"] == "node" and not row.get("online")}
-    hosting = {row.get("node") for row in api.get("/cluster/ha/status/current") if row["type"] == "service"}
-    if stranded := sorted(offline & hosting):
-        raise ProxmoxError(
-            f"HA stays disarmed, because its guests may still run on offline nodes: {listed(stranded)}.",
-            hint="If these are powered off, run 'ha-manager crm-command arm-ha', or start the services of HA.",
-        )
-
-
 def attempt(machine: Machine, connect: Callable[[], Api]) -> bool:
     """Return whether the timer has done its job. If not, or after an error, its next round tries again."""
     record, run = Record(machine), machine.read(RUN)
@@ -77,15 +65,15 @@ def attempt(machine: Machine, connect: Callable[[], Api]) -> bool:
     # After shutdown.yml, HA is for startup.yml to arm
     if record.read().ha is None or machine.lstat(shutdown_record.PATH):
         return True
-    api = connect()
-    _require_no_stranded_guest(api)
+    arming = Arming(connect(), record)
+    arming.await_stranded(Deadline(0))
     with record.edit() as state:
         if _is_busy(state, run):
             return False
         # If the run was only paused, accept_fault now refuses it
         state.steps = {node: step for node, step in state.steps.items() if step.run != run}
     with lock.leased(machine, "arming HA after an interrupted acceptance", alone=True):
-        Arming(api, record).arm(Deadline(_PATIENCE))
+        arming.arm(Deadline(_PATIENCE))
     return record.read().ha is None
 
 

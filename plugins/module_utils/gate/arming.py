@@ -14,13 +14,16 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..api.connection import Api
-from ..core.errors import ApiError, CliError, ConnectionLost
+from ..core.errors import ApiError, CliError, ConnectionLost, ProxmoxError, Timeout
+from ..core.findings import listed
 from ..core.wait import Deadline
 from ..lease.away import by_ha
 from ..lease.identity import Run
 from ..lease.record import Disarmed, Record
 
 _SERVICES = ("pve-ha-lrm", "pve-ha-crm")
+# HA would not start such a guest elsewhere, or has fenced its node before
+_HARMLESS = {"stopped", "disabled", "ignored", "error", "recovery"}
 Rows = Sequence[Mapping[str, Any]]
 
 
@@ -89,6 +92,32 @@ class Arming:
         members = {row["node"] for row in self.api.get("/nodes")}
         left = [[node, service] for node, service in done.services if node in members - reached]
         self._note(Disarmed(left, arming=True) if left else None)
+
+    def await_stranded(self, deadline: Deadline) -> None:
+        """A node that was cut off with its watchdog closed does not fence itself, so HA would start its guests twice."""
+        try:
+            deadline.until("the nodes of HA", lambda: (not self._stranded(), None), interval=2)
+        except Timeout:
+            raise ProxmoxError(
+                f"HA stays disarmed, because its guests may still run on offline nodes: {listed(self._stranded())}.",
+                hint="If these are powered off, run 'ha-manager crm-command arm-ha', or start the services of HA.",
+            ) from None
+
+    def _stranded(self) -> list[str]:
+        """None if an administrator has armed HA in the meantime."""
+        done, rows, online = self.record.read().ha, self._rows(), self._online()
+        offline = set()
+        for row in rows:
+            may_run = row["type"] == "service" and _HARMLESS.isdisjoint((row.get("state"), row.get("request_state")))
+            if may_run and row.get("node") and row["node"] not in online:
+                offline.add(row["node"])
+        if done is None or not offline:
+            return []
+        if not done.services:
+            return sorted(offline) if _state(rows).startswith("disarm") else []
+        if all(self._runs(node, service) for node, service in done.services if node in online):
+            return []
+        return sorted(offline & {node for node, _service in done.services})
 
     def _until_disarmed(self, deadline: Deadline) -> None:
         """An LRM keeps its watchdog until its workers have ended. One in maintenance reports it as active for good."""

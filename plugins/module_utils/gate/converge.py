@@ -226,6 +226,8 @@ class Gate:
             with lock.leased(self.machine, self.params["reason"]):
                 checks.until_back(self.machine, None, self._patience())
                 steps.await_others(self.record)
+                if not self.params["force"]:
+                    self.arming.await_stranded(self._patience())
             with lock.leased(self.machine, self.params["reason"], alone=True):
                 self.arming.arm(self._patience())
         except Timeout as error:

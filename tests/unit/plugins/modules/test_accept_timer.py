@@ -118,6 +118,19 @@ def test_timer_waits_for_an_offline_node_with_ha_guests(site):
     with pytest.raises(ProxmoxError, match="offline nodes: pve3"):
         fire(site)
     assert site.api.writes == []
+    site.api.send(*ARM, 5)
+    assert fire(site)[0] and site.record.read().ha is None
+
+
+def test_the_gate_does_not_arm_ha_over_such_a_node_either(site):
+    site.api.write("nodes/pve3/qemu-server/333.conf", "name: db\n")
+    site.api.write("ha/resources.cfg", "vm: 333\n")
+    site.passes("locked")
+    site.passes("entered", step="network")
+    site.passes("left")
+    site.members(2, 3)
+    assert "offline nodes: pve3" in site.gate("unlocked", patience=0)["msg"]
+    assert site.record.read().ha is not None
 
 
 def test_an_offline_node_without_ha_guests_is_no_obstacle(site):
