@@ -9,3 +9,4 @@ bugfixes:
     the image of another product, and a second image for the same product in one run, which replaced the first.
   - install.yml - the answer server also listens on IPv6, and no longer serves the answers that a killed run has left.
   - install.yml - finds a NIC by a PCI address in capitals, and by an alternative name.
+  - install.yml - asks the other nodes whether they know a silent machine also with ``--limit``, or if they have no BMC.

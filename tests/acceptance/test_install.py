@@ -226,6 +226,7 @@ def test_a_node_that_is_off_is_known_to_its_cluster(site: Site) -> None:
     site.machines[0].up.touch()
     (site.directory / "members").write_text("pve1\npve2\n")
     assert list(notes(site.idle())) == ["pve2"]
+    assert list(notes(site.idle("--limit=pve2"))) == ["pve2"]
     (site.directory / "members").write_text("pve1\n")
     site.converge()
     assert [bool(machine.installed) for machine in site.machines] == [False, True]

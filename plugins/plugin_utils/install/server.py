@@ -106,11 +106,15 @@ class Machines:
         """Name and file of the machine that describes itself like this, the first time it asks."""
         serials = {str(part["serial"]) for part in (machine.get("dmi") or {}).values() if part.get("serial")}
         macs = {str(one.get("mac")).lower() for one in machine.get("network_interfaces") or ()}
+        own = {part.get("serial") for name, part in (machine.get("dmi") or {}).items() if name != "chassis"}
         product = (machine.get("product") or {}).get("product")
         with self.lock:
             for name, wanted in self:
                 wrong_stick = wanted.get("method") == "stick" and product != wanted["product"]
                 if wrong_stick or (over_network and not wanted.get("ticket")):
+                    continue
+                # Several machines may share a chassis, and any of them may boot from the network or the stick
+                if wanted.get("method", "media") != "media" and not wanted["mac"] and wanted["serial"] not in own:
                     continue
                 marks = [mark in found for mark, found in ((wanted["serial"], serials), (wanted["mac"], macs)) if mark]
                 if marks and all(marks) and not self.has_asked(name):

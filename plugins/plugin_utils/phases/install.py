@@ -65,7 +65,8 @@ def _again(host: Host) -> bool:
 
 def _system(host: Host) -> str:
     """Why the machine may have one. A node that is off may be unknown to this controller, but not to its cluster."""
-    answers = (host.run.host(name).result(_FOUND) for name in host.run.variables["ansible_play_hosts_all"])
+    answers = [host.run.host(name).result(_FOUND) for name in host.run.variables["ansible_play_hosts_all"]]
+    answers += host.answer("install.neighbors").get("results", ())
     known = any(host.values["pve_host_name"] in one.get("members", ()) for one in answers)
     return str(host.result(_FOUND).get("system") or ("its cluster knows it" if known else ""))
 
@@ -123,6 +124,16 @@ def survey(host: Host) -> Work:
     if not reported(host):
         state = {"interrupted": _file(host, "asked").exists(), "reinstall": _again(host)}
         yield Call({"known_hosts": str(_path(host, "known_hosts")), **state})
+
+
+@PHASE.step("install_check", reads=True)
+def neighbors(host: Host) -> Work:
+    """The nodes that the survey has left out, such as with --limit. They only count for a machine that seems bare."""
+    if not host.result(_FOUND).get("install") or _again(host):
+        return
+    for name in host.run.nodes:
+        if not host.run.host(name).result(_FOUND):
+            yield Call({"known_hosts": str(_path(host, "known_hosts"))}, on=name)
 
 
 @PHASE.step(reads=True)

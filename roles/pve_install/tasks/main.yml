@@ -6,6 +6,12 @@
       baremetal.proxmox.step: {name: install.survey}
       register: __pve_install_found
 
+    - name: Ask the other nodes whether they know the machine
+      baremetal.proxmox.step: {name: install.neighbors, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'install.neighbors') }}"
+      delegate_to: "{{ item }}"
+      register: __pve_install_neighbors
+
     - name: Show why a machine is left alone
       baremetal.proxmox.step: {name: install.spared}
 

@@ -133,6 +133,13 @@ class TestServers:
         assert ask(stick, machine | {"product": {"product": "pbs"}}) == 404
         assert installer.fetch_answer(stick, machine)["global"]["reboot-mode"] == "power-off"
 
+    def test_the_number_of_a_chassis_does_not_name_one_of_its_machines(self, controller, monkeypatch):
+        monkeypatch.setitem(VARIABLES, "pve_network_interfaces", [{"name": "eno1", "addresses": ["127.0.0.1/8"]}])
+        controller.offer(method="stick", serial="TWIN4", mac="")
+        sibling, stick = installer.description("X8", OTHER), controller.directory / "proxmox.iso"
+        sibling["dmi"]["chassis"]["serial"] = "TWIN4"
+        assert [ask(stick, one) for one in (sibling, installer.description("TWIN4", MAC))] == [404, 200]
+
     def test_the_answer_of_a_killed_run_is_not_served(self, controller):
         controller.directory.mkdir()
         (controller.directory / "old.json").write_text(
