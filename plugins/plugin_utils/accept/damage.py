@@ -45,9 +45,13 @@ def of_disks(rack: Rack, outcome: Outcome) -> None:
                 name = f"{node.name}/{disk['name']}/{one.check}"
                 outcome.findings.append(Finding(name, subject, one.problem, one.measured, one.expected, "Replace it"))
             # A RAID volume calls itself healthy, whatever its disks say
-            if found or _readings(health):
+            has_wear = health.get("worn_percent") is not None
+            if found or has_wear or health.get("counters", {}).keys() - {"crc_errors"}:
                 outcome.checks += 1
-                rows.append([subject, "failed" if found else "passed", ", ".join(_readings(health))])
+                readings = _readings(health)
+                if disk.get("rotational") is False and not has_wear:
+                    readings.append("wear not read")
+                rows.append([subject, "failed" if found else "passed", ", ".join(readings)])
             else:
                 unread.append(f"{node.name} {disk['name']}")
                 rows.append([subject, "not judged", ""])

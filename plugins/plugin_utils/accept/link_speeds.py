@@ -26,7 +26,10 @@ _DECLARE = f"{_SLOWER}. If that is intended, set the speed of its network in pve
 
 @dataclass
 class Link:
-    """A NIC with a carrier. C(declared): the highest speed of its networks. C(fastest): that of its bond's members."""
+    """A NIC with a carrier. C(declared): the highest speed of its networks. C(fastest): that of its bond's members.
+
+    C(purposes): those of its networks that declare no speed.
+    """
 
     place: Place
     nic: Data
@@ -78,7 +81,8 @@ def _links(rack: Rack, node: Node) -> list[Link]:
         for port in _ports_of_network(rack, wiring, network):
             if link := found.get(port.nic):
                 link.declared = max(link.declared, int(network.get("speed") or 0))
-                link.purposes.update(terms.name_list(network.get("purposes")))
+                if not network.get("speed"):
+                    link.purposes.update(terms.name_list(network.get("purposes")))
     return list(found.values())
 
 
@@ -88,7 +92,8 @@ def _shortfall(link: Link, limits: Limits) -> tuple[str, str] | None:
     if link.declared and not is_slow_spare:
         if link.speed < link.declared:
             return f"{link.declared} as in pve_networks", _SLOWER
-        return None
+        if link.purposes <= _LIGHT:
+            return None
     if link.speed < limits.link_mbit:
         return f"at least {limits.link_mbit:g}", _DECLARE
     if link.speed < (link.nic.get("common_speed") or 0):
@@ -96,13 +101,14 @@ def _shortfall(link: Link, limits: Limits) -> tuple[str, str] | None:
             f"{link.nic['common_speed']}, which both ends offer",
             "The cable is damaged, too long or of a lower category",
         )
-    if link.standby:
+    is_light = link.purposes and link.purposes <= _LIGHT
+    if link.supported < link.fastest and (link.standby or (is_light and link.supported)):
+        # A slower card on purpose
         return None
     if link.speed < link.fastest:
         return f"{link.fastest} as on another member of its bond", f"{_SLOWER}, or the bond runs on its spare"
     if link.purposes & _STORAGE and link.speed < limits.storage_link_mbit <= link.supported:
         return f"at least {limits.storage_link_mbit:g} for storage", _DECLARE
-    is_light = link.purposes and link.purposes <= _LIGHT
     if not is_light and link.speed * limits.link_factor < link.supported:
         return f"at least {link.supported / limits.link_factor:g}", _DECLARE
     return None

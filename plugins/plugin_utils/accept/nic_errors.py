@@ -17,6 +17,8 @@ Counters = Mapping[str, int]
 _NOT_THE_CABLE = ("rx_length_errors", "rx_over_errors", "rx_fifo_errors", "rx_missed_errors")
 # A boot, a reload of the network and the stage failure each cause a few
 _USUAL_CHANGES = 20
+# Without a CRC error, fewer are a stray frame of another device
+_FEWEST = 3
 _CAUSE = "Clean or replace the cable and its transceivers, and compare the FEC mode with that of the switch port"
 
 
@@ -29,13 +31,16 @@ class Increase:
 
 
 def _increase(before: Counters, after: Counters) -> Increase | None:
-    """Return None if the counters were not read twice, or were reset in between."""
+    """Return None if the counters were not read twice."""
     rise = {name: after[name] - before[name] for name in before.keys() & after.keys()}
+    if any(count < 0 for count in rise.values()):
+        # The driver has reset its counters. The kernel keeps that of the carrier.
+        rise = {**after, "carrier_changes": abs(rise.get("carrier_changes", 0))}
 
     def total(*names: str) -> int:
         return sum(rise.get(name, 0) for name in names)
 
-    if rise.keys().isdisjoint(("rx_errors", "rx_crc_errors")) or min(rise.values()) < 0:
+    if rise.keys().isdisjoint(("rx_errors", "rx_crc_errors")):
         return None
     received = max(total("rx_crc_errors", "rx_frame_errors"), total("rx_errors") - total(*_NOT_THE_CABLE))
     packets = total("rx_packets", "tx_packets")
@@ -69,7 +74,7 @@ def judge(rack: Rack, answers: Mapping[str, Sequence[Data]], arrivals: Arrivals,
     if earlier:
         outcome.notes.append(f"These NICs had trouble before this stage: {some(earlier)}.")
     if unread:
-        outcome.notes.append(f"The error counters of {some(unread)} could not be read, or were reset.")
+        outcome.notes.append(f"The error counters of {some(unread)} could not be read.")
     columns = ("Node", "NIC", "Packets", "Errors", "Carrier changes", "Earlier CRC errors")
     outcome.table("Error counters", columns, rows)
 
@@ -77,7 +82,8 @@ def judge(rack: Rack, answers: Mapping[str, Sequence[Data]], arrivals: Arrivals,
 def _findings(place: Place, title: str, increase: Increase, limits: Limits) -> Iterator[Finding]:
     name = "/".join(place)
     limit = min(limits.nic_errors, limits.nic_error_share * increase.packets)
-    if increase.errors and increase.errors >= limit:
+    is_stray = increase.errors < _FEWEST and not increase.crc_errors
+    if not is_stray and increase.errors >= limit:
         measured = f"{increase.errors} errors ({increase.crc_errors} CRC) in {increase.packets} packets"
         expected = f"fewer than {limits.nic_errors:g}, and than {100 * limits.nic_error_share:g}%"
         yield Finding(f"{name}/errors", title, "its error counters are rising", measured, expected, _CAUSE)

@@ -67,6 +67,11 @@ REMAINING_LIFE = (
     "Perc_Rated_Life_Remain",
     "Lifetime_Remaining",
     "Percent_Life_Remaining",
+    "Lifetime_Left",
+    "PCT_Life_Remaining",
+    # their normalized values count down, too
+    "Percent_Lifetime_Used",
+    "Perc_Rated_Life_Used",
 )
 NO_SMART = ("virtio", "loop", "iscsi")
 
@@ -251,8 +256,10 @@ def _worn_percent(answer: Mapping[str, Any]) -> int | None:
             return int(value)
     # only for SSDs: hard disks use the same attributes with other meanings
     if answer.get("rotation_rate") == 0:
-        table = {entry.get("name"): entry for entry in answer.get("ata_smart_attributes", {}).get("table", [])}
+        # 230 counts up on SSDs of WD and SanDisk
+        table = [entry for entry in answer.get("ata_smart_attributes", {}).get("table", []) if entry.get("id") != 230]
         for name in REMAINING_LIFE:
-            if name in table:
-                return 100 - int(table[name]["value"])
+            for entry in table:
+                if name in entry.get("name", ""):
+                    return 100 - int(entry["value"])
     return None

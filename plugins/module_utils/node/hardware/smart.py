@@ -19,14 +19,16 @@ COUNTERS = {
     "pending": "pending sectors",
     "offline_uncorrectable": "uncorrectable sectors",
     "uncorrected": "uncorrected errors",
+    "end_to_end": "end-to-end errors",
     "media_errors": "media errors",
     "crc_errors": "CRC errors on its cable",
 }
 # By ID: the counter, and its names in drivedb.h of smartmontools. Some SSDs count other things there, such as reads.
 _ATA = {
     5: ("reallocated", "Realloc|Retired|Retried|Bad_Bl"),
-    187: ("uncorrected", "Uncorrect|_UE_"),
-    197: ("pending", "Pending_Sector"),
+    184: ("end_to_end", "End.to.End"),
+    187: ("uncorrected", "Uncorrect|_UE_|_Unc_"),
+    197: ("pending", "Pending_Sector|_Unc_"),
     198: ("offline_uncorrectable", "Uncor|UNC"),
     199: ("crc_errors", "CRC"),
 }

@@ -93,7 +93,8 @@ def ata(number, value, text="", **more):
         (ata(197, 2), "pending", "2, expected none"),
         (ata(198, 65536, "65536", name="Offline_Uncorrectable"), "offline_uncorrectable", "65536"),
         (ata(187, 3, name="Reported_Uncorrect"), "uncorrected", ": 3,"),
-        (ata(184, 9, name="End-to-End_Error", when_failed="now"), "smart", "End-to-End_Error"),
+        (ata(10, 9, name="Spin_Retry_Count", when_failed="now"), "smart", "Spin_Retry_Count"),
+        (ata(184, 9, name="End-to-End_Error"), "end_to_end", ": 9,"),
         ({NVME_LOG: {"media_errors": 4}}, "media_errors", ": 4,"),
         ({NVME_LOG: {"percentage_used": 96}}, "wear", "96%"),
         ({NVME_LOG: {"critical_warning": 16}}, "smart", "power-loss"),
@@ -124,7 +125,7 @@ def test_damage_is_named_with_its_counter(told, check, text):
         (ata(5, 2000 << 32, "0 (2000 0)"), "passed"),
         (ata(187, 9 << 32, str(9 << 32)), "passed"),
         (ata(198, 81234, "0/81234"), "passed"),
-        (ata(199, 40), "passed"),
+        (ata(199, 40), "not judged"),
         (ata(198, 5120, name="Host_Reads_GiB"), "not judged"),
         ({"smart_status": {"passed": True}}, "not judged"),
         ({}, "not judged"),
@@ -192,3 +193,13 @@ def test_corosync_links_on_one_cable_fail():
 def test_a_reset_without_the_canary_is_incomplete():
     answers = {("watched", "pve1", ""): {"outages": {"node": 100.0}, "unmeasured": [], "canary_node": None}}
     assert list(findings(run(rack(confirm="prod"), "failure", answers=answers))) == ["pve3/reset/canary"]
+
+
+@pytest.mark.parametrize(
+    ("number", "name", "worn"),
+    [(233, "Media_Wearout_Indicator", 98), (231, "SSD_Life_Left_Perc", 98), (230, "Media_Wearout_Indicator", None)],
+)
+def test_wear_of_sata_ssds(number, name, worn):
+    table = [{"id": number, "name": name, "value": 2}]
+    told = {"smart_status": {"passed": True}, "rotation_rate": 0, "ata_smart_attributes": {"table": table}}
+    assert parse_smart(told)["worn_percent"] == worn

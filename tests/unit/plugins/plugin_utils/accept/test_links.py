@@ -11,7 +11,7 @@ from collections import defaultdict
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import frames
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import cabling, network
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept import cabling, link_speeds, network
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.accept.model import Limits
 
 from .racks import GIB, NICS, findings, rack, run, stage
@@ -134,6 +134,8 @@ def test_overflow_excuses_only_its_own_frames():
     [
         ({}, {"rx_crc_errors": 3, "rx_packets": 3000}, ["pve2/san0/errors"]),
         ({}, {"rx_errors": 40, "rx_packets": 9_000_000}, ["pve2/san0/errors"]),
+        ({}, {"rx_packets": 20, "rx_crc_errors": 30, "carrier_changes": 4}, ["pve2/san0/errors", "pve2/san0/flapping"]),
+        ({}, {"rx_errors": 1, "rx_packets": 3000}, []),
         ({}, {"carrier_changes": 4}, ["pve2/san0/flapping"]),
         ({}, {"rx_crc_errors": 1, "rx_errors": 1, "rx_packets": 9_000_000}, []),
         ({"rx_crc_errors": 70}, {"rx_crc_errors": 70, "rx_packets": 3000}, []),
@@ -267,3 +269,17 @@ def test_sameness_shows_what_it_could_not_read():
     found = stage(run(site, "sameness"), "sameness")
     assert ["eno1 firmware", "not read"] in [row[:2] for row in found["tables"][0]["rows"]]
     assert "pve1 (251 GiB of 512 GiB)" in found["notes"][0] and "pve1 has no ECC" in found["notes"][1]
+
+
+@pytest.mark.parametrize(
+    ("card", "place", "is_slow"),
+    [
+        (25000, {"declared": 1000, "purposes": {"ceph_public"}}, True),
+        (25000, {"standby": True, "purposes": {"storage"}}, True),
+        (1000, {"standby": True, "purposes": {"storage"}}, False),
+        (1000, {"purposes": {"cluster"}}, False),
+    ],
+)
+def test_a_gigabit_link_beside_a_fast_member(card, place, is_slow):
+    link = link_speeds.Link(("pve1", "lan0"), {"speed": 1000, "max_speed": card}, fastest=25000, **place)
+    assert bool(link_speeds._shortfall(link, Limits())) == is_slow
