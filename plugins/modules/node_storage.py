@@ -157,7 +157,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 changes:
-  description: What was created, and other changes with their C(action), V(add), V(replace), V(import), V(attach) or V(extend).
+  description: >-
+    What was created, and other changes with their C(action), V(add), V(replace), V(import), V(attach), V(extend), or V(start)
+    for a stopped mount unit.
   returned: success
   type: list
   elements: dict

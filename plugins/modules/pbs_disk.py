@@ -16,6 +16,7 @@ description:
     creates datastores in them.
   - Takes over a local disk or ZFS pool that holds a datastore, as after a reinstallation. To find out, it mounts or imports
     it read-only for a moment, also in check mode.
+  - Starts the stopped mount unit of a listed file system, unless the mount would hide files.
   - The module checks all disks before it changes any, and fails if one of them holds anything else. It never wipes a disk.
   - Replaces disks of ZFS pools that have failed. In O(config), put the new disk in the place of the old one. The module
     starts the resilver and does not wait for it.

@@ -75,6 +75,16 @@ class TestDisks:
         with site.stopped("pve3", "mnt-pve-scratch.mount"):
             site.refuses("pve3", "ceph_osd", ["allow_wipe"], config=[{"device": DISKS[2], "wipe": True}])
 
+    def test_stopped_mount_is_not_started_over_files(self, site):
+        config, file = [{"name": "store1", "devices": [DISKS[0]]}], "/mnt/datastore/store1/unnoticed"
+        with site.stopped("pbs1", "mnt-datastore-store1.mount"):
+            site.run("pbs1", ["touch", file])
+            refused = site.module("pbs1", "pbs_disk", config=config)
+            site.run("pbs1", ["rm", file])
+            assert refused["failed"] and "/mnt/datastore/store1" in refused["msg"], refused
+            assert site.module("pbs1", "pbs_disk", config=config)["changed"]
+            site.run("pbs1", ["test", "-d", "/mnt/datastore/store1/.chunks"])
+
     def test_disk_of_an_osd_is_not_formatted(self, site):
         config = [{"name": "other", "type": "ext4", "devices": [DISKS[0]]}]
         site.refuses("pve3", "node_storage", ["config[other].devices"], config=config)

@@ -59,6 +59,7 @@ FOUNDATIONS = [
     ("install chrony", NODES, "apt-get remove --yes chrony"),
     ("start pvestatd", NODES, "systemctl stop pvestatd"),
     ("start pvescheduler", NODES, "systemctl stop pvescheduler"),
+    ("start mnt-pve-scratch.mount", ["pve3"], "systemctl stop mnt-pve-scratch.mount"),
     ("finish cluster_links", NODES, "cd /etc/pve; cat corosync.conf > priv/corosync.conf.before-link-change"),
     ("ceph_pool vms", NODES, "ceph osd pool set vms min_size 1"),
     ("pbs_verify_job weekly", ["pbs1"], "rm /etc/proxmox-backup/verification.cfg"),

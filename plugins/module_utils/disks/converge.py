@@ -23,7 +23,7 @@ from ..core.changes import refuse
 from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
 from ..node.machine import Machine
-from . import btrfs, luns, takeover, zpool, zpool_import
+from . import btrfs, luns, mount_unit, takeover, zpool, zpool_import
 from .file_systems import CONSENTS, DATASTORE_SPEC, MOUNTS, NODE_MOUNTS, STORAGE_SPEC, FileSystem, check, unusable
 
 if TYPE_CHECKING:
@@ -46,10 +46,10 @@ Storages = Mapping[str, Mapping[str, Any]]
 
 @dataclass(frozen=True)
 class DiskPlan:
-    """C(missing) do not exist yet. C(steps) import and change ZFS pools, and take over datastores."""
+    """C(missing) do not exist yet. C(steps) import and change ZFS pools, take over datastores, and start mounts."""
 
     missing: list[FileSystem]
-    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount]
+    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount | mount_unit.Start]
     warnings: list[Finding]
 
 
@@ -57,7 +57,7 @@ def plan(api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Sto
     """C(api) is None before the installation. Raises C(Refused) with every finding."""
     refuse([one.inside("config") for one in check(wanted)])
     existing = _existing(api, wanted)
-    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount] = []
+    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount | mount_unit.Start] = []
     findings: list[Finding] = []
     missing = []
     for one in wanted:
@@ -68,6 +68,9 @@ def plan(api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Sto
         if one.name not in existing and zpool_import.waiting(disks, one):
             for entry in zpool_import.plan(disks, one):
                 (findings if isinstance(entry, Finding) else steps).append(entry)
+            continue
+        if one.name in existing and (stopped := mount_unit.plan(disks, one)):
+            (findings if isinstance(stopped, Finding) else steps).append(stopped)
             continue
         wrong = list((_misplaced if one.name in existing else _taken)(disks, one))
         findings += wrong
