@@ -6,14 +6,14 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.alerts.options import ADDRESS, NO_URL, url_problem
+from ...module_utils.alerts.options import ADDRESS
 from ...module_utils.core.findings import Finding, expected
+from . import templates
 
 MATCHER, MAIL, TO_ROOT = "alerts", "alerts-mail", "mail-to-root"
 COMMENT = "From pve_alerts in the inventory"
@@ -67,11 +67,12 @@ def _of_webhook(given: Mapping[str, Any], *, taken: bool) -> Iterator[Finding]:
         yield expected("up to 25 letters, digits, '-' and '_'", given["name"]).finding.inside("name")
     elif taken:
         yield Finding("name", f"`{given['name']}` is taken")
-    if problem := url_problem(given["url"]):
-        yield Finding("url", problem, "A login belongs in header" if problem == NO_URL else "")
+    yield from templates.url_problems(given["url"])
     for name, value in (given.get("header") or {}).items():
         if not (re.fullmatch(r"[A-Za-z0-9-]+", str(name)) and str(value).isprintable() and value is not None):
             yield Finding("header", "expected names of letters, digits and '-', each with one line of text")
+        else:
+            yield from templates.header_problems(str(name), str(value))
     if re.search(r"\{\{\{?\s*(?:title|message)\s*\}\}", given.get("body") or "") and _is_json(given):
         hint = "Write {{ json title }}, or {{ escape title }} between quotes"
         yield Finding("body", "a quote in a guest's name would break this JSON", hint)
@@ -88,16 +89,13 @@ def _headers(given: Mapping[str, Any]) -> dict[str, str]:
 
 def _webhook(given: Mapping[str, Any]) -> Item:
     """All users with Sys.Audit can read a target, except for its secrets."""
-    secrets: dict[str, str] = {}
-
-    def hidden(value: str) -> str:
-        # The API tells only the name of a secret, so a new value needs a new name. Too short to confirm a guess.
-        name = f"s{len(secrets)}_{hashlib.sha256(value.encode()).hexdigest()[:5]}"
-        secrets[name] = value
-        return f"{{{{ secrets.{name} }}}}"
-
+    secrets = templates.Secrets()
     server, slash, path = re.split(r"(?<=[^/:])([/?]|$)", given["url"], maxsplit=1)
-    url = server + slash.replace("?", "/?") + (hidden(path) if path else "")
-    header = {name: text if name.lower() == "content-type" else hidden(text) for name, text in _headers(given).items()}
+    url = server + slash.replace("?", "/?") + (secrets.hide(path) if path else "")
+    header = {
+        name: text if name.lower() == "content-type" else secrets.hide(text) for name, text in _headers(given).items()
+    }
     options = {"method": "post", "url": url, "header": header, "body": given.get("body") or BODY}
-    return {"name": f"alerts-{given['name']}", "type": "webhook", **options, **({"secret": secrets} if secrets else {})}
+    if secrets.values:
+        options["secret"] = secrets.values
+    return {"name": f"alerts-{given['name']}", "type": "webhook", **options}
