@@ -68,19 +68,30 @@ options:
         type: str
         choices: [tcp, udp, tls]
         default: tcp
+      framing:
+        description: How messages are separated. Defaults to V(octet-counted) for V(tls), and to V(newline) for V(tcp).
+        type: str
+        choices: [octet-counted, newline]
+        version_added: 0.4.0
       severity:
         description: The lowest severity to forward.
         type: str
         choices: [debug, info, notice, warning, err]
         default: info
   watch:
-    description: A timer on a node that reports problems of its cluster through Proxmox's notifications.
+    description: A timer that reports problems of a node's cluster, or of a backup server, through Proxmox's notifications.
     type: dict
     suboptions:
       enabled:
         description: V(false) removes the watch.
         type: bool
         default: true
+      backup_server:
+        description:
+          - Watch the Proxmox Backup Server on this machine, which may also be a node.
+          - If omitted, the present value is kept as long as the server is installed.
+        type: bool
+        version_added: 0.4.0
       interval:
         description: Seconds between two rounds. A problem is reported when it has lasted for two of them.
         type: int

@@ -23,9 +23,9 @@ from . import mail, options, syslog, watch_setup
 def converge(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
     refuse(list(options.check(given)))
     relay = given["relay"] and mail.with_password(machine, given["relay"])
-    watch = given["watch"]
-    if watch and watch["enabled"] and not (machine.has_proxmox or check):
-        raise InputError("watch: only valid on a Proxmox VE node. Nothing was changed.")
+    watch = given["watch"] and _with_kept(machine, given["watch"])
+    if watch and watch["enabled"] and not check:
+        _require_product(machine, backup_server=watch["backup_server"])
     names = [*mail.packages(machine, relay, root_mail=given["root_mail"]), *syslog.packages(given["syslog"] or ())]
     installed = _install(machine, names, check=check)
     settings: list[Setting] = []
@@ -37,7 +37,7 @@ def converge(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict
         if not (watch["enabled"] or check) and watch_setup.is_installed(machine):
             machine.cli.run(watch_setup.STOP)
         changes = watch_setup.program(machine, wanted=watch["enabled"], check=check)
-        settings += watch_setup.settings(machine, _with_kept(machine, watch))
+        settings += watch_setup.settings(machine, watch)
     configured = Configuration(machine, settings).result(check=check)
     result = {
         "changed": bool(installed or changes or configured["changed"]),
@@ -46,6 +46,13 @@ def converge(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict
         "diff": configured["diff"],
     }
     return wording.combined(result, *wording.installed(installed), *changes, *configured.changes)
+
+
+def _require_product(machine: Machine, *, backup_server: bool) -> None:
+    if backup_server and not machine.has_backup_server:
+        raise InputError("watch.backup_server: Proxmox Backup Server is not installed. Nothing was changed.")
+    if not backup_server and not machine.has_proxmox:
+        raise InputError("watch: only valid on a Proxmox VE node, or with backup_server. Nothing was changed.")
 
 
 def _install(machine: Machine, names: list[str], *, check: bool) -> list[str]:
@@ -59,4 +66,6 @@ def _install(machine: Machine, names: list[str], *, check: bool) -> list[str]:
 def _with_kept(machine: Machine, watch: Mapping[str, Any]) -> Mapping[str, Any]:
     """A gathered inventory knows neither the heartbeat, which is a secret, nor the servers of its storages."""
     present = {"heartbeat": "", "reporting_storages": [], **parse_json(machine.read(options.WATCH_CONFIG))}
-    return {**watch, **{name: present[name] for name in ("heartbeat", "reporting_storages") if watch[name] is None}}
+    present["backup_server"] = bool(present.get("backup_server")) and machine.has_backup_server
+    kept = ("heartbeat", "reporting_storages", "backup_server")
+    return {**watch, **{name: present[name] for name in kept if watch[name] is None}}

@@ -16,13 +16,13 @@ from ..node.commands import Command
 from ..node.configuration import HEADER, Refresh, Setting
 from ..node.machine import Machine
 from .options import PORTS
+from .server_spool import FORWARDERS
 
 MAIN = "/etc/postfix/main.cf"
 LOGIN = "/etc/postfix/baremetal-proxmox-login"
 ALIASES = "/etc/aliases"
 FORWARD = "/root/.forward"
 # Proxmox VE 8 has it in /usr/bin
-_FORWARDERS = ("/usr/libexec/proxmox-mail-forward", "/usr/bin/proxmox-mail-forward")
 _RESTART = Refresh("postfix", Command(("systemctl", "restart", "postfix.service")))
 _NEW_ALIASES = Refresh("newaliases", Command(("newaliases",)))
 # A value goes on in the lines that begin with a space
@@ -116,7 +116,7 @@ def relay_settings(machine: Machine, relay: Mapping[str, Any]) -> Iterator[Setti
 def root_mail_settings(machine: Machine) -> Iterator[Setting]:
     """An alias for root would bypass its file .forward, unless it names root, too."""
     text = machine.read(FORWARD) or ""
-    forwarder = next((path for path in _FORWARDERS if machine.lstat(path)), None)
+    forwarder = next((path for path in FORWARDERS if machine.lstat(path)), None)
     if forwarder and "proxmox-mail-forward" not in text:
         yield Setting("root_mail", {FORWARD: "".join(f"{line}\n" for line in [*text.splitlines(), f"|{forwarder}"])})
     aliases = machine.read(ALIASES) or ""

@@ -35,10 +35,12 @@ SYSLOG: dict[str, Any] = {
     "server": {"type": "str", "required": True},
     "port": {"type": "int"},
     "protocol": {"type": "str", "choices": ["tcp", "udp", "tls"], "default": "tcp"},
+    "framing": {"type": "str", "choices": ["octet-counted", "newline"]},
     "severity": {"type": "str", "choices": ["debug", "info", "notice", "warning", "err"], "default": "info"},
 }
 WATCH: dict[str, Any] = {
     "enabled": {"type": "bool", "default": True},
+    "backup_server": {"type": "bool"},
     "interval": {"type": "int", "default": 60},
     "full_percent": {"type": "int", "default": FULL_PERCENT},
     "backup_max_age": {"type": "str", "default": "8d"},
@@ -59,7 +61,7 @@ def check(given: Mapping[str, Any]) -> Iterator[Finding]:
     if given.get("relay"):
         yield from (one.inside("relay") for one in _relay(given["relay"]))
     for index, entry in enumerate(given.get("syslog") or ()):
-        yield from (one.inside(f"syslog[{index}]") for one in _server(entry or {}))
+        yield from (one.inside(f"syslog[{index}]") for one in _syslog(entry or {}))
     yield from (one.inside("watch") for one in _watch(given.get("watch") or {}))
 
 
@@ -80,6 +82,12 @@ def _server(given: Mapping[str, Any]) -> Iterator[Finding]:
         yield expected("a host name or an address, without a port", given["server"]).finding.inside("server")
     if given.get("port") is not None and not 0 < given["port"] < 65536:
         yield expected("1 to 65535", given["port"]).finding.inside("port")
+
+
+def _syslog(given: Mapping[str, Any]) -> Iterator[Finding]:
+    yield from _server(given)
+    if given.get("framing") and given.get("protocol") == "udp":
+        yield Finding("framing", "only valid for the protocols tcp and tls")
 
 
 def _relay(given: Mapping[str, Any]) -> Iterator[Finding]:

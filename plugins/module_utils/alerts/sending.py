@@ -16,6 +16,7 @@ from ..core.errors import ProxmoxError
 from ..health.trouble import Trouble
 from ..node.commands import Command
 from ..node.machine import Machine
+from . import server_spool
 
 TEMPLATE = "rack-watch"
 _SCRIPT = f"""
@@ -45,18 +46,27 @@ def _plain(text: str) -> str:
     return "".join(one if one.isprintable() else " " for one in text)
 
 
+def _is_only_server(machine: Machine) -> bool:
+    """A backup server that is also a node sends as a node."""
+    return machine.has_backup_server and not machine.has_proxmox
+
+
 def send(machine: Machine, data: dict[str, object]) -> None:
     """Raises ProxmoxError if every target has failed. Proxmox only logs that (proxmox-notify, Bus::send)."""
-    output = machine.cli.run(_NOTIFY, secret=json.dumps(data), timeout=50)
-    log = output.stdout + output.stderr
+    if _is_only_server(machine):
+        log = server_spool.submit(machine, TEMPLATE, data)
+    else:
+        output = machine.cli.run(_NOTIFY, secret=json.dumps(data), timeout=50)
+        log = output.stdout + output.stderr
     failures = re.findall(r"could not notify via target.*", log)
-    if failures and "notified via target" not in log:
+    if failures and server_spool.DELIVERED not in log:
         raise ProxmoxError("; ".join(failures))
 
 
 def heartbeat(machine: Machine, url: str) -> None:
-    """Through the proxy of the datacenter, like a webhook. An error does not show the URL, which is a secret."""
-    proxy = re.search(r"^http_proxy:\s*(\S+)", machine.read("/etc/pve/datacenter.cfg") or "", re.MULTILINE)
+    """Through the proxy that webhooks use. An error does not show the URL, which is a secret."""
+    settings = "/etc/proxmox-backup/node.cfg" if _is_only_server(machine) else "/etc/pve/datacenter.cfg"
+    proxy = re.search(r"^http[_-]proxy:\s*(\S+)", machine.read(settings) or "", re.MULTILINE)
     handler = urllib.request.ProxyHandler(dict.fromkeys(("http", "https"), proxy[1]) if proxy else {})
     try:
         urllib.request.build_opener(handler).open(url, timeout=10).close()

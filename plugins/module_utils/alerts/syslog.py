@@ -26,6 +26,11 @@ def packages(servers: Sequence[Server]) -> list[str]:
     return [*(["rsyslog"] if servers else []), *(["rsyslog-openssl", "ca-certificates"] if secure else [])]
 
 
+def _usual_framing(protocol: str) -> str:
+    """Over TLS, each message begins with its length (RFC 5425). Plain TCP has both ways (RFC 6587)."""
+    return "octet-counted" if protocol == "tls" else "newline"
+
+
 def _rule(number: int, server: Server) -> str:
     secure = server["protocol"] == "tls"
     options = {
@@ -42,6 +47,9 @@ def _rule(number: int, server: Server) -> str:
         # with a full queue, lines are dropped instead of holding up the programs that log
         "queue.timeoutEnqueue": 0,
     }
+    framing = server.get("framing") or _usual_framing(server["protocol"])
+    if framing == "octet-counted":
+        options["TCP_Framing"] = framing
     if secure:
         options |= {
             "StreamDriver": "ossl",
@@ -72,7 +80,9 @@ def in_force(machine: Machine) -> list[dict[str, Any]]:
     ):
         options = dict(re.findall(r'(\S+)="(.*)"', body))
         protocol = "tls" if "StreamDriver" in options else options["protocol"]
-        found.append(
-            {"server": options["target"], "port": int(options["port"]), "protocol": protocol, "severity": severity}
-        )
+        server = {"server": options["target"], "port": int(options["port"]), "protocol": protocol, "severity": severity}
+        framing = options.get("TCP_Framing", "newline")
+        if framing != _usual_framing(protocol):
+            server["framing"] = framing
+        found.append(server)
     return found

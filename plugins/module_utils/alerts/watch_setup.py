@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Installs the watch on a node: its code, which is that of the modules, its settings, templates and timer."""
+"""Installs the watch on a machine: its code, which is that of the modules, its settings, templates and timer."""
 
 from __future__ import annotations
 
@@ -31,6 +31,7 @@ HOME = "/usr/local/lib/baremetal-proxmox-watch"
 UNIT = "baremetal-proxmox-watch"
 _UNITS = "/etc/systemd/system"
 _TEMPLATES = "/usr/share/pve-manager/templates/default"
+_SERVER_TEMPLATES = "/usr/share/proxmox-backup/templates/default"
 _PACKAGE = __name__.rsplit(".", 2)[0]
 _MAIN = "import sys\n\nfrom collection.{entry} import main\n\nsys.exit(main())\n"
 _SERVICE = f"""
@@ -42,6 +43,8 @@ After=pve-cluster.service
 Type=oneshot
 ExecStart=/usr/bin/python3 -I {HOME}
 TimeoutStartSec=10min
+# A reading that hangs in the kernel must not hold up the next round
+TimeoutStopSec=5
 SyslogIdentifier={UNIT}
 SyslogLevel=notice
 # Without two lines of systemd for each round
@@ -73,9 +76,11 @@ def is_installed(machine: Machine) -> bool:
 
 def settings(machine: Machine, options: Mapping[str, Any]) -> Iterator[Setting]:
     config = {name: value for name, value in options.items() if name != "enabled"}
+    is_only_server = options.get("backup_server") and not machine.has_proxmox
+    templates = _SERVER_TEMPLATES if is_only_server else _TEMPLATES
     files = {
         WATCH_CONFIG: json.dumps(config, indent=2, sort_keys=True) + "\n",
-        **{f"{_TEMPLATES}/{TEMPLATE}-{part}.hbs": text for part, text in _TEXTS.items()},
+        **{f"{templates}/{TEMPLATE}-{part}.hbs": text for part, text in _TEXTS.items()},
     }
     units = {
         f"{_UNITS}/{UNIT}.service": HEADER + _SERVICE,

@@ -143,6 +143,10 @@ class Machine:
     def has_proxmox(self) -> bool:
         return self.path("/usr/bin/pveversion").exists()
 
+    @property
+    def has_backup_server(self) -> bool:
+        return self.path("/usr/sbin/proxmox-backup-manager").exists()
+
     def require_pmxcfs(self) -> None:
         """Raises NotMounted if Proxmox VE is installed, but /etc/pve is not mounted."""
         if self.has_proxmox and self.lstat("/etc/pve/local") is None:

@@ -59,13 +59,21 @@ options:
         description: Defaults to 514, and to 6514 for V(tls).
       protocol:
         description: Transport.
+      framing:
+        description: How messages are separated. Defaults to V(octet-counted) for V(tls), and to V(newline) for V(tcp).
+        version_added: 0.4.0
       severity:
         description: The lowest severity to forward.
   watch:
-    description: A timer on a node that reports problems of its cluster through Proxmox's notifications.
+    description: A timer that reports problems of a node's cluster, or of a backup server, through Proxmox's notifications.
     suboptions:
       enabled:
         description: V(false) removes the watch.
+      backup_server:
+        description:
+          - Watch the Proxmox Backup Server on this machine, which may also be a node.
+          - If omitted, the present value is kept as long as the server is installed.
+        version_added: 0.4.0
       interval:
         description: Seconds between two rounds. A problem is reported when it has lasted for two of them.
       full_percent:

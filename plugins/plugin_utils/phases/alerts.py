@@ -26,12 +26,12 @@ class Side:
 
 OF_CLUSTER = Side("notification", "pve_datacenter_notification")
 OF_SERVER = Side("pbs_notification", "pbs_server_notification")
-_WATCH = ("full_percent", "backup_max_age", "heartbeat")
+_WATCH = ("full_percent", "backup_max_age")
 
 
 def routes(host: Host) -> Routes:
     found = Routes(*(host.values[f"pve_alerts_{name}"] for name in ("mailto", "webhooks", "severities")))
-    refuse(list(found.problems()))
+    refuse([one for one in found.problems() if not one.warning])
     return found
 
 
@@ -91,13 +91,36 @@ def _reporting(host: Host) -> list[str]:
     return sorted(one["storage"] for one in host.values["pve_backup_storages"] if one["host"] in heard)
 
 
+def _heartbeat(host: Host) -> str | None:
+    """A backup server that requested the URL of a cluster would hide the silence of that cluster."""
+    url: str | None = host.values.get("pve_alerts_heartbeat")
+    if url and host.name not in host.run.nodes:
+        for name in host.run.nodes:
+            if host.run.host(name).values.get("pve_alerts_heartbeat") == url:
+                return ""
+    return url
+
+
 def _watch(host: Host) -> Data:
-    values = host.values
-    if "pve_alerts_watch" not in values and not (routes(host) or values.get("pve_alerts_heartbeat")):
+    values, heartbeat = host.values, _heartbeat(host)
+    if "pve_alerts_watch" not in values and not (routes(host) or heartbeat):
         return {}
-    return {
+    options = {
         "enabled": values.get("pve_alerts_watch", True),
         **values.pick(interval="pve_alerts_watch_interval", **{name: f"pve_alerts_{name}" for name in _WATCH}),
+    }
+    if heartbeat is not None:
+        options["heartbeat"] = heartbeat
+    if machines.is_server(host):
+        options["backup_server"] = True
+    if host.name in host.run.nodes:
+        options |= _cluster_watch(host)
+    return options
+
+
+def _cluster_watch(host: Host) -> Data:
+    values = host.values
+    return {
         "ceph_accept": values.get("pve_ceph_health_accept", []),
         "ceph_flags": sorted(name for name, value in values.get("pve_ceph_flags", {}).items() if value),
         **({"reporting_storages": _reporting(host)} if values["pve_backup_storages"] else {}),
@@ -107,7 +130,7 @@ def _watch(host: Host) -> Data:
 def _options(host: Host) -> Data:
     options = host.values.pick(relay="pve_alerts_relay", syslog="pve_alerts_syslog")
     options |= {"root_mail": True} if routes(host) or "relay" in options else {}
-    watch = _watch(host) if host.name in host.run.nodes else {}
+    watch = _watch(host) if host.name in host.run.nodes or machines.is_server(host) else {}
     return options | ({"watch": watch} if watch else {})
 
 

@@ -57,11 +57,13 @@ argument_specs:
             type: str
             required: true
             no_log: true
-            description: URL. Its path is stored as a secret.
+            description: URL. Its path is stored as a secret, and can contain templates of Proxmox.
           header:
             type: dict
             no_log: true
-            description: HTTP headers. Their values are stored as secrets. C(Content-Type) defaults to C(application/json).
+            description: >-
+              HTTP headers. Their values are stored as secrets, and can contain templates of Proxmox.
+              C(Content-Type) defaults to C(application/json).
           body:
             type: str
             description: A template of Proxmox. Defaults to JSON with C(title), C(text), C(severity) and C(fields).
@@ -96,6 +98,11 @@ argument_specs:
             choices: [tcp, udp, tls]
             default: tcp
             description: Transport.
+          framing:
+            type: str
+            choices: [octet-counted, newline]
+            version_added: 0.4.0
+            description: How messages are separated. Defaults to V(octet-counted) for V(tls), and to V(newline) for V(tcp).
           severity:
             type: str
             choices: [debug, info, notice, warning, err]
@@ -104,8 +111,8 @@ argument_specs:
       pve_alerts_watch:
         type: bool
         description: >-
-          Whether the nodes watch their cluster. By default, they do if there are recipients, webhooks or a heartbeat. V(false)
-          removes the watch.
+          Whether nodes and backup servers run the watch. By default, they do if there are recipients, webhooks or a heartbeat.
+          V(false) removes the watch.
       pve_alerts_watch_interval:
         type: int
         default: 60
@@ -121,4 +128,6 @@ argument_specs:
       pve_alerts_heartbeat:
         type: str
         no_log: true
-        description: URL that one node requests in each round, as long as the cluster has quorum. An empty text removes it.
+        description: >-
+          URL that one node requests in each round, as long as the cluster has quorum. An empty text removes it. A backup server
+          only requests a URL that no node has.

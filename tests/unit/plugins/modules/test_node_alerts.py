@@ -98,9 +98,36 @@ def test_gathered_values_change_nothing(box, monkeypatch):
         ({"syslog": [{"server": 'a")'}]}, "syslog[0].server"),
         ({"watch": {"backup_max_age": "soon"}}, "watch.backup_max_age"),
         ({"watch": {"enabled": True}}, "watch"),
+        ({"watch": {"backup_server": True}}, "watch.backup_server"),
+        ({"syslog": [{"server": "a", "protocol": "udp", "framing": "newline"}]}, "syslog[0].framing"),
     ],
 )
 def test_wrong_values_change_nothing(box, monkeypatch, arguments, place):
     result = box.module(monkeypatch, NodeAlerts, **arguments)
     assert result["failed"] and result["msg"].startswith(f"{place}: ") and "canary" not in result["msg"]
     assert (box.files(), box.cli.calls) == ({}, [])
+
+
+@pytest.mark.parametrize(
+    ("protocol", "framing", "counted"),
+    [("tls", None, True), ("tls", "newline", False), ("tcp", None, False), ("tcp", "octet-counted", True)],
+)
+def test_framing_follows_the_protocol_unless_given(box, monkeypatch, protocol, framing, counted):
+    given = {"framing": framing} if framing else {}
+    box.converge(monkeypatch, NodeAlerts, syslog=[{"server": "logs", "protocol": protocol, **given}])
+    assert ('TCP_Framing="octet-counted"' in box.read(syslog.CONF)) == counted
+    assert not box.module(monkeypatch, NodeAlerts, syslog=syslog.in_force(box))["changed"]
+
+
+@pytest.mark.parametrize("product", ["proxmox-backup", "pve-manager"])
+def test_backup_server_gets_the_templates_of_the_product_that_sends(box, monkeypatch, product):
+    box.put("/usr/sbin/proxmox-backup-manager")
+    if product == "pve-manager":
+        box.put("/usr/bin/pveversion")
+    before = box.files()
+    box.converge(monkeypatch, NodeAlerts, watch={"backup_server": True})
+    assert '"backup_server": true' in box.read(options.WATCH_CONFIG)
+    assert box.listdir("/usr/share") == [product]
+    assert not box.module(monkeypatch, NodeAlerts, watch={"enabled": True})["changed"]
+    box.converge(monkeypatch, NodeAlerts, watch={"enabled": False})
+    assert box.files() == before

@@ -88,7 +88,25 @@ def test_routes_keep_url_and_headers_secret():
 def test_one_node_routes_for_the_cluster_and_each_server_for_itself():
     assert [len(arguments(run(name, **MAIL), "alerts.cluster")) for name in ADDRESSES] == [1, 0, 0]
     assert [len(arguments(run(name, **MAIL), "alerts.server")) for name in ADDRESSES] == [0, 0, 1]
-    assert ["watch" in arguments(run(name, **MAIL), "alerts.machine")[0] for name in ADDRESSES] == [True, True, False]
+
+
+def test_server_runs_the_watch_without_the_heartbeat_of_the_cluster():
+    def watch(name, own=None):
+        (call,) = arguments(run(name, own, pve_alerts_heartbeat="http://up/rack", **MAIL), "alerts.machine")
+        return call["watch"].get("backup_server"), call["watch"]["heartbeat"]
+
+    assert [watch(name) for name in ADDRESSES] == [(None, "http://up/rack"), (None, "http://up/rack"), (True, "")]
+    assert watch("pbs1", {"pbs1": {"pve_alerts_heartbeat": "http://up/pbs"}}) == (True, "http://up/pbs")
+    assert watch("pve1", {"pve1": {"groups": {"pve": ["pve1"], "pbs": ["pve1"]}}}) == (True, "http://up/rack")
+
+
+@pytest.mark.parametrize(("host", "step", "prefix"), [("pve1", "cluster", ""), ("pbs1", "server", "pbs_")])
+def test_templates_of_a_webhook_reach_both_products(host, step, prefix):
+    hooks = [{"name": "chat", "url": "https://a/canary?text={{ url-encode title }}", "header": {"Key": "a{{b}}"}}]
+    (call,) = arguments(run(host, pve_alerts_webhooks=hooks), f"alerts.{step}")
+    target = call["config"][f"{prefix}notification_target"]["config"][0]
+    assert target["url"].endswith("}}{{ url-encode title }}")
+    assert list(target["secret"].values()) == ["canary?text=", "a{{b}}"]
 
 
 def test_a_listed_mail_to_root_is_left_alone_and_overridden_keeps_the_routes():
@@ -184,3 +202,8 @@ def test_the_line_for_a_new_server_follows_its_variables_but_not_its_secrets():
 
     first = summary(userid="a@pbs", password="canary-one")
     assert first == summary(userid="a@pbs", password="canary-two") != summary(userid="b@pbs", password="canary-one")
+
+
+def test_unset_framing_is_not_passed_as_null():
+    (call,) = arguments(run("pve1", pve_alerts_syslog=[{"server": "logs"}]), "alerts.machine")
+    assert "framing" not in call["syslog"][0]

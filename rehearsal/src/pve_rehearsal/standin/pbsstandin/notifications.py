@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import json
 import sys
+import uuid
 
-from pvestandin import delivery, paths
+from pvestandin import delivery, notify, paths
 from pvestandin.notifications import BUILT_IN, Config, Product
 from pvestandin.text import truth
 
 from . import files, node_config, users
 
+SPOOL = "/var/lib/proxmox-backup/notifications"
+_TEMPLATES = "/usr/share/proxmox-backup/templates/default"
 _PUBLIC, _PRIVATE = "notifications.cfg", "notifications-priv.cfg"
 _DEFAULT_MATCHER = {
     "type": "matcher",
@@ -43,6 +47,27 @@ def verified(store: str, job: str, *, failed: bool) -> None:
     title = f"Verify Datastore '{store}' {'failed' if failed else 'successful'}"
     message = delivery.Message(title, f"Job ID: {job}\nDatastore: {store}", "error" if failed else "info", fields)
     delivery.notify(Config(BACKUP_SERVER), message)
+
+
+def send_spooled() -> None:
+    """A malformed file stays, and ends the pass without any message. Nothing is tried twice."""
+    taken = []
+    for file in paths.at(SPOOL).glob("*.json"):
+        try:
+            found = json.loads(file.read_text())
+            uuid.UUID(found["id"])
+            content, about = found["content"]["template"], found["metadata"]
+            parts = (about["severity"], content["template-name"], content["data"], about["additional-fields"])
+            taken.append((about["timestamp"], parts))
+            file.unlink()
+        except (OSError, ValueError, KeyError, TypeError) as error:
+            print(f"ERROR: {file.name}: {error!r}", file=sys.stderr)
+            return
+    for _time, parts in sorted(taken, key=lambda one: one[0]):
+        try:
+            delivery.notify(Config(BACKUP_SERVER), notify.from_template(_TEMPLATES, *parts))
+        except OSError as error:
+            print(f"ERROR: could not notify via targets: {error}", file=sys.stderr)
 
 
 if __name__ == "__main__":

@@ -11,9 +11,11 @@ from .notifications import VIRTUAL_ENVIRONMENT, Config
 _TEMPLATES = "/usr/share/pve-manager/templates/default"
 
 
-def _from_template(severity: str, template: str, data: dict[str, object], fields: dict[str, str]) -> delivery.Message:
+def from_template(
+    directory: str, severity: str, template: str, data: dict[str, object], fields: dict[str, str]
+) -> delivery.Message:
     def part(name: str) -> str:
-        text = paths.at(f"{_TEMPLATES}/{template}-{name}.hbs").read_text()
+        text = paths.at(f"{directory}/{template}-{name}.hbs").read_text()
         return delivery.render(text, data, markup=name.endswith("html"))
 
     return delivery.Message(part("subject.txt").strip(), part("body.txt"), severity, fields, part("body.html"))
@@ -21,7 +23,7 @@ def _from_template(severity: str, template: str, data: dict[str, object], fields
 
 def main() -> None:
     raw = sys.stdin.buffer.read()
-    message = delivery.Message.of_mail(raw) if sys.argv[1:] == ["mail"] else _from_template(*json.loads(raw))
+    message = delivery.Message.of_mail(raw) if sys.argv[1:] == ["mail"] else from_template(_TEMPLATES, *json.loads(raw))
     delivery.notify(Config(VIRTUAL_ENVIRONMENT), message)
 
 

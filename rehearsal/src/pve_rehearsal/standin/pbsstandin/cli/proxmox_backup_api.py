@@ -1,13 +1,15 @@
-"""proxmox-backup-api: makes keys and certificate, and then only is there. Its work is proxmox-backup-proxy's here."""
+"""proxmox-backup-api: makes keys and certificate, and sends spooled notifications. The proxy does the rest here."""
 
 from __future__ import annotations
 
 import signal
 import sys
+import time
 
+from pvestandin import paths
 from pvestandin.errors import ApiError
 
-from .. import server
+from .. import notifications, server
 from . import service
 
 
@@ -19,6 +21,8 @@ def main() -> int:
         return 255
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    paths.at(notifications.SPOOL).mkdir(parents=True, exist_ok=True)
     service.ready("api")
     while True:
-        signal.pause()
+        notifications.send_spooled()
+        time.sleep(5)
