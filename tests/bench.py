@@ -17,6 +17,7 @@ ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "tests/acceptance"))
 
 import bench_validation  # noqa: E402
+import bench_watch  # noqa: E402
 from osd_under_test import node, twelve  # noqa: E402
 from site_under_test import Rack, Site, load_spec  # noqa: E402
 
@@ -226,6 +227,8 @@ def main() -> None:
         against_ping(bench, "without changes")
         for what, drift in DRIFT.items():
             against_ping(bench, f"with one changed {what}", drift)
+        for what, value in bench_watch.rows(bench):
+            row(what, value)
         row("storages, users, permissions, backup jobs", " + ".join(str(len(one["config"])) for one in TABLES.values()))
         arguments = ["pve1", "-m", "baremetal.proxmox.resources", "-a", json.dumps({"config": TABLES})]
         for what in ("    created in one remote execution", "    again, unchanged"):

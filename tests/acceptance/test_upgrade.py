@@ -11,11 +11,13 @@ import sys
 import threading
 import time
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from pve_rehearsal.rack import processes
 from pve_rehearsal.rack.errors import RackError
 from site_under_test import ROOT, Rack, Site, load_spec
+from watch_under_test import Watch, watched
 from watching import assert_unchanged
 
 RULES = json.dumps({"pve_upgrade_guests": {"gpu": "keep", "build": "migrate", "*": "interrupt"}})
@@ -160,7 +162,14 @@ class Writer(threading.Thread):
         return self.written
 
 
-def test_guests_keep_running(made: Site, home: dict[int, tuple[str, str, str]]):
+@pytest.fixture(name="watch")
+def fixture_watch(made: Site, tmp_path: Path) -> Iterator[Watch]:
+    """The interval is short, because these machines reboot in seconds."""
+    with watched(made, tmp_path, interval=15) as watch:
+        yield watch
+
+
+def test_guests_keep_running(made: Site, home: dict[int, tuple[str, str, str]], watch: Watch):
     outdate(made)
     assert {vmid for vmid, (_node, state, _tags) in home.items() if state == "running"} == {*MACHINES, *CONTAINERS}
     addresses = [node.address for node in made.rack.spec.nodes]
@@ -182,6 +191,10 @@ def test_guests_keep_running(made: Site, home: dict[int, tuple[str, str, str]]):
     # no node has them for a moment.
     assert max(down[str(vmid)] for vmid in MACHINES if vmid != 132) < 10
     assert max(down[str(vmid)] for vmid in CONTAINERS) < 60
+    heartbeats = len(watch.services.received("heartbeat"))
+    watch.rounds(3)
+    assert watch.messages() == []
+    assert 0 < heartbeats < len(watch.services.received("heartbeat"))
 
 
 def is_up(made: Site, node: str) -> bool:
