@@ -117,7 +117,7 @@ def damage(health: Json, reallocated: float = REALLOCATED, worn_percent: float =
         if name == "crc_errors":
             # They stay after the cable is replaced, so only their growth counts
             continue
-        limit = reallocated if name in ("reallocated", "grown_defects") else 0
+        limit = reallocated if name in ("reallocated", "grown_defects", "end_to_end") else 0
         if count > limit:
             expected = f"at most {limit:g}" if limit else "none"
             found.append(Damage(name, f"SMART reports {COUNTERS[name]}", str(count), expected))

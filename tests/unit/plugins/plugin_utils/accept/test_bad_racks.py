@@ -94,7 +94,7 @@ def ata(number, value, text="", **more):
         (ata(198, 65536, "65536", name="Offline_Uncorrectable"), "offline_uncorrectable", "65536"),
         (ata(187, 3, name="Reported_Uncorrect"), "uncorrected", ": 3,"),
         (ata(10, 9, name="Spin_Retry_Count", when_failed="now"), "smart", "Spin_Retry_Count"),
-        (ata(184, 9, name="End-to-End_Error"), "end_to_end", ": 9,"),
+        (ata(184, 90, name="End-to-End_Error"), "end_to_end", ": 90,"),
         ({NVME_LOG: {"media_errors": 4}}, "media_errors", ": 4,"),
         ({NVME_LOG: {"percentage_used": 96}}, "wear", "96%"),
         ({NVME_LOG: {"critical_warning": 16}}, "smart", "power-loss"),
