@@ -1,4 +1,4 @@
-"""The generated lists of steps, playbooks and filters in the documentation."""
+"""The generated lists of steps, health checks, playbooks and filters in the documentation."""
 
 from __future__ import annotations
 
@@ -24,6 +24,34 @@ def steps(role: Path) -> Iterator[Row]:
         step = known[name]
         source = Path(inspect.getfile(step.decide)).resolve().relative_to(ROOT / "plugins/plugin_utils")
         yield f"`{name}`", f"`{step.module}`" if step.module else "none: it only checks", f"`{source}`"
+
+
+def checks() -> Iterator[Row]:
+    for row in importlib.import_module(f"{PLUGINS}.module_utils.health.table").TABLE:
+        pattern = re.sub(r"\{(\w+)\}", lambda name: name[1].upper(), row.pattern)
+        causes = dict.fromkeys(f"`{one.partition('/')[0]}`" for one in row.explained_by)
+        advice = re.sub(r"(?<!\w)'(.+?)'", r"`\1`", row.advice)
+        yield (
+            f"`{pattern}`",
+            row.title.format(limit=row.limit),
+            row.severity.value,
+            advice,
+            ", ".join(causes),
+            _use(row),
+        )
+
+
+def _use(row: Any) -> str:
+    """Say how often the watch makes a check, and who leaves it out."""
+    without = [consumer.value for consumer in row.left_out]
+    parts = []
+    if "watch" not in without:
+        parts.append("Each round" if row.rounds == 1 else f"Every {row.rounds} rounds")
+        if row.quiet.name != "NEVER":
+            parts.append(f"Held back {row.quiet.value}")
+    if without:
+        parts += [f"Not in {' and '.join(without)}", *dict.fromkeys(row.left_out.values())]
+    return ". ".join(parts)
 
 
 def playbooks() -> Iterator[Row]:

@@ -64,6 +64,11 @@ def with_lists(page: str, path: str, playbooks: Iterable[Sequence[str]], filters
     return _filled(page, path, "playbooks", tables)
 
 
+def with_checks(page: str, path: str, checks: Iterable[Sequence[str]]) -> str:
+    table = _table(("ID", "Problem", "Severity", "Advice", "Explained by", "Use"), checks)
+    return _filled(page, path, "checks", {"checks": table})
+
+
 def with_variables(page: str, path: str, options: Mapping[str, Option], steps: Sequence[Sequence[str]] = ()) -> str:
     """Return a role's README with current tables. A comment that names a variable gets the keys of that variable."""
     keys = {name: _options("Key", one["options"]) for name, one in options.items() if "options" in one}

@@ -11,6 +11,7 @@
     schemas/*.json                               the same for editors
     README.md, roles/*/README.md                 the tables of modules, variables and steps
     docs/playbooks.md                            the tables of playbooks and filters
+    docs/health.md                               the table of health
     plugins/plugin_utils/phases/order.py         the order of the steps, from playbooks/site.yml
     playbooks/restore_phases/*.yml               its phases for restore.yml
     docs/plan.svg                                the picture of a plan
@@ -35,7 +36,7 @@ import operation_modules
 import site_order
 import variable_shapes
 import yaml
-from doc_tables import cell, markdown, with_lists, with_modules, with_variables
+from doc_tables import cell, markdown, with_checks, with_lists, with_modules, with_variables
 from generated import AUTHOR, HEADER, PLUGINS, ROOT, dump, module_file, of_spec, subclasses, version_added
 from plan_picture import picture
 
@@ -461,6 +462,8 @@ def readmes(generated: Mapping[str, str]) -> dict[str, str]:
         pages[page] = with_variables((ROOT / page).read_text(), page, main.get("options") or {}, steps)
     page = "docs/playbooks.md"
     pages[page] = with_lists((ROOT / page).read_text(), page, doc_lists.playbooks(), doc_lists.filters())
+    page = "docs/health.md"
+    pages[page] = with_checks((ROOT / page).read_text(), page, doc_lists.checks())
     return pages
 
 

@@ -64,7 +64,9 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils.ceph.findings import ceph_problems
+from ..module_utils.health.check import Consumer
+from ..module_utils.health.table import Examination
+from ..plugin_utils.ceph.findings import examine_ceph
 from ..plugin_utils.ceph.layout import Daemons
 
 
@@ -78,7 +80,9 @@ def ceph_findings(
     accept: Sequence[str] | None = None,
 ) -> list[str]:
     wanted = Daemons(mons, mgrs or (), mds or (), rgw or ())
-    return [str(one) for one in ceph_problems(ceph, names, wanted, accept or ())]
+    examination = Examination(Consumer.VERIFY)
+    examine_ceph(examination, ceph, names, wanted, accept or ())
+    return [str(one) for one in examination.problems if one.fails]
 
 
 class FilterModule:

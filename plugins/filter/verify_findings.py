@@ -50,7 +50,9 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils.verify.findings import cluster_problems
+from ..module_utils.health.check import Consumer
+from ..module_utils.health.table import Examination
+from ..plugin_utils.verify.findings import examine_cluster
 
 
 def verify_findings(
@@ -59,7 +61,9 @@ def verify_findings(
     ha_guests: Sequence[str] | None = None,
     results: Mapping[str, Any] | None = None,
 ) -> list[str]:
-    return [str(one) for one in cluster_problems(nodes, cluster_name, ha_guests or (), results or {})]
+    examination = Examination(Consumer.VERIFY)
+    examine_cluster(examination, nodes, cluster_name, ha_guests or (), results or {}, names={})
+    return [str(one) for one in examination.problems if one.fails]
 
 
 class FilterModule:

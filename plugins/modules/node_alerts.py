@@ -108,6 +108,16 @@ options:
         description: URL that one node requests in each round. An empty text removes it. If omitted, the present one is
           kept.
         type: str
+      known:
+        description: Problems that are not sent, as reasons by ID.
+        type: dict
+        default: {}
+        version_added: 0.4.0
+      services:
+        description: Services that have to run on a node. If omitted, those of Proxmox VE.
+        type: list
+        elements: str
+        version_added: 0.4.0
       ceph_accept:
         description: Health checks of Ceph to ignore.
         type: list

@@ -151,7 +151,10 @@ node:
       elements: str
       version_added: 0.3.0
     bonds:
-      description: Bonds of the kernel, each with C(name), its C(members), and those that are C(down). With V(host), if any.
+      description:
+        - Bonds of the kernel, each with C(name), its C(members), and those that are C(down). With V(host), if any.
+        - If there are any, C(outside) has the members that are not in the LACP group, and C(missing) the configured NICs that
+          are no members.
       type: list
       elements: dict
       version_added: 0.3.0
@@ -361,6 +364,19 @@ node:
       description: Disks whose failure SMART predicts. With V(disks).
       type: list
       elements: str
+    damaged_disks:
+      description: Signs of wear or damage in the SMART data of the other disks, by disk. With V(disks), if any.
+      type: dict
+      version_added: 0.4.0
+    silent_disks:
+      description: Disks that sleep or have no SMART data. With V(disks), if any.
+      type: list
+      elements: str
+      version_added: 0.4.0
+    unread:
+      description: What hangs, by the reading C(smart) or C(thin-pools). With V(disks), if any.
+      type: dict
+      version_added: 0.4.0
     ha:
       description: HA resources, each with C(sid), C(node) and C(state), such as V(started), V(queued) or V(error).
       type: list
@@ -406,10 +422,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
-from ..module_utils.health.node import read_bonds
 from ..module_utils.lease.record import Record
 from ..module_utils.node import ceph_keys, fstab, secure_boot, shutdown_record
-from ..module_utils.node.hardware import firmware, nics
+from ..module_utils.node.hardware import bonds, firmware, nics
 from ..module_utils.node.machine import SERVICES, Machine, require_root
 
 PARTS = [
@@ -467,7 +482,7 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
             "secure_boot": secure_boot.enabled(machine),
             "missing_nics": nics.missing(machine, nics.links(machine)),
         }
-        node |= {"bonds": bonds} if (bonds := read_bonds(machine)) else {}
+        node |= {"bonds": states} if (states := bonds.states(machine)) else {}
     if paths := module.params["mounts"]:
         node["mounts"] = fstab.states(machine, paths)
     if asked & {"host", "cluster"}:

@@ -90,6 +90,12 @@ health:
           C(result), the C(time) and whether it has C(failed).
       type: list
       elements: dict
+    machine:
+      description:
+        - C(hostname), C(services), C(filesystems), C(bonds) and the keys about disks, as in
+          RV(baremetal.proxmox.node_info#module:node). ZFS pools only have their state. Not with O(api_host).
+      type: dict
+      version_added: 0.4.0
     certificate_expires:
       description: When the certificate expires.
       type: int
@@ -144,7 +150,10 @@ def run(connect: Callable[[AnsibleModule], Client] = Client.backup_server) -> No
         try:
             if module.params["wait"] and client.installed:
                 backup_startup.wait(client, Machine(), Deadline(module.params["wait"]))
-            health = {"health": backup_server.read(client)} if module.params["health"] and client.installed else {}
+            machine = None if module.params["api_host"] else Machine()
+            health = (
+                {"health": backup_server.read(client, machine)} if module.params["health"] and client.installed else {}
+            )
             return {"changed": False, **read(client), **health}
         finally:
             client.close()

@@ -177,7 +177,7 @@ def usage(client: Client, journal: State | None = None, since: float | None = No
         "guests": sorted(
             (
                 {
-                    **_guest(row, unscheduled, found.latest),
+                    **backups.guest(row, unscheduled, found.latest),
                     **(_UNREAD if row["node"] in offline else _coverage(catalog, row, since)),
                     "drill": _drill(row, journal),
                 }
@@ -199,24 +199,6 @@ def _node(row: Row) -> Row:
         "load": float(row.get("cpu") or 0),
         "memory": int(row.get("maxmem") or 0),
         "memory_used": int(row.get("mem") or 0),
-    }
-
-
-def _guest(row: Row, unscheduled: set[int], latest: dict[int, Row]) -> Row:
-    vmid = int(row["vmid"])
-    return {
-        "vmid": vmid,
-        "name": row.get("name") or str(vmid),
-        "type": row["type"],
-        "node": row["node"],
-        "status": row["status"],
-        "template": bool(int(row.get("template") or 0)),
-        "ha": row.get("hastate"),
-        "cpus": int(row.get("maxcpu") or 0),
-        "memory": int(row.get("maxmem") or 0),
-        "disk": int(row.get("maxdisk") or 0),
-        "scheduled": vmid not in unscheduled,
-        "backup": latest.get(vmid),
     }
 
 

@@ -21,6 +21,11 @@ FORMAT = 1
 AFTERMATH_SECONDS = 1800
 
 
+def node_of(area: str) -> str:
+    """Return the machine that an area belongs to, or nothing for an area of the cluster."""
+    return area.partition(" ")[2]
+
+
 @dataclass
 class Incident:
     """C(first): when it was first seen. C(seen): when each area has last had it."""
@@ -34,8 +39,29 @@ class Incident:
     def last(self) -> float:
         return max(self.seen.values())
 
+    @property
+    def subject(self) -> str:
+        """The key without the node that has seen it."""
+        key = self.trouble.key
+        for area in self.seen:
+            key = key.replace(f"/{node_of(area)}/", "//")
+        return key
+
+    @property
+    def stands_for_cause(self) -> bool:
+        """Whether the watch of 0.3.0 has told it, which knew a dead API or storage only as something it cannot read."""
+        return (
+            self.told and self.trouble.key.startswith("unread/") and any(area.startswith("node ") for area in self.seen)
+        )
+
     def follows(self, key: str) -> bool:
         return key != self.trouble.key and key.startswith(tuple(self.trouble.after))
+
+
+def _with_siblings(due: list[Incident], others: list[Incident]) -> list[Incident]:
+    """Add the same trouble of other nodes, whose rounds come a little later. A lost NAS is one message."""
+    subjects = {one.subject for one in due}
+    return due + [one for one in others if one.subject in subjects]
 
 
 @dataclass
@@ -62,15 +88,50 @@ class Ledger:
         return {"format": FORMAT, "read": self.read, "incidents": incidents}
 
     def note(self, area: str, now: float, troubles: Iterable[Trouble]) -> None:
+        for one in self.incidents.values():
+            # it may have lasted until a moment ago, so its end takes a second reading, also in an area that is seldom read
+            if area in one.seen and one.seen[area] == self.read[area]:
+                one.seen[area] = max(one.seen[area], now - self.patience / 2)
         self.read[area] = now
         # of several with one key, one that nothing explains says most
         for trouble in sorted(troubles, key=lambda one: not self._explained(Incident(one, now, {}))):
             incident = self.incidents.setdefault(trouble.key, Incident(trouble, now, {}))
+            if incident.trouble.tell == "none" and trouble.tell != "none":
+                # what a run has left behind gets the usual time to pass
+                incident.first = now
             incident.trouble = trouble
             incident.seen[area] = now
 
-    def forget_all_but(self, areas: Collection[str]) -> None:
-        """The others are of nodes that have left the cluster."""
+    def adopt(self, spare: Ledger) -> None:
+        """Take over what was noted elsewhere while this ledger could not be written."""
+        newer = {area: time for area, time in spare.read.items() if time > self.read.get(area, 0)}
+        self.read.update(newer)
+        for key, incident in list(self.incidents.items()):
+            if key not in spare.incidents and incident.seen.keys() <= newer.keys():
+                del self.incidents[key]
+        for key, incident in spare.incidents.items():
+            if incident.seen.keys() & newer.keys():
+                self.incidents[key] = incident
+
+    def established(self, area: str) -> list[Trouble]:
+        """Return the troubles of an area's last reading, except those that still need a reading to confirm them."""
+        found = []
+        for one in self.incidents.values():
+            is_current = area in one.seen and one.seen[area] == self.read[area]
+            if is_current and (one.told or one.last - one.first >= self.patience):
+                found.append(one.trouble)
+        return found
+
+    def is_excused(self, incident: Incident) -> bool:
+        """Return whether it, or a cause of it, is accepted or our own work."""
+        if incident.trouble.tell == "none":
+            return True
+        return any(self.is_excused(cause) for key, cause in self.incidents.items() if incident.follows(key))
+
+    def forget_others(self, nodes: Collection[str], own_node: str, own_areas: Collection[str]) -> None:
+        """Drop the areas of nodes that have left the cluster, and those that this machine no longer has."""
+        elsewhere = {"", *nodes} - {own_node}
+        areas = {area for area in self.read if area in own_areas or node_of(area) in elsewhere}
         self.read = {area: time for area, time in self.read.items() if area in areas}
         for key, incident in list(self.incidents.items()):
             incident.seen = {area: time for area, time in incident.seen.items() if area in areas}
@@ -78,16 +139,26 @@ class Ledger:
                 del self.incidents[key]
 
     def beginning(self) -> list[Incident]:
-        return [
-            one
-            for one in self.incidents.values()
-            if not one.told and one.trouble.tell != "none" and not self._explained(one)
-            if not self._gone_for(one) and one.last - one.first >= self._patience(one)
-        ]
+        due, nearly_due = [], []
+        for one in self.incidents.values():
+            if one.told or one.trouble.tell == "none" or self.gone_for(one) or self._explained(one):
+                continue
+            lasted = one.last - one.first
+            if lasted >= self._patience(one):
+                due.append(one)
+            elif lasted >= self._patience(one) / 3:
+                nearly_due.append(one)
+        return _with_siblings(due, nearly_due)
 
     def ending(self) -> list[Incident]:
         """Also those that were never told."""
-        return [one for key, one in self.incidents.items() if self._is_over(key, one)]
+        over, nearly_over = [], []
+        for key, one in self.incidents.items():
+            if self._is_over(key, one):
+                over.append(one)
+            elif self.gone_for(one):
+                nearly_over.append(one)
+        return _with_siblings(over, nearly_over)
 
     def close(self, incidents: Iterable[Incident]) -> None:
         for one in incidents:
@@ -97,14 +168,17 @@ class Ledger:
         return self.patience if incident.trouble.patience is None else incident.trouble.patience
 
     def _explained(self, incident: Incident) -> bool:
-        return any(map(incident.follows, self.incidents))
+        for key, other in self.incidents.items():
+            if incident.follows(key) or (other.stands_for_cause and other.follows(incident.trouble.key)):
+                return True
+        return False
 
-    def _gone_for(self, incident: Incident) -> float:
+    def gone_for(self, incident: Incident) -> float:
         """Seconds, according to the last reading. Of several areas, that of a node that is off no longer counts."""
         return max(0, max(self.read[area] for area in incident.seen) - incident.last)
 
     def _is_over(self, key: str, incident: Incident) -> bool:
-        gone = self._gone_for(incident)
+        gone = self.gone_for(incident)
         if not gone or gone < min(self._patience(incident), self.patience):
             return False
         # what is older has another cause
@@ -112,4 +186,4 @@ class Ledger:
         consequences = [
             one for one in self.incidents.values() if not one.told and one.follows(key) and one.first >= since
         ]
-        return gone >= AFTERMATH_SECONDS or all(map(self._gone_for, consequences))
+        return gone >= AFTERMATH_SECONDS or all(map(self.gone_for, consequences))

@@ -13,6 +13,7 @@ from typing import Any
 from ..core import units
 from ..core.findings import Finding, Invalid, expected
 from ..health.capacity import FULL_PERCENT
+from ..health.known import mistakes
 
 WATCH_CONFIG = "/etc/baremetal-proxmox-watch.json"
 PORTS = {"starttls": 587, "tls": 465, "none": 25}
@@ -45,6 +46,8 @@ WATCH: dict[str, Any] = {
     "full_percent": {"type": "int", "default": FULL_PERCENT},
     "backup_max_age": {"type": "str", "default": "8d"},
     "heartbeat": {"type": "str", "no_log": True},
+    "known": {"type": "dict", "default": {}},
+    "services": {"type": "list", "elements": "str"},
     "ceph_accept": _TEXTS,
     "ceph_flags": _TEXTS,
     "reporting_storages": {"type": "list", "elements": "str"},
@@ -111,6 +114,7 @@ def _watch(given: Mapping[str, Any]) -> Iterator[Finding]:
             yield expected(f"{least} to {most}", given[name]).finding.inside(name)
     if given.get("heartbeat") and (problem := url_problem(given["heartbeat"])):
         yield Finding("heartbeat", problem)
+    yield from (one.inside("known") for one in mistakes(given.get("known") or {}))
     try:
         units.read_age(given.get("backup_max_age", "1d"))
     except Invalid as error:

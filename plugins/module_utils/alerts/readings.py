@@ -2,142 +2,304 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the watch reads on a node, by area. Areas of the whole cluster are read by whichever node finds them due."""
+"""Where the watch gets the readings for the table of health. The readers below it are those of verify.yml."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from ..api import status
+from ..api import disk_health, status
 from ..api.client import Client
+from ..api.product import BACKUP_SERVER
 from ..ceph import connection, info
 from ..ceph.conf import PATH as CEPH_CONF
 from ..core.errors import ProxmoxError
-from ..health import backups, capacity
+from ..health import backup_server, backups, capacity, table
 from ..health import ceph as ceph_health
-from ..health import cluster as cluster_health
-from ..health import node as node_health
-from ..health.trouble import Trouble, key_of
-from ..lease.record import Record
-from ..node.machine import Machine
+from ..health.check import Check, Consumer, Data, Severity, typed
+from ..health.rows import ceph, disks, ha, servers
+from ..health.rows.backups import DamagedBackup, FutureBackups, Guest, Guests
+from ..health.rows.cluster import Corosync, Members
+from ..health.rows.machine import Api, Bond, Certificate, MissingNic, Service, Unread, Watch, Zone
+from ..health.rows.storages import Capacity, Storage
+from ..node import hangs
+from ..node.hardware import bonds, nics
+from ..node.machine import SERVICES, Machine
+from .work import Work
 
-# Listing backups wakes disks, and neither they nor certificates change by the minute
-SLOW = 15
-_SECONDS = 30.0
+CALL_SECONDS = 30.0
+# For all calls of an area together
+AREA_SECONDS = 120.0
+# Readings that hang make a round take longer than a short interval
+_SHORTEST_ROUND = 60
+# In the ID of its task (src/server/verify_job.rs). Only such a verification sends a notification.
+_JOB = ":verificationjob:"
+
+Readings = Iterator[object]
 
 
 @dataclass(frozen=True)
 class Area:
-    """C(rounds): how often it is read."""
+    """Readings that are taken together. Without a C(node), whichever node finds them due takes them for the cluster."""
 
-    name: str
-    read: Callable[[], Iterator[Trouble]]
-    rounds: int = 1
+    title: str
+    read: Callable[[], Readings]
+    kinds: Sequence[type]
+    node: str = ""
+
+    @property
+    def name(self) -> str:
+        """The name in the ledger, which has to stay the same from one release to the next."""
+        return f"{self.title} {self.node}".strip()
+
+    @property
+    def rows(self) -> list[Check]:
+        return table.rows_of(Consumer.WATCH, *self.kinds)
 
 
-def area_names(nodes: Collection[str]) -> set[str]:
-    return {
-        "members",
-        "ceph",
-        "storages",
-        "backups",
-        *(f"{kind} {one}" for one in nodes for kind in ("node", "certificates")),
-    }
+class Blocked(Exception):
+    """An area cannot be read, or only in part. See C(Unread.blamed)."""
+
+    def __init__(self, reason: str, **blamed: str) -> None:
+        super().__init__(reason)
+        self.blamed = blamed
 
 
 class Reader:
-    """C(cluster): as node_info has it. C(known): the keys of the troubles so far."""
+    """C(cluster): as node_info has it, and empty on a machine that is no node. C(last_read): times by area."""
 
     def __init__(
-        self,
-        machine: Machine,
-        config: Mapping[str, Any],
-        cluster: Mapping[str, Any],
-        known: Collection[str],
-        now: float,
+        self, machine: Machine, config: Data, cluster: Data, work: Work, last_read: Mapping[str, float], now: float
     ) -> None:
-        self.machine, self.config, self.cluster, self.known, self.now = machine, config, cluster, known, now
+        self.machine = machine
         self.name = machine.hostname
+        self.config = config
+        self.cluster = cluster
+        self.work = work
+        self.last_read = last_read
+        self.now = now
 
     def areas(self) -> list[Area]:
-        """Those that this node can read, besides its own."""
-        found = [Area("members", self._members)]
-        if connection.installed(self.machine.root) and connection.has_monitors(self.machine.root):
-            found.append(Area("ceph", self._ceph))
-        return [
-            *found,
-            Area("storages", self._storages),
-            Area("backups", self._backups, SLOW),
-            Area(f"certificates {self.name}", self._certificates, SLOW),
+        found = [
+            Area("node", self._links, [Corosync, Bond], self.name),
+            Area("services", self._services, [Service], self.name),
+            Area("filesystems", self._filesystems, [disks.FileSystem], self.name),
+            Area("thin-pools", self._thin_pools, [disks.ThinPool], self.name),
+            Area("zfs", self._zfs, [disks.ZfsPool], self.name),
+            Area("smart", self._smart, [disks.Disk], self.name),
         ]
+        if self.cluster:
+            found += [
+                Area("members", self._members, [Members, Watch]),
+                Area("ha", self._ha, [ha.Ha]),
+                Area("storages", self._capacity, [Capacity]),
+                Area("api", self._api, [Api], self.name),
+                Area("nics", self._nics, [MissingNic], self.name),
+                Area("sdn", self._zones, [Zone], self.name),
+                Area("certificates", self._certificates, [Certificate], self.name),
+                Area("mounts", self._storages, [Storage], self.name),
+                Area("backups", self._backups, [Guests, DamagedBackup, FutureBackups]),
+            ]
+            if connection.installed(self.machine.root) and connection.has_monitors(self.machine.root):
+                found.append(Area("ceph", self._ceph, [ceph.Monitor, ceph.Osd, ceph.HealthCheck]))
+        if self.config.get("backup_server"):
+            found += [
+                Area("datastores", self._datastores, [servers.Datastore], self.name),
+                Area("server-certificate", self._server_certificate, [Certificate], self.name),
+            ]
+        return found
 
-    def own(self) -> Iterator[Trouble]:
-        found = (
-            *cluster_health.links(self.cluster),
-            *cluster_health.qdevice(self.cluster),
-            *node_health.bonds(self.name, node_health.read_bonds(self.machine)),
-        )
-        return map(self._here, found)
+    def take(self, area: Area) -> tuple[list[object], Unread | None]:
+        """Return the readings of an area as far as they can be taken, and what has kept it from the rest."""
+        found = []
+        try:
+            with hangs.limited_to(AREA_SECONDS):
+                for reading in area.read():
+                    found.append(reading)
+        # even an answer that a reader does not understand must not silence the other areas
+        except Exception as error:
+            unread = Unread(area.name, f"cannot read {area.title}: {error}")
+            if isinstance(error, Blocked):
+                unread.blamed = error.blamed
+            if area.title == "ceph":
+                unread.severity = Severity.CRITICAL
+            return found, unread
+        return found, None
 
-    def unreadable(self, area: Area, error: Exception) -> Trouble:
-        text = f"cannot read {area.name.split()[0]}: {error}"
-        # a node that goes away breaks the requests that are passed on to it, but only for a moment
-        return self._here(Trouble(key_of("unread", area.name), text, severe=area.name == "ceph"))
+    # -- any machine
 
-    def _here(self, trouble: Trouble) -> Trouble:
-        return replace(trouble, text=f"{self.name}: {trouble.text}")
+    def _bonds(self) -> list[Bond]:
+        return [typed(Bond, one) for one in bonds.states(self.machine)]
+
+    def _links(self) -> Readings:
+        if self.cluster:
+            yield Corosync.of(self.cluster)
+        yield from self._bonds()
+
+    def _services(self) -> Readings:
+        units: set[str] = set()
+        if self.cluster:
+            listed = self.config.get("services")
+            # without corosync, a member has no quorum, and says so
+            units.update(SERVICES.keys() - {"corosync"} if listed is None else listed)
+        if self.work.disarmed:
+            # before Proxmox VE 9.2, that is done by stopping them
+            units -= set(ha.UNITS.values())
+        if self.config.get("backup_server"):
+            units.update(backup_server.SERVICES)
+        for unit, (state, disabled) in self.machine.units(sorted(units)).items():
+            yield Service(unit, state, disabled)
+
+    def _filesystems(self) -> Readings:
+        for one in self.machine.filesystems():
+            yield typed(disks.FileSystem, one)
+
+    def _thin_pools(self) -> Readings:
+        return disks.readings({"thin_pools": disk_health.thin_pools(self.machine)})
+
+    def _zfs(self) -> Readings:
+        if not self.cluster:
+            yield from disks.readings({"zfs": disk_health.zfs_states(self.machine)})
+        elif disk_health.has_zfs(self.machine):
+            # a hanging zpool would cost pvedaemon one of its few workers in each round
+            disk_health.zfs_states(self.machine)
+            yield from disks.readings({"zfs": disk_health.zfs_pools(self.client, self.name)})
+
+    def _smart(self) -> Readings:
+        found = disk_health.smart(self.machine)
+        yield from disks.readings(found)
+        if "unread" in found:
+            raise Blocked(found["unread"]["smart"])
+
+    # -- a node
 
     @cached_property
-    def _maintenance(self) -> Collection[str]:
-        return Record(self.machine).read().nodes
+    def _connection(self) -> Client | ProxmoxError:
+        """The API, or its error: a dead one is only waited for once in a round."""
+        try:
+            client = Client.local(reads=True, timeout=CALL_SECONDS)
+            with client.limited_to(status.VERSION_SECONDS):
+                client.get("/version")
+        except ProxmoxError as error:
+            return error
+        return client
 
-    @cached_property
+    @property
     def client(self) -> Client:
-        return Client.local(reads=True, timeout=_SECONDS)
+        if isinstance(self._connection, ProxmoxError):
+            raise Blocked(str(self._connection), api=self.name)
+        return self._connection
+
+    def _ask(self, part: str) -> dict[str, Any]:
+        return status.READERS[part](self.client, self.name)
+
+    def _api(self) -> Readings:
+        if isinstance(self._connection, ProxmoxError):
+            yield Api(answers=False, error=str(self._connection))
+
+    def _nics(self) -> Readings:
+        if nics.configured(self.machine):
+            for sentence in nics.missing(self.machine, nics.links(self.machine)):
+                yield MissingNic(sentence, self._bonds())
+
+    def _zones(self) -> Readings:
+        for one in self._ask("sdn")["sdn"]:
+            yield typed(Zone, one)
+
+    def _certificates(self) -> Readings:
+        for name, days in self._ask("api")["certificates"].items():
+            yield Certificate(name, days)
+
+    @cached_property
+    def _hanging(self) -> list[dict[str, Any]]:
+        return status.hanging(self.machine, self.client.get("/storage"), self.name)
+
+    def _storages(self) -> Readings:
+        for one in self._hanging:
+            yield typed(Storage, one)
+        if self._hanging:
+            raise Blocked(self._hanging[0]["error"], storage=self._hanging[0]["storage"])
+        for one in status.storage_states(self.client, self.name):
+            yield typed(Storage, one)
+
+    # -- the cluster
 
     @cached_property
     def _resources(self) -> list[capacity.Row]:
         return capacity.resources(self.client)
 
-    def _members(self) -> Iterator[Trouble]:
-        expected = {key_of("node", name) for name in self._maintenance}
-        for one in cluster_health.members(self.cluster):
-            yield replace(one, tell="none") if one.key in expected else one
+    def _members(self) -> Readings:
+        members = Members.of(self.cluster)
+        yield members
+        for name, online in members.online.items():
+            last = self.last_read.get(f"node {name}")
+            if online and last and name != self.name:
+                yield Watch(name, (self.now - last) / max(self.config["interval"], _SHORTEST_ROUND))
 
-    def _ceph(self) -> Iterator[Trouble]:
-        with closing(connection.Ceph(CEPH_CONF, _SECONDS / 2)) as ceph:
-            found = info.cluster(ceph)
-        own = ceph_health.own(found, dict.fromkeys(self.config["ceph_flags"], True), self._maintenance)
-        return ceph_health.troubles(found, [*self.config["ceph_accept"], *own])
+    def _ha(self) -> Readings:
+        # only a node itself knows whether its LRM is disabled, and reports it as a service if not
+        reading = ha.Ha.of({**self._ask("ha"), "cluster": self.cluster}, optional=Members.of(self.cluster).online)
+        reading.disarmed |= self.work.disarmed
+        yield reading
 
-    def _storages(self) -> Iterator[Trouble]:
-        return capacity.filling(capacity.storages(self._resources), self.config["full_percent"], self.known)
+    def _ceph(self) -> Readings:
+        with closing(connection.Ceph(CEPH_CONF, CALL_SECONDS / 2)) as session:
+            found = info.cluster(session)
+        own = ceph_health.own(found, dict.fromkeys(self.config["ceph_flags"], True), self.work.maintenance)
+        return ceph.readings(found, [*self.config["ceph_accept"], *own], names={}, wanted={})
 
-    def _certificates(self) -> Iterator[Trouble]:
-        days = status.READERS["api"](self.client, self.name)["certificates"]
-        return map(self._here, node_health.certificates(self.name, days, node_health.CERTIFICATE_DAYS))
+    def _capacity(self) -> Readings:
+        for one in capacity.storages(self._resources):
+            yield typed(Capacity, one)
 
-    def _backups(self) -> Iterator[Trouble]:
-        """Without one of the storages, backups would seem to be missing, and damaged ones to be gone."""
-        rows, gone = self._resources, capacity.offline(self._resources)
-        for group in capacity.grouped(row for row in backups.places(rows) if row["node"] not in gone):
-            if all(row["status"] != "available" for row in group):
-                raise ProxmoxError(f"storage {group[0]['storage']} is not available")
-        found, unscheduled = backups.read(self.client, rows), backups.unscheduled(self.client)
+    def _require_backup_storages(self) -> None:
+        """Without one of them, backups would seem to be missing. Listing one that hangs would block pvedaemon."""
+        gone = capacity.offline(self._resources)
+        hanging = {one["storage"] for one in self._hanging}
+        for group in capacity.grouped(row for row in backups.places(self._resources) if row["node"] not in gone):
+            name = group[0]["storage"]
+            if name in hanging or all(row["status"] != "available" for row in group):
+                raise Blocked(f"storage {name} is not available", storage=name, statistics=group[0]["node"])
+
+    def _backups(self) -> Readings:
+        self._require_backup_storages()
+        found = backups.read(self.client, self._resources)
+        for one in found.damaged:
+            is_reporting = one["storage"] in (self.config.get("reporting_storages") or ())
+            yield DamagedBackup(one["backup"], announced=is_reporting and _JOB in one["task"])
+        for storage, volumes in backups.by_storage(found.future).items():
+            yield FutureBackups("storage", storage, volumes)
         if found.errors:
-            raise ProxmoxError(found.errors[0])
-        guests = [
-            row
-            for row in rows
-            if row["type"] in ("qemu", "lxc") and not int(row.get("template") or 0)
-            if int(row["vmid"]) not in unscheduled
-        ]
-        for guest in guests:
-            # its backups may be on the disk of its node
-            late = backups.old([guest], found, self.now, self.config["backup_max_age"])
-            yield from (replace(one, after=[key_of("node", guest["node"])]) for one in late)
-        yield from backups.damaged(found, self.config["reporting_storages"])
+            raise Blocked(found.errors[0])
+        unscheduled = backups.unscheduled(self.client)
+        guests = []
+        for row in self._resources:
+            if row["type"] in ("qemu", "lxc"):
+                guests.append(Guest.of(backups.guest(row, unscheduled, found.latest)))
+        yield Guests(guests)
+
+    # -- a backup server
+
+    @cached_property
+    def _server(self) -> Client:
+        try:
+            client = Client.local(BACKUP_SERVER, reads=True, timeout=CALL_SECONDS)
+            with client.limited_to(status.VERSION_SECONDS):
+                client.get("/version")
+        except ProxmoxError as error:
+            raise Blocked(str(error), server=self.name) from error
+        return client
+
+    def _datastores(self) -> Readings:
+        resting = backup_server.in_maintenance(self.machine)
+        for one in backup_server.around_hanging(self.machine) or backup_server.datastores(self._server):
+            if one["name"] not in resting:
+                yield typed(servers.Datastore, one)
+
+    def _server_certificate(self) -> Readings:
+        if expires := backup_server.certificate_expires(self._server):
+            yield servers.certificate(expires, self.now)

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One round of the watch on a node, which a systemd timer starts. See docs/alerts.md.
+"""One round of the watch on a node or a backup server, which a systemd timer starts. See docs/alerts.md.
 
 With quorum, the nodes share one ledger and take turns with it, so that each message comes from one of them. A node without
-quorum cannot write there, and keeps that one trouble in a ledger of its own.
+quorum cannot write there, and keeps that one trouble in a ledger of its own. A separate backup server keeps all there.
 """
 
 from __future__ import annotations
@@ -14,82 +14,152 @@ import json
 import sys
 import time
 from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
-from typing import Any
 
 from ..cluster.membership import cluster_info, corosync_status, parse_json, read_membership
-from ..core.errors import ProxmoxError
-from ..health import cluster as cluster_health
+from ..core.errors import ProxmoxError, Timeout
+from ..health.check import Consumer, Data, Policy, Severity
+from ..health.problem import Problem, id_of
+from ..health.rows.cluster import Members, Quorum
+from ..health.table import BY_ID, Examination
 from ..health.trouble import Trouble
 from ..node import cfs, shutdown_record
 from ..node.files import write
 from ..node.machine import MARKS, Machine
 from . import sending
 from .incidents import Ledger
-from .options import WATCH_CONFIG
-from .readings import Reader, area_names
+from .options import WATCH, WATCH_CONFIG
+from .readings import Area, Reader
+from .schedule import is_blind, is_due
+from .work import Work
 
 SHARED = "/etc/pve/priv/baremetal-proxmox-watch.json"
 OWN = f"{MARKS}/watch.json"
+# In place of a ledger on a disk that is full or read-only, which is just what has to be reported
+SPARE = {OWN: "/run/baremetal-proxmox-watch-own.json", SHARED: "/run/baremetal-proxmox-watch-shared.json"}
 # Rounds that a trouble has to last. A timer may fire a little early or late.
 PATIENCE = 1.9
 
 
 class Round:
-    def __init__(self, machine: Machine, config: Mapping[str, Any], clock: Callable[[], float] = time.time) -> None:
-        self.machine, self.config, self.clock = machine, config, clock
-        self.cluster = cluster_info(read_membership(machine), *corosync_status(machine))
+    def __init__(self, machine: Machine, config: Data, clock: Callable[[], float] = time.time) -> None:
+        self.machine = machine
+        self.name = machine.hostname
+        # the settings may still be those of an earlier release
+        self.config = config = {name: option.get("default") for name, option in WATCH.items()} | dict(config)
+        self.now = clock()
+        self.policy = Policy(config.get("known") or {}, config["full_percent"], config["backup_max_age"])
+        self.cluster: Data = {}
+        self.online = {self.name: True}
+        self.work = Work()
+        if machine.has_proxmox or not config.get("backup_server"):
+            self.cluster = cluster_info(read_membership(machine), *corosync_status(machine))
+            self.online = {**Members.of(self.cluster).online, self.name: True}
+            self.work = Work.read(machine, self.now)
 
     def run(self) -> None:
-        if shutdown_record.is_open(self.machine):
-            return
-        self._watch_quorum()
-        if self.cluster["writable"]:
-            first = self._watch_cluster()
-            if first and self.config["heartbeat"]:
-                sending.heartbeat(self.machine, self.config["heartbeat"])
-
-    def _load(self, path: str) -> Ledger:
-        return Ledger.load(parse_json(self.machine.read(path)), PATIENCE * self.config["interval"])
+        if not self.cluster:
+            self._watch(OWN, nullcontext())
+        elif not shutdown_record.is_open(self.machine):
+            self._watch_quorum()
+            if self.cluster["writable"]:
+                self._watch(SHARED, cfs.locked(self.machine.root, "baremetal-proxmox-watch"))
 
     def _watch_quorum(self) -> None:
         """Of the nodes that still see each other, the first one speaks."""
-        ledger, name = self._load(OWN), self.machine.hostname
-        first = next((one["name"] for one in self.cluster["nodes"] if one["online"]), name)
-        speaks = self.cluster["member"] and (first == name or bool(ledger.incidents))
-        troubles = list(cluster_health.quorum(self.cluster)) if speaks else []
+        ledger = self._load(OWN)
+        first = next((one["name"] for one in self.cluster["nodes"] if one["online"]), self.name)
+        speaks = first == self.name or self.cluster["quorate"] or bool(ledger.incidents)
+        quorum, members = self._examination(ledger), self._examination(ledger)
+        if self.cluster["member"] and speaks:
+            quorum.judge(Quorum.of(self.cluster), self.name)
+            members.judge(Members.of(self.cluster))
+        troubles = []
+        for problem in quorum.problems:
+            text = "; ".join(map(str, [problem, *members.problems]))
+            troubles.append(replace(self._trouble(problem), text=text))
         if troubles or ledger.incidents:
-            details = "".join(f"; {one.text}" for one in cluster_health.members(self.cluster))
-            ledger.note("quorum", self.clock(), [replace(one, text=f"{name}: {one.text}{details}") for one in troubles])
-            self.machine.path(MARKS).mkdir(exist_ok=True)
+            ledger.note("quorum", self.now, troubles)
             self._settle(ledger, OWN)
 
-    def _watch_cluster(self) -> bool:
-        """Return whether this node was the first of the round. Reading may take longer than the lock lasts."""
-        before, now, interval = self._load(SHARED), self.clock(), self.config["interval"]
-        reader = Reader(self.machine, self.config, self.cluster, before.incidents, now)
-        own = list(reader.own())
-        readings: dict[str, list[Trouble]] = {}
-        for area in reader.areas():
-            # also if a clock was ahead
-            if abs(now - before.read.get(area.name, 0)) >= (area.rounds - 0.2) * interval:
-                try:
-                    readings[area.name] = list(area.read())
-                except (ProxmoxError, OSError) as error:
-                    own.append(reader.unreadable(area, error))
-        readings[f"node {self.machine.hostname}"] = own
-        with cfs.locked(self.machine.root, "baremetal-proxmox-watch"):
-            ledger = self._load(SHARED)
-            for name, troubles in readings.items():
-                # another node may have been faster
-                if ledger.read.get(name) == before.read.get(name):
-                    ledger.note(name, now, troubles)
-            ledger.forget_all_but(area_names([self.machine.hostname, *(one["name"] for one in self.cluster["nodes"])]))
-            self._settle(ledger, SHARED)
-        return "members" in readings
+    def _watch(self, path: str, lock: AbstractContextManager[None]) -> None:
+        """Read what is due, send what is new, and beat. Reading may take longer than the lock lasts, so it comes first."""
+        before, interval = self._load(path), self.config["interval"]
+        reader = Reader(self.machine, self.config, self.cluster, self.work, before.read, self.now)
+        areas = reader.areas()
+        found = {}
+        for area in areas:
+            if is_due(area, before, self.now, interval):
+                found[area.name] = self._examine(reader, area, before)
+        try:
+            with lock:
+                ledger = self._updated(path, before, found)
+                ledger.forget_others(self.online, self.name, [area.name for area in areas])
+                self._settle(ledger, path)
+        except Timeout:
+            # pmxcfs grants no lock once its database cannot be written
+            self._settle(self._updated(path, before, found), SPARE[path])
+            raise
+        is_first = "members" in found or not self.cluster
+        if is_first and self.config.get("heartbeat") and not is_blind(ledger, self.online, self.now, interval):
+            sending.heartbeat(self.machine, self.config["heartbeat"])
+
+    def _examination(self, ledger: Ledger) -> Examination:
+        return Examination(Consumer.WATCH, self.policy, self.now, ledger.incidents)
+
+    def _examine(self, reader: Reader, area: Area, ledger: Ledger) -> list[Trouble]:
+        """Return the troubles of an area, with the earlier ones about which it has no news."""
+        readings, unread = reader.take(area)
+        examination = self._examination(ledger)
+        for reading in readings:
+            examination.judge(reading, area.node)
+        if unread:
+            examination.judge(unread, self.name)
+        troubles = [self._trouble(one) for one in examination.problems]
+        fresh = {one.key for one in troubles}
+        for earlier in ledger.established(area.name):
+            if earlier.key not in fresh and (unread or earlier.key in examination.unknown):
+                troubles.append(earlier)
+        return troubles
+
+    def _trouble(self, problem: Problem) -> Trouble:
+        is_severe = problem.severity is Severity.CRITICAL
+        trouble = Trouble(problem.key, str(problem), is_severe, problem.causes, problem.fault.patience)
+        if problem.accepted or self.work.excuses(problem):
+            return replace(trouble, tell="none")
+        if problem.fault.announced:
+            return replace(trouble, tell="end")
+        return trouble
+
+    def _updated(self, path: str, before: Ledger, found: Mapping[str, list[Trouble]]) -> Ledger:
+        ledger = self._load(path)
+        for area, troubles in found.items():
+            # another node may have been faster
+            if ledger.read.get(area) == before.read.get(area):
+                ledger.note(area, self.now, troubles)
+        return ledger
+
+    def _load(self, path: str) -> Ledger:
+        patience = PATIENCE * self.config["interval"]
+        ledger = Ledger.load(parse_json(self.machine.read(path)), patience)
+        ledger.adopt(Ledger.load(parse_json(self.machine.read(SPARE[path])), patience))
+        return ledger
+
+    def _save(self, ledger: Ledger, path: str) -> None:
+        text = json.dumps(ledger.dump(), sort_keys=True)
+        spare = self.machine.path(SPARE.get(path, path))
+        try:
+            self.machine.path(path).parent.mkdir(exist_ok=True)
+            write(self.machine.path(path), text, 0o600)
+        except (ProxmoxError, OSError):
+            write(spare, text, 0o600)
+            raise
+        if path in SPARE:
+            spare.unlink(missing_ok=True)
 
     def _settle(self, ledger: Ledger, path: str) -> None:
-        """A message that could not be sent is due again in the next round."""
+        """A message that could not be sent is due again in the next round of any node, before its heartbeat."""
         try:
             ending = ledger.ending()
             self._send([one.trouble for one in ending if one.told], ended=True)
@@ -99,14 +169,25 @@ class Round:
             for one in beginning:
                 one.told = True
         finally:
-            write(self.machine.path(path), json.dumps(ledger.dump(), sort_keys=True), 0o600)
+            self._save(ledger, path)
 
     def _send(self, troubles: list[Trouble], *, ended: bool) -> None:
-        if troubles:
-            node = self.machine.hostname
-            data = sending.message(self.cluster["name"] or node, node, troubles, ended=ended)
-            sending.send(self.machine, data)
-            sys.stdout.write(f"{data['title']}\n")
+        if not troubles:
+            return
+        data = sending.message(self.cluster.get("name") or self.name, self.name, troubles, ended=ended)
+        if not ended:
+            data["text"] = f"{data['text']}\n\n{_advice(troubles)}"
+        sending.send(self.machine, data)
+        sys.stdout.write(f"{data['title']}\n")
+
+
+def _advice(troubles: list[Trouble]) -> str:
+    lines = ["What to do, by the ID with which pve_verify_known accepts a problem:", ""]
+    for key in sorted(one.key for one in troubles):
+        # another node may have a newer table
+        if row := BY_ID.get(key.partition("/")[0]):
+            lines.append(f"{id_of(key)}: {row.advice}.")
+    return "\n".join(lines)
 
 
 def main() -> int:

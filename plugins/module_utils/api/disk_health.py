@@ -9,10 +9,12 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ..node import zfs
+from ..core.errors import ProxmoxError
+from ..node import hangs, zfs
 from ..node.commands import Command
-from ..node.hardware import disks, sysfs
+from ..node.hardware import disks
 from ..node.hardware.devices import Devices
+from ..node.hardware.smart import damage
 from ..node.machine import Machine
 from .client import Client
 
@@ -28,21 +30,72 @@ THIN_POOLS = Command(
         "vg_name,lv_name,data_percent,metadata_percent",
     )
 )
+ZFS_STATES = Command(("zpool", "list", "-H", "-o", "name,health"))
 # Without the kernel module there are no pools, and asking for them would load it
 ZFS = ("/dev/zfs", "/usr/sbin/zpool")
 
 
 def read(machine: Machine, client: Client, node: str) -> dict[str, Any]:
-    pools = []
-    if all(machine.path(path).exists() for path in ZFS):
-        path = f"/nodes/{node}/disks/zfs"
-        pools = [zfs.health(client.get(f"{path}/{row['name']}")) for row in client.get(path)]
-    return {"zfs": pools, "thin_pools": _thin_pools(machine), "failing_disks": disks.failing(machine, Devices(machine))}
+    """Return the part C(disks) of node_info. If the API fails, the rest is returned with its C(error)."""
+    found = {"zfs": [], **without_api(machine)}
+    if has_zfs(machine):
+        try:
+            found["zfs"] = zfs_pools(client, node)
+        except ProxmoxError as error:
+            found["error"] = str(error)
+    return found
 
 
-def _thin_pools(machine: Machine) -> list[dict[str, Any]]:
+def without_api(machine: Machine) -> dict[str, Any]:
+    found = {"thin_pools": [], **smart(machine)}
+    try:
+        found["thin_pools"] = thin_pools(machine)
+    except hangs.Hung as error:
+        found.setdefault("unread", {})["thin-pools"] = str(error)
+    return found
+
+
+def smart(machine: Machine) -> dict[str, Any]:
+    """Return C(failing_disks), and any C(damaged_disks), C(silent_disks) and C(unread) of node_info."""
+    found: dict[str, Any] = {"failing_disks": []}
+    hung = []
+    for name, health in disks.smart_survey(machine, Devices(machine)).items():
+        if isinstance(health, hangs.Hung):
+            hung.append(str(health))
+        elif health is None:
+            found.setdefault("silent_disks", []).append(name)
+        elif health["passed"] is False:
+            found["failing_disks"].append(name)
+        elif signs := damage(health):
+            found.setdefault("damaged_disks", {})[name] = [one.problem for one in signs]
+    if hung:
+        found["unread"] = {"smart": "; ".join(hung)}
+    return found
+
+
+def has_zfs(machine: Machine) -> bool:
+    return all(machine.path(path).exists() for path in ZFS)
+
+
+def zfs_pools(client: Client, node: str) -> list[dict[str, Any]]:
+    path = f"/nodes/{node}/disks/zfs"
+    return [zfs.health(client.get(f"{path}/{row['name']}")) for row in client.get(path)]
+
+
+def zfs_states(machine: Machine) -> list[dict[str, Any]]:
+    """Return each C(pool) with its C(state), without Proxmox VE. Raises Hung."""
+    if not has_zfs(machine):
+        return []
+    found = []
+    for line in (hangs.output(machine, ZFS_STATES) or "").splitlines():
+        pool, _tab, state = line.partition("\t")
+        found.append({"pool": pool, "state": state})
+    return found
+
+
+def thin_pools(machine: Machine) -> list[dict[str, Any]]:
     """An inactive pool has no percentages."""
-    reports = json.loads(sysfs.output(machine, THIN_POOLS) or "{}").get("report", [])
+    reports = json.loads(hangs.output(machine, THIN_POOLS) or "{}").get("report", [])
     return [
         {
             "pool": f"{row['vg_name']}/{row['lv_name']}",

@@ -6,13 +6,12 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ..core.errors import ApiError, ProxmoxError
-from ..node import ceph_keys
+from ..node import ceph_keys, hangs
 from ..node.certificates import fingerprint
 from ..node.files import TimedCalls
 from ..node.machine import Machine
@@ -24,8 +23,6 @@ VERSION_SECONDS = 10.0
 # PVE/Storage.pm asks every enabled storage in turn, and a dead NFS server takes its time
 STORAGE_SECONDS = 60.0
 CALL_SECONDS = 20.0
-# A busy file system, or one whose server restarts, needs some time
-MOUNT_SECONDS = 5.0
 DAY = 86400
 
 Reader = Callable[[Client, str], dict[str, Any]]
@@ -54,6 +51,8 @@ def read_status(machine: Machine, readers: Mapping[str, Reader]) -> dict[str, An
         seconds = STORAGE_SECONDS if part == "storage" else CALL_SECONDS
         try:
             read |= reader(Client(session, timeout=seconds, local=True), machine.hostname)
+            if "error" in read:
+                errors.append(read.pop("error"))
             if part == "storage":
                 _explain(machine, read["storage"])
         except ProxmoxError as error:
@@ -76,11 +75,10 @@ def _certificates(client: Client, node: str) -> dict[str, Any]:
 def _storages(client: Client, node: str) -> dict[str, Any]:
     """All storages of the node, or only those that hang, because then Proxmox's own list would hang too."""
     config = client.get("/storage")
-    if hanging := _hanging(config, node):
-        return {"storage": hanging}
+    if dead := hanging(Machine(), config, node):
+        return {"storage": dead}
     keys = {row["storage"]: str(row["encryption-key"]) for row in config if row.get("encryption-key")}
-    rows = sorted(client.get(f"/nodes/{node}/storage"), key=lambda row: str(row["storage"]))
-    found = [{**_storage(row), "encryption_key": keys.get(row["storage"])} for row in rows]
+    found = [{**one, "encryption_key": keys.get(one["storage"])} for one in storage_states(client, node)]
     servers = {row["storage"]: row for row in config if row.get("type") == "pbs"}
     for one in found:
         if one["storage"] in servers:
@@ -88,18 +86,22 @@ def _storages(client: Client, node: str) -> dict[str, Any]:
     return {"storage": found}
 
 
-def _hanging(config: Iterable[dict[str, Any]], node: str) -> list[dict[str, Any]]:
-    files = TimedCalls(MOUNT_SECONDS)
+def storage_states(client: Client, node: str) -> list[dict[str, Any]]:
+    rows = sorted(client.get(f"/nodes/{node}/storage"), key=lambda row: str(row["storage"]))
+    return [_storage(row) for row in rows]
+
+
+def hanging(machine: Machine, config: Iterable[dict[str, Any]], node: str) -> list[dict[str, Any]]:
+    files = TimedCalls(hangs.MOUNT_SECONDS)
     found = []
     for row in config:
         nodes = (row.get("nodes") or node).split(",")
         if not row.get("path") or int(row.get("disable") or 0) or node not in nodes:
             continue
         try:
-            files.call(os.statvfs, row["path"])
-        except TimeoutError:
-            error = f"{row['path']} does not respond"
-            found.append(_storage({**row, "enabled": 1, "active": 0}) | {"error": error})
+            hangs.statvfs(machine, files, row["path"])
+        except hangs.Hung as error:
+            found.append(_storage({**row, "enabled": 1, "active": 0}) | {"error": str(error)})
         except OSError:
             pass  # it answers, and Proxmox reports the error
     return found

@@ -128,6 +128,9 @@ class CliError(ProxmoxError):
 class Timeout(ProxmoxError):
     """A named condition did not come true in time."""
 
+    # Of a command that was killed for it, and may still be there
+    pid = 0
+
     def __init__(self, what: str, seconds: float, last_seen: Any = None) -> None:
         self.what = what
         self.seconds = seconds

@@ -15,7 +15,7 @@ from typing import Any
 from ..alerts import mail, options, syslog, watch_setup
 from ..cluster.membership import parse_json
 from ..node import base
-from ..node.machine import Machine
+from ..node.machine import SERVICES, Machine
 from ..security import profile, ssh
 from .resources import Found
 
@@ -79,5 +79,8 @@ def _watch(machine: Machine, found: Found) -> None:
         if config[name] != options.WATCH[name]["default"]:
             found.add(f"pve_alerts_{variable}", config[name])
     found.add("pve_ceph_health_accept", config["ceph_accept"])
+    found.add("pve_verify_known", config.get("known") or {})
+    if config.get("services") is not None and set(config["services"]) != SERVICES.keys() - {"corosync"}:
+        found.add("pve_verify_services", config["services"])
     if config["heartbeat"]:
         found.notes.append("pve_alerts_heartbeat: the URL is a secret, so it is left out and stays as it is")

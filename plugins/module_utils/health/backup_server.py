@@ -6,25 +6,96 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..api import disk_health
 from ..api.client import Client
 from ..core.errors import ApiError
+from ..node import hangs
+from ..node.files import TimedCalls
+from ..node.hardware import bonds
+from ..node.machine import Machine
 
 Row = dict[str, Any]
+SERVICES = ("proxmox-backup", "proxmox-backup-proxy")
+_DATASTORES = "/etc/proxmox-backup/datastore.cfg"
 _JOBS = {"gc": "garbage collection", "prune": "prune job", "verify": "verification job", "sync": "sync job"}
 
 
-def read(client: Client) -> dict[str, Any]:
-    """RV(baremetal.proxmox.pbs_info#module:health)."""
-    certificate = client.get("/nodes/localhost/certificates/info")[0]
-    return {
-        "datastores": [_datastore(client, row) for row in client.get("/status/datastore-usage")],
-        "jobs": list(_jobs(client)),
-        "certificate_expires": certificate.get("notafter"),
-    }
+def read(client: Client, machine: Machine | None = None) -> dict[str, Any]:
+    """RV(baremetal.proxmox.pbs_info#module:health). C(machine): the server, if this code runs on it."""
+    found: Row = {"certificate_expires": certificate_expires(client)}
+    if machine:
+        found["machine"] = _own_state(machine)
+        if stores := around_hanging(machine):
+            # the list of garbage collections opens each datastore
+            return {**found, "datastores": stores, "jobs": []}
+    stores = datastores(client)
+    for one in stores:
+        if not one["error"]:
+            try:
+                one["damaged"] = sorted(_damaged(client, f"/admin/datastore/{one['name']}"))
+            except ApiError as error:
+                one["error"] = error.reason
+    return {**found, "datastores": stores, "jobs": list(_jobs(client))}
+
+
+def certificate_expires(client: Client) -> int | None:
+    expires: int | None = client.get("/nodes/localhost/certificates/info")[0].get("notafter")
+    return expires
+
+
+def datastores(client: Client) -> list[Row]:
+    """Return their space, without listing backups."""
+    return [_datastore(row) for row in client.get("/status/datastore-usage")]
+
+
+def around_hanging(machine: Machine) -> list[Row]:
+    """If the mount of a datastore hangs, as the API then would, return all as their file systems report them."""
+    calls = TimedCalls(hangs.MOUNT_SECONDS)
+    resting = in_maintenance(machine)
+    rows, any_hangs = [], False
+    for name, settings in _configured(machine).items():
+        # the path of a removable one is relative to its device
+        if name in resting or "backing-device" in settings:
+            continue
+        row: Row = {"store": name}
+        try:
+            size = hangs.statvfs(machine, calls, settings["path"])
+            row |= {"used": (size.f_blocks - size.f_bfree) * size.f_frsize, "avail": size.f_bavail * size.f_frsize}
+        except hangs.Hung as error:
+            row["error"], any_hangs = str(error), True
+        except OSError as error:
+            row["error"] = error.strerror
+        rows.append(_datastore(row))
+    return rows if any_hangs else []
+
+
+def in_maintenance(machine: Machine) -> set[str]:
+    return {name for name, settings in _configured(machine).items() if "maintenance-mode" in settings}
+
+
+def _configured(machine: Machine) -> dict[str, dict[str, str]]:
+    found = {}
+    for section in re.split(r"(?m)^datastore:", machine.read(_DATASTORES) or "")[1:]:
+        name, _newline, settings = section.partition("\n")
+        found[name.strip()] = dict(re.findall(r"(?m)^[ \t]+(\S+)[ \t]+(.*\S)", settings))
+    return found
+
+
+def _own_state(machine: Machine) -> Row:
+    found = disk_health.without_api(machine)
+    try:
+        found["zfs"] = disk_health.zfs_states(machine)
+    except hangs.Hung as error:
+        found.setdefault("unread", {})["zfs"] = str(error)
+    found["services"] = machine.services(SERVICES)
+    found["filesystems"] = machine.filesystems()
+    found["bonds"] = bonds.states(machine)
+    return {"hostname": machine.hostname, **found}
 
 
 def _jobs(client: Client) -> Iterator[Row]:
@@ -43,10 +114,10 @@ def _jobs(client: Client) -> Iterator[Row]:
             }
 
 
-def _datastore(client: Client, row: Mapping[str, Any]) -> Row:
+def _datastore(row: Mapping[str, Any]) -> Row:
     """The estimate needs a week of history. It lies in the past if the usage does not grow."""
     estimate = row.get("estimated-full-date") or 0
-    found = {
+    return {
         "name": row["store"],
         "used": row.get("used"),
         "free": row.get("avail"),
@@ -54,12 +125,6 @@ def _datastore(client: Client, row: Mapping[str, Any]) -> Row:
         "error": row.get("error") or ("it is not mounted" if row.get("mount-status") == "notmounted" else None),
         "damaged": [],
     }
-    if not found["error"]:
-        try:
-            found["damaged"] = sorted(_damaged(client, f"/admin/datastore/{row['store']}"))
-        except ApiError as error:
-            found["error"] = error.reason
-    return found
 
 
 def _damaged(client: Client, path: str) -> Iterator[str]:

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from ..api.client import Client
@@ -14,10 +14,6 @@ from ..core import units
 from ..core.errors import ProxmoxError
 from . import capacity
 from .capacity import Row
-from .trouble import Trouble, key_of
-
-# In the ID of its task (src/server/verify_job.rs). Only such a verification sends a notification.
-_JOB = ":verificationjob:"
 
 
 @dataclass
@@ -62,25 +58,27 @@ def read(client: Client, rows: Sequence[Row]) -> Backups:
     return found
 
 
-def is_late(backup: Row | None, now: float, max_age: float) -> bool:
-    return bool((backup or {}).get("time", 0) < now - max_age)
+def guest(row: Row, without_job: set[int], latest: dict[int, Row]) -> Row:
+    """Describe a guest of the cluster's resources with its latest backup."""
+    vmid = int(row["vmid"])
+    return {
+        "vmid": vmid,
+        "name": row.get("name") or str(vmid),
+        "type": row["type"],
+        "node": row["node"],
+        "status": row["status"],
+        "template": bool(int(row.get("template") or 0)),
+        "ha": row.get("hastate"),
+        "cpus": int(row.get("maxcpu") or 0),
+        "memory": int(row.get("maxmem") or 0),
+        "disk": int(row.get("maxdisk") or 0),
+        "scheduled": vmid not in without_job,
+        "backup": latest.get(vmid),
+    }
 
 
-def old(guests: Sequence[Row], found: Backups, now: float, max_age: str) -> Iterator[Trouble]:
-    """A guest without any backup may be new, so its time counts from when that is first seen."""
-    seconds = units.read_age(max_age)
-    for guest in guests:
-        latest = found.latest.get(int(guest["vmid"]))
-        if is_late(latest, now, seconds):
-            text = f"No backup within {max_age} of {guest['vmid']} {guest.get('name') or ''}".strip()
-            yield Trouble(key_of("backup", guest["vmid"]), text, patience=0 if latest else seconds)
-
-
-def damaged(found: Backups, reporting: Collection[str]) -> Iterator[Trouble]:
-    """C(reporting): the storages whose server sends its own message when a job finds damage."""
-    for one in found.damaged:
-        text, key = f"The backup {one['backup']} is damaged", key_of("damaged", one["backup"])
-        if one["storage"] in reporting and _JOB in one["task"]:
-            yield Trouble(key, text, severe=True, patience=0, tell="end")
-        else:
-            yield Trouble(key, text, severe=True, patience=0)
+def by_storage(found: Sequence[Row]) -> dict[str, list[str]]:
+    volumes: dict[str, list[str]] = {}
+    for one in sorted(found, key=lambda row: row["storage"]):
+        volumes.setdefault(one["storage"], []).append(one["backup"])
+    return volumes

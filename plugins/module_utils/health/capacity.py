@@ -6,16 +6,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ..api.client import Client
-from .trouble import Trouble, key_of
 
 Row = dict[str, Any]
 FULL_PERCENT = 85
-# A storage that hovers around the limit is one trouble, not many
-_RELIEF_PERCENT = 3
 
 
 def resources(client: Client) -> list[Row]:
@@ -55,17 +52,3 @@ def _storage(rows: list[Row]) -> Row:
         "used": int(best.get("disk") or 0),
         "status": best["status"],
     }
-
-
-def filling(
-    found: Iterable[Mapping[str, Any]], percent: int = FULL_PERCENT, known: Collection[str] = ()
-) -> Iterator[Trouble]:
-    """C(known): the keys of the troubles so far. Such a storage stays full while nobody can tell."""
-    for one in found:
-        node = "" if len(one["nodes"]) > 1 else one["nodes"][0]
-        key, name = key_of("storage", one["storage"], node), f"Storage {one['storage']}{f' on {node}' if node else ''}"
-        limit = percent - (_RELIEF_PERCENT if key in known else 0)
-        if one["size"] and 100 * one["used"] > limit * one["size"]:
-            yield Trouble(key, f"{name} is {round(100 * one['used'] / one['size'])}% full")
-        elif not one["size"] and key in known:
-            yield Trouble(key, f"{name} was nearly full")

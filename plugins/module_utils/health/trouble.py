@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a check finds. verify.yml shows its text, and the watch follows it over time."""
+"""A problem as the ledger of the watch stores it. An earlier release on another node cannot read any further field."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import Literal
 
 @dataclass(frozen=True)
 class Trouble:
-    """C(key) stays the same for as long as it lasts, whichever node sees it. See C(key_of).
+    """C(key) stays the same for as long as it lasts, whichever node sees it.
 
     after     beginnings of the keys of troubles that explain this one
     patience  seconds that it has to last, if not the usual time
@@ -26,8 +26,3 @@ class Trouble:
     after: Sequence[str] = ()
     patience: float | None = None
     tell: Literal["both", "end", "none"] = "both"
-
-
-def key_of(*parts: object) -> str:
-    """With a slash at its end, so that the key of pve1 is no beginning of that of pve10."""
-    return "".join(f"{part}/" for part in parts)

@@ -164,7 +164,9 @@ class Cli:
         except subprocess.TimeoutExpired as error:
             # without waiting, unlike subprocess.run: a process on a hung file system does not end
             process.kill()
-            raise Timeout(f"'{' '.join(argv)}' to finish", timeout) from error
+            overdue = Timeout(f"'{' '.join(argv)}' to finish", timeout)
+            overdue.pid = process.pid
+            raise overdue from error
         output = Output(argv, process.returncode, stdout.decode(errors="replace"), stderr.decode(errors="replace"))
         if output.rc not in command.ok:
             raise CliError(argv, output.rc, output.stdout, output.stderr)

@@ -85,6 +85,11 @@ class TimedCalls:
         self._child = 0
         self._pipe: Connection | None = None
 
+    @property
+    def child(self) -> int:
+        """The PID of the last child, which may outlive a TimeoutError."""
+        return self._child
+
     def call(self, function: Callable[..., Result], path: str | Path) -> Result:
         """The result of the function, which has to be importable. Raises its OSError, or TimeoutError."""
         pipe = self._pipe = self._pipe or self._start()

@@ -82,6 +82,12 @@ options:
         description: Age from which the latest backup of a guest in a backup job is too old.
       heartbeat:
         description: URL that one node requests in each round. An empty text removes it. If omitted, the present one is kept.
+      known:
+        description: Problems that are not sent, as reasons by ID.
+        version_added: 0.4.0
+      services:
+        description: Services that have to run on a node. If omitted, those of Proxmox VE.
+        version_added: 0.4.0
       ceph_accept:
         description: Health checks of Ceph to ignore.
       ceph_flags:

@@ -11,7 +11,7 @@ from typing import Any
 
 from ...module_utils.core.changes import refuse
 from ..alerts.routes import MATCHER, TO_ROOT, Routes
-from . import machines
+from . import health_policy, machines
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -108,6 +108,7 @@ def _watch(host: Host) -> Data:
     options = {
         "enabled": values.get("pve_alerts_watch", True),
         **values.pick(interval="pve_alerts_watch_interval", **{name: f"pve_alerts_{name}" for name in _WATCH}),
+        "known": health_policy.known(host),
     }
     if heartbeat is not None:
         options["heartbeat"] = heartbeat
@@ -121,6 +122,7 @@ def _watch(host: Host) -> Data:
 def _cluster_watch(host: Host) -> Data:
     values = host.values
     return {
+        "services": sorted(values["pve_verify_services"]),
         "ceph_accept": values.get("pve_ceph_health_accept", []),
         "ceph_flags": sorted(name for name, value in values.get("pve_ceph_flags", {}).items() if value),
         **({"reporting_storages": _reporting(host)} if values["pve_backup_storages"] else {}),

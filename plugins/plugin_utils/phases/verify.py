@@ -7,13 +7,17 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from ...module_utils.health import ceph as ceph_health
-from ..ceph.findings import ceph_problems
+from ...module_utils.health.check import Consumer, Policy, Severity
+from ...module_utils.health.rows.backups import FutureBackups, first_of
+from ...module_utils.health.rows.machine import Unread
+from ...module_utils.health.table import Examination
+from ..ceph.findings import examine_ceph
 from ..ceph.layout import Daemons
 from ..ceph.status import first_answer
 from ..common import repeats
@@ -21,11 +25,14 @@ from ..report import access, ages, checks
 from ..report.change_summary import plan_summary
 from ..report.document import Readings, report_text
 from ..validation import handover
-from ..verify.findings import cluster_problems, degraded_bonds
+from ..verify.findings import bonds, examine_cluster
+from ..verify.outcome import Outcome, outcome_of
 from ..verify.summary import summary_lines
-from . import backup, guest_system, result_files, verify_servers
+from . import backup, guest_system, health_policy, result_files, verify_servers
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Problem, Work
+
+_MOST_IDS = 12
 
 
 def _questions(host: Host) -> Data:
@@ -85,7 +92,9 @@ def _readings(host: Host) -> Readings:
     source = _source(host)
     declared = (host.values.get(f"pve_access_{name}") or () for name in ("users", "acls"))
     review = access.review(source.answer("report.accounts"), *declared)
-    return Readings(_nodes(host), facts, source.result("__pve_verify_used"), verify_servers.healths(host), review)
+    return Readings(
+        _nodes(host), facts, source.result("__pve_verify_used"), verify_servers.healths(host), review, _policy(host)
+    )
 
 
 @PHASE.decision
@@ -115,54 +124,95 @@ def _own_flags(host: Host) -> list[str]:
     return ceph_health.own(ceph, host.values.get("pve_ceph_flags", {}), _in_maintenance(host))
 
 
-def _health(host: Host) -> list[str]:
+def _policy(host: Host) -> Policy:
+    return Policy(
+        known=health_policy.known(host),
+        full_percent=host.values["pve_alerts_full_percent"],
+        backup_age=host.values["pve_alerts_backup_max_age"],
+        intact_backup_age=_ages(host).get("backup", ""),
+        drill_age=_ages(host).get("drill", ""),
+    )
+
+
+def _node_name(host: Host, name: str) -> str:
+    return str(_nodes(host).get(name, {}).get("hostname") or host.run.host(name).values["pve_host_name"])
+
+
+def _examine_nodes(host: Host, consumer: Consumer) -> Examination:
     """In check mode, HA and Ceph may still lack what this run would add."""
     values, nodes, early = host.values, _nodes(host), host.run.check_mode
     guests = [] if early or _skips(host, "ha") else values["pve_verify_ha_guests"]
     results = {one.name: _answer(one) for one in _members(host)}
-    found = cluster_problems(nodes, values["pve_verify_cluster_name"], guests, results)
+    names = {name: _node_name(host, name) for name in nodes}
+    examination = Examination(consumer, _policy(host))
+    examine_cluster(examination, nodes, values["pve_verify_cluster_name"], guests, results, names)
     if _cephs(host) and not early:
         mons = values["pve_verify_ceph_mons"]
         mgrs = values["pve_ceph_mgrs"] if "pve_ceph_mgrs" in host.run.variables else mons
-        found += ceph_problems(
-            _cephs(host),
-            names={name: node.get("hostname", "") for name, node in nodes.items()},
-            wanted=Daemons(mons, mgrs, **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw")),
-            accept=[*values.get("pve_ceph_health_accept", ()), *_own_flags(host)],
-        )
-    return [str(one) for one in found]
+        wanted = Daemons(mons, mgrs, **values.pick(mds="pve_ceph_mds", rgw="pve_ceph_rgw"))
+        accept = [*values.get("pve_ceph_health_accept", ()), *_own_flags(host)]
+        examine_ceph(examination, _cephs(host), names, wanted, accept)
+    return examination
 
 
-def _findings(host: Host) -> list[str]:
-    found = [*_health(host), *verify_servers.problems(host)]
-    if verify_servers.on_request(host):
-        found += degraded_bonds(_nodes(host))
+def _told(host: Host, examination: Examination) -> Outcome:
+    has_quorum = any(node["cluster"]["quorate"] for node in _nodes(host).values() if node)
+    return outcome_of(examination.problems, has_quorum=has_quorum)
+
+
+def _health(host: Host) -> list[str]:
+    return _told(host, _examine_nodes(host, Consumer.VERIFY)).failures
+
+
+def _outcome(host: Host, consumer: Consumer) -> Outcome:
+    """Return what the table of health finds, and the failures of the tests and queries that the inventory asks for."""
+    examination = _examine_nodes(host, consumer)
+    verify_servers.examine(host, examination)
+    for name, node in _nodes(host).items():
+        for bond in bonds(node):
+            examination.judge(bond, name, node["hostname"], only_warn=not verify_servers.on_request(host))
+    others = list(verify_servers.failed_messages(host))
     if not host.run.check_mode:
-        found += backup.unproven(host, _nodes(host), skipped=_skips(host, "backup"))
+        others += backup.unproven(host, _nodes(host), skipped=_skips(host, "backup"))
     if own_checks(host):
         readings = _readings(host)
-        found += ages.findings(readings.usage, time.time(), **_ages(host))
-        found += _of_servers(host, {one["storage"] for one in readings.usage.get("future_backups", ())})
-        found += map(str, checks.findings(host.values["pve_verify_checks"], readings.data()))
-    return found
+        for reading in ages.readings(readings.usage):
+            examination.judge(reading)
+        _examine_dates(host, examination, {one["storage"] for one in readings.usage.get("future_backups", ())})
+        queried = replace(readings, remarks=_told(host, examination).warnings).data()
+        others += map(str, checks.findings(host.values["pve_verify_checks"], queried))
+    outcome = _told(host, examination)
+    outcome.failures += others
+    return outcome
 
 
-def _of_servers(host: Host, reported: Collection[str]) -> Iterator[str]:
+def _examine_dates(host: Host, examination: Examination, reported: Collection[str]) -> None:
     """C(reported): storages for which the cluster has found the same, whose guests' backups are not named again."""
     places = backup.places(host)
     for answer in host.result("__pve_verify_servers").get("results", ()):
         name = answer["item"]
+        node = verify_servers.machine_name(host, name)
         if "namespaces" not in answer:
-            yield f"{name}: cannot look for backups from the future: {answer.get('msg') or 'no answer'}"
+            text = f"cannot look for backups from the future: {answer.get('msg') or 'no answer'}"
+            examination.judge(Unread(f"dates {node}", text, {"server": node}, Severity.FAILURE), name, node)
             continue
         for storage, one in zip(places[name], answer["namespaces"], strict=True):
-            groups = [
-                group for group in one["future"] if storage.name not in reported or group.split("/")[-2] == "host"
-            ]
             if one["error"]:
-                yield f"{name}: cannot look for backups from the future in {one['store']}: {one['error']}"
-            elif groups:
-                yield ages.from_the_future(f"{name}: datastore {one['store']}", groups)
+                text = f"cannot look for backups from the future in {one['store']}: {one['error']}"
+                examination.judge(
+                    Unread(f"dates {node}", text, {"datastore": one["store"]}, Severity.FAILURE), name, node
+                )
+                continue
+            groups = one["future"]
+            if storage.name in reported:
+                groups = [group for group in groups if group.split("/")[-2] == "host"]
+            examination.judge(FutureBackups("datastore", one["store"], groups), name, node)
+
+
+def _how_to_accept(ids: Sequence[str]) -> list[str]:
+    if not ids:
+        return []
+    return [f"IDs, for advice in docs/health.md or to accept them in {health_policy.KNOWN}: {first_of(ids, _MOST_IDS)}"]
 
 
 @PHASE.step("pbs_backup_info", reads=True)
@@ -193,40 +243,59 @@ def verdict(host: Host) -> Work:
         for node in _nodes(host).values()
         if node
     )
-    findings, early = _findings(host), host.run.check_mode and not all(joined)
+    outcome = _outcome(host, Consumer.VERIFY)
+    findings, early = outcome.failures, host.run.check_mode and not all(joined)
     if early:
         summary = ["Check mode: some hosts are not part of the cluster yet, so there is nothing to verify."]
     else:
         summary = [] if findings else summary_lines(_nodes(host), _cephs(host))
-        summary += ages.left_out(_readings(host).usage.get("guests", ()))
         summary += verify_servers.summary(host)
-        summary += [] if verify_servers.on_request(host) else degraded_bonds(_nodes(host))
+        summary += [f"Warning: {text}" for text in outcome.warnings]
+        summary += _how_to_accept(outcome.warning_ids)
+        summary += outcome.accepted
         summary += [f"{name} is in maintenance." for name in _in_maintenance(host)]
         # the run does not get to its end if all of these guests fail
         summary += findings if findings and host.run.variables.get("__pve_site") and guest_system.vmids(host) else []
-    yield Call(returns={"findings": findings, "passed": early or not findings, "summary": summary})
+    offline = {name: outcome.offline.get(_node_name(host, name)) for name in _nodes(host)}
+    passed = early or not findings
+    yield Call(
+        returns={"findings": findings, "passed": passed, "summary": summary, "ids": outcome.ids, "offline": offline}
+    )
 
 
 @PHASE.decision
 def problems(host: Host) -> list[str]:
-    return repeats.merged(host.result("__pve_verdict")["findings"], host.run.nodes)
+    found = host.result("__pve_verdict")
+    return [*repeats.merged(found["findings"], host.run.nodes), *_how_to_accept(found.get("ids", ()))]
 
 
 @PHASE.step(reads=True)
 def result(host: Host) -> Work:
+    found = host.result("__pve_verdict")
+    failures = list(found["findings"]) if found and not found["passed"] else []
     for name in host.run.postponed:
-        yield Problem(
-            f"{name} is off: all that concerns it is postponed, and the rest is done. Run again when it is back."
-        )
-    if (found := host.result("__pve_verdict")) and not found["passed"]:
-        yield from map(Problem, found["findings"])
+        text = f"{name} is off: all that concerns it is postponed, and the rest is done. Run again when it is back."
+        if offline := found.get("offline", {}).get(name):
+            failures = [one for one in failures if one != offline]
+            text = f"{text} {offline.partition('. ')[2]}".strip()
+        yield Problem(text)
+    yield from map(Problem, failures)
+    if failures:
+        yield from map(Problem, _how_to_accept(found.get("ids", ())))
+
+
+@cached
+def _for_report(host: Host) -> tuple[Readings, list[str]]:
+    """Return the readings of a report, and its problems."""
+    outcome = _outcome(host, Consumer.REPORT)
+    return replace(_readings(host), remarks=[*outcome.warnings, *outcome.accepted]), outcome.failures
 
 
 def all_findings(host: Host) -> list[str]:
     """Return what verify.yml would fail for, also if the tasks that gather a report have stopped halfway."""
     source = _source(host)
     if "guests" in source.result("__pve_verify_used"):
-        return _findings(host)
+        return _outcome(host, Consumer.VERIFY).failures
     why = "no answer"
     for answer in (source.answer("report.accounts"), *map(source.result, ("__pve_verify_host", "__pve_verify_used"))):
         why = answer.get("msg") or why
@@ -235,7 +304,9 @@ def all_findings(host: Host) -> list[str]:
 
 def report_data(host: Host, findings: list[str]) -> dict[str, Any]:
     readings = _readings(host)
-    if "guests" not in readings.usage:
+    if "guests" in readings.usage:
+        readings, _failures = _for_report(host)
+    else:
         readings = replace(readings, usage={"nodes": [], "guests": [], "storages": [], "errors": []})
     return readings.data(findings)
 
@@ -253,7 +324,8 @@ def _changes(host: Host) -> list[str]:
 @REPORT.step(reads=True)
 def data(host: Host) -> Work:
     yield from map(Problem, result_files.problems(host))
-    report = _readings(host).data(_findings(host), _changes(host))
+    readings, failures = _for_report(host)
+    report = readings.data(failures, _changes(host))
     yield Call(returns={"report": handover.readable(report)})
 
 
@@ -264,9 +336,10 @@ def archives(host: Host) -> list[str]:
 
 @REPORT.step("ansible.builtin.copy", reads=True)
 def files(host: Host) -> Work:
+    readings, failures = _for_report(host)
     texts = {}
     # Ansible would take the directory of the playbook
     for path in (Path(name).expanduser().resolve() for name in host.values["pve_report_files"]):
         previous = path.read_text(errors="replace") if path.is_file() else ""
-        texts[path] = report_text(_readings(host), path.suffix[1:], _findings(host), _changes(host), previous)
+        texts[path] = report_text(readings, path.suffix[1:], failures, _changes(host), previous)
     return result_files.calls(host, texts, "Report", "proxmox_report", time.time())

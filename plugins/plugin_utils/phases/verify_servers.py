@@ -10,8 +10,11 @@ import time
 from collections.abc import Iterable, Iterator
 
 from ...module_utils.alerts import proof
+from ...module_utils.health.rows.machine import Unreachable
+from ...module_utils.health.table import Examination
 from ..backups.storages import Server
 from ..report import servers
+from ..verify.findings import bonds, of_machine
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -64,13 +67,27 @@ def healths(host: Host) -> dict[str, Data]:
     return {one["item"]: one["health"] for one in _answers(host) if "health" in one}
 
 
-def problems(host: Host) -> Iterator[str]:
-    for answer in (one for one in _answers(host) if one.get("unreachable") or one.get("msg")):
-        yield f"{answer['item']}: cannot read the backup server: {' '.join(str(answer.get('msg')).split())}"
+def machine_name(host: Host, name: str) -> str:
+    return servers.machine_name(name, healths(host).get(name, {}))
+
+
+def examine(host: Host, examination: Examination) -> None:
+    for answer in _answers(host):
+        if answer.get("unreachable") or answer.get("msg"):
+            reason = f"cannot read the backup server: {' '.join(str(answer.get('msg')).split())}"
+            examination.judge(Unreachable(reason), answer["item"], machine_name(host, answer["item"]))
     for name, found in healths(host).items():
         declared = Server.read(name, host.run.host(name).values)
         offline = [one["name"] for one in found["datastores"] if declared.maintenance(one["name"])]
-        yield from servers.problems(name, found, offline, time.time())
+        node = machine_name(host, name)
+        for reading in servers.readings(found, offline, examination.now):
+            examination.judge(reading, name, node)
+        if "machine" in found and name not in host.values["pve_verify_members"]:
+            for reading in (*of_machine(found["machine"]), *bonds(found["machine"])):
+                examination.judge(reading, name, node, only_warn=True)
+
+
+def failed_messages(host: Host) -> Iterator[str]:
     tests = (host.answer(f"verify_servers.{kind}_messages") for kind in ("node", "server"))
     for answer in (one for test in tests for one in test.get("results", ())):
         name = answer["item"]
@@ -85,4 +102,3 @@ def summary(host: Host) -> Iterator[str]:
     now = time.time()
     for name, found in healths(host).items():
         yield from servers.summary(name, found, now)
-        yield from (f"{text}." for text in servers.advice(name, found, now))

@@ -11,7 +11,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import model, page, servers
+from ...module_utils.health.check import Policy
+from . import model, page
+from .advice import advice
 from .changes import since
 
 
@@ -20,6 +22,7 @@ class Readings:
     """C(nodes), from node_info, and C(facts), about the hardware, are by host. C(usage) is the result of usage_info.
 
     C(servers): the health of each backup server. C(access): see access.py, None if it was not read.
+    C(remarks): the warnings and the accepted problems of the verification.
     """
 
     nodes: Mapping[str, Any]
@@ -27,15 +30,15 @@ class Readings:
     usage: Mapping[str, Any]
     servers: Mapping[str, Any] = field(default_factory=dict)
     access: Mapping[str, list[str]] | None = None
+    policy: Policy = field(default_factory=Policy)
+    remarks: Sequence[str] = ()
 
     def data(self, findings: Sequence[str] = (), changes: Sequence[str] = ()) -> dict[str, Any]:
         """Return the JSON format of a report, as of now."""
         now = time.time()
         report = model.build(self.nodes, self.facts, self.usage, findings, changes, now)
         report["backup_servers"] = [{"name": name, **health} for name, health in self.servers.items()]
-        report["advice"] += [
-            text for name, health in self.servers.items() for text in servers.advice(name, health, now)
-        ]
+        report["advice"] = list(dict.fromkeys([*advice(report, self.usage, self.policy), *self.remarks]))
         report["access"] = self.access
         return report
 

@@ -8,15 +8,12 @@ from __future__ import annotations
 
 import calendar
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ...module_utils.core.findings import Finding
-from ...module_utils.health import backups, capacity
 from ..ceph.status import first_answer, good_osds, unmuted_checks
 from ..common import switch_port
 from ..preflight.machine import label
-from .ages import failed_drills, left_out
 
 DAY = 86400
 MIB = 2**20
@@ -28,9 +25,6 @@ SUPPORT = {
     "Ceph squid": "2026-09-19",
     "Ceph tentacle": "2027-11-18",
 }
-SUPPORT_DAYS = 90
-CERTIFICATE_DAYS = 30
-BACKUP_DAYS = 7
 # Interfaces of guests, and of the firewall in front of them (PVE/Network.pm)
 GUEST_INTERFACES = ("tap", "veth", "fwbr", "fwln", "fwpr")
 DRIVE = {"ceph_osd": "ceph", "zfs": "zfs", "lvm": "lvm"}
@@ -60,7 +54,6 @@ def build(
         "changes": list(changes),
     }
     report["problems"] = list(findings)
-    report["advice"] = [str(finding) for finding in _advice(report, usage["errors"], now)]
     return report
 
 
@@ -163,49 +156,3 @@ def _support(nodes: Iterable[Mapping[str, Any]], ceph: Mapping[str, Any] | None,
         seconds = calendar.timegm(time.strptime(end, "%Y-%m-%d")) if end else None
         found.append({"name": name, "end": end, "days": None if seconds is None else int((seconds - now) // DAY)})
     return found
-
-
-def _advice(report: Mapping[str, Any], errors: Iterable[str], now: float) -> Iterator[Finding]:
-    """What is no failure yet."""
-    for one in report["support"]:
-        if one["days"] is not None and one["days"] < SUPPORT_DAYS:
-            verb = "ended" if one["days"] < 0 else "ends"
-            yield Finding("", f"support {verb} on {one['end']}", "Plan the upgrade to the next release", one["name"])
-    yield from _memory(report["nodes"])
-    for node in report["nodes"]:
-        for name, days in node.get("certificates", {}).items():
-            if 0 <= days < CERTIFICATE_DAYS:
-                yield Finding("", f"certificate {name} expires in {days} days", host=node["name"])
-        for disk in node.get("disks", []):
-            if disk["failing"]:
-                yield Finding("", f"SMART predicts the failure of {disk['name']}", "Replace the disk", node["name"])
-    yield from (Finding("", one.text) for one in capacity.filling(report["storages"]))
-    yield from _backups(report["guests"], now)
-    yield from (Finding("", text) for text in left_out(report["guests"]))
-    yield from (Finding("", text) for text in failed_drills(report["guests"]) if text not in report["problems"])
-    for error in errors:
-        yield Finding("", f"Cannot list backups: {error}")
-
-
-def _memory(nodes: Iterable[Mapping[str, Any]]) -> Iterator[Finding]:
-    """Whether the others have room for the guests of any single node."""
-    known = [node for node in nodes if node["answers"]]
-    promised, total = (sum(node[key] for node in known) for key in ("memory_promised", "memory"))
-    largest = max((node["memory"] for node in known), default=0)
-    if len(known) > 1 and promised > total - largest:
-        yield Finding(
-            "", "If a node fails, the others do not have enough memory for all guests", "Add memory or a node"
-        )
-
-
-def _backups(guests: Iterable[Mapping[str, Any]], now: float) -> Iterator[Finding]:
-    kept = [guest for guest in guests if not guest["template"]]
-    late = [one for one in kept if one["scheduled"] and backups.is_late(one["backup"], now, BACKUP_DAYS * DAY)]
-    broken = [one for one in kept if one["backup"] and one["backup"]["verified"] is False]
-    for which, problem in (
-        ([one for one in kept if not one["scheduled"]], "No backup job includes"),
-        (late, f"No backup in the last {BACKUP_DAYS} days of"),
-        (broken, "The latest backup is damaged of"),
-    ):
-        if which:
-            yield Finding("", f"{problem} {', '.join(one['name'] for one in which)}")

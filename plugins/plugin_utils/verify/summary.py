@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...module_utils.health.rows.machine import certificate
 from ..ceph.status import Ceph, first_answer
 from ..ceph.summary import ceph_summary
 
@@ -73,7 +74,7 @@ def summary_lines(nodes: Mapping[str, Node], cephs: Mapping[str, Ceph]) -> list[
         f"Expires  {name} of {node['hostname']}: in {days} days"
         for node in known.values()
         for name, days in node["api"]["certificates"].items()
-        if 0 <= days < 14
+        if 0 <= days < certificate.limit
     ]
     lines += [f"HA       {guest['sid']} on {guest['node']}: {guest['state']}" for guest in first["ha"]]
     lines.append("Log in   as root@pam, with the root password of the node")

@@ -12,5 +12,6 @@ pve_verify_services:
   - pve-ha-lrm
 pve_verify_ceph_mons: "{{ pve_ceph_mons | default([]) }}"
 pve_verify_ha_guests: "{{ pve_ha_guests | default([]) | map(attribute='sid') }}"
+pve_verify_known: {}
 pve_verify_checks: []
 pve_verify_notifications: false

@@ -37,6 +37,13 @@ argument_specs:
         type: list
         elements: str
         description: Guests that HA must manage, such as C(vm:110). Defaults to the guests in C(pve_ha_guests).
+      pve_verify_known:
+        type: dict
+        default: {}
+        version_added: 0.4.0
+        description: >-
+          Problems that the verification, the watch and the report accept, each with a reason. The key is its ID, such as
+          V(inactive/nas), in which V(*) stands for anything after the first slash.
       pve_verify_checks:
         type: list
         elements: dict

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from .. import hangs
 from ..commands import Command
 from ..commands import value as option
 from ..machine import Machine, Unreadable
@@ -181,20 +182,22 @@ def preferred(by_id: list[str]) -> str | None:
     return min(by_id, key=rank, default=None)
 
 
-def _smartctl(machine: Machine, command: Command, **given: str) -> dict[str, Any]:
+def _smartctl(
+    machine: Machine, command: Command, run: Callable[..., str | None] = sysfs.output, **given: str
+) -> dict[str, Any]:
     if not any(machine.path(f"{folder}/smartctl").exists() for folder in ("/usr/sbin", "/usr/bin")):
         return {}
     try:
-        return dict(json.loads(sysfs.output(machine, command, **given) or "{}"))
+        return dict(json.loads(run(machine, command, **given) or "{}"))
     except ValueError:
         return {}
 
 
-def _smart_answer(machine: Machine, **given: str) -> dict[str, Any]:
-    answer = _smartctl(machine, SMARTCTL, **given)
+def _smart_answer(machine: Machine, run: Callable[..., str | None] = sysfs.output, **given: str) -> dict[str, Any]:
+    answer = _smartctl(machine, SMARTCTL, run, **given)
     if answer.get("device", {}).get("protocol") == "SCSI" and "smart_status" in answer:
         # only SCSI has its uncorrected errors in this log
-        answer |= _smartctl(machine, SMARTCTL, log="error", **given)
+        answer |= _smartctl(machine, SMARTCTL, run, log="error", **given)
     return answer
 
 
@@ -215,20 +218,26 @@ def behind_raid(machine: Machine) -> list[dict[str, Any]]:
     return found
 
 
-def failing(machine: Machine, devices: Devices) -> list[str]:
-    """Names of the disks whose failure SMART predicts."""
+def smart_survey(machine: Machine, devices: Devices) -> dict[str, dict[str, Any] | hangs.Hung | None]:
+    """Return the C(smart_health) of the disks that may have one by their stable names, or that smartctl hangs."""
     by_id = _links(machine, "by-id")
+    paths = {}
+    for number, path in devices.nodes().items():
+        if (
+            DISK.fullmatch(path)
+            and _transport(machine, sysfs.real(machine, f"/sys/dev/block/{number}")) not in NO_SMART
+        ):
+            paths[preferred(_stable(by_id, path)) or path] = path
 
-    def one(item: tuple[str, str]) -> str | None:
-        number, path = item
-        if _transport(machine, sysfs.real(machine, f"/sys/dev/block/{number}")) in NO_SMART:
-            return None
-        health = smart_health(machine, path) or {}
-        return None if health.get("passed") is not False else preferred(_stable(by_id, path)) or path
+    def one(name: str) -> dict[str, Any] | hangs.Hung | None:
+        try:
+            return parse_smart(_smart_answer(machine, hangs.output, device=paths[name]))
+        except hangs.Hung as error:
+            return error
 
-    found = sorted((number, path) for number, path in devices.nodes().items() if DISK.fullmatch(path))
+    names = sorted(paths)
     with ThreadPoolExecutor(8) as pool:
-        return sorted(filter(None, pool.map(one, found)))
+        return dict(zip(names, pool.map(one, names), strict=True))
 
 
 def parse_smart(answer: Mapping[str, Any]) -> dict[str, Any] | None:

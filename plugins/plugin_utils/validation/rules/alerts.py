@@ -13,6 +13,7 @@ from typing import Any
 from ....module_utils.alerts import options
 from ....module_utils.core.findings import Finding
 from ....module_utils.core.resource import Resource
+from ....module_utils.health.known import mistakes
 from ....module_utils.resources.access.users import User
 from ....module_utils.resources.jobs import BackupJob
 from ....module_utils.resources.notifications import NotificationMatcher, NotificationTarget
@@ -132,4 +133,11 @@ def silent_servers(inventory: Inventory) -> Iterator[Finding]:
             yield host.place("pve_alerts_mailto").finding(problem, "Move pve_alerts_* to the group all", warning=True)
 
 
-RULES = (values, names, severities, encryption, failed_backups, silent_servers)
+def known_problems(inventory: Inventory) -> Iterator[Finding]:
+    machines = {host.get("pve_host_name") or host.name.partition(".")[0] for host in inventory.all()}
+    for host in inventory.all():
+        for finding in mistakes(host.get("pve_verify_known", {}), machines):
+            yield replace(finding.inside("pve_verify_known"), host=host.name)
+
+
+RULES = (values, known_problems, names, severities, encryption, failed_backups, silent_servers)

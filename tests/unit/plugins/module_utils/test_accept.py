@@ -27,6 +27,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import (
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.network.ping import Target
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Job, Output
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.bonds import parse as parse_bond
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 
 MIB = 1 << 20
@@ -96,7 +97,7 @@ class Node:
 
 
 def test_the_state_of_a_bond():
-    assert bonds.parse(BOND)["members"] == {
+    assert bonds.describe(parse_bond(BOND))["members"] == {
         "ens19": {"up": True, "partner": "02:ac:0f:fe:e0:01 key 3", "works": True},
         "ens20": {"up": True, "partner": None, "works": False},
     }

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.modules import usage_info
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import ages
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import fixture_site  # noqa: F401
 
 VM, CT = "nodes/pve1/qemu-server/110.conf", "nodes/pve1/lxc/120.conf"
@@ -75,7 +75,7 @@ def test_backup_drill_and_usage_name_what_is_left_out(site, name, line, vmid, la
     for result in (site.backup(vmid, check=True), site.backup(vmid), site.backup(vmid, max_age="1h")):
         assert f"leave out {lacking}" in result["warnings"][0]
     assert site.drill(vmid, check=True)["drills"][0]["left_out"] == [lacking]
-    assert lacking in next(ages.left_out(usage(site)["guests"]))
+    assert lacking in judged.left_out(usage(site))[0]
 
 
 def test_setting_that_waits_for_a_restart_is_still_named(site):
@@ -85,7 +85,7 @@ def test_setting_that_waits_for_a_restart_is_still_named(site):
     for result in (site.module(Container, config=config), site.module(Container, config=config, check=True)):
         assert result["not_backed_up"] == ["Backups of container 120 dns leave out mp0 (/srv) until it restarts"]
     assert "leave out mp0 (/srv)" in site.backup(120)["warnings"][0]
-    assert "mp0 (/srv)" in next(ages.left_out(usage(site)["guests"]))
+    assert "mp0 (/srv)" in judged.left_out(usage(site))[0]
     assert "not_backed_up" not in site.module(Container, config=[{**config[0], "restart": True}])
 
 
@@ -100,7 +100,7 @@ def test_complete_backups_name_nothing(site):
 def test_age_check_fails_for_a_volume_that_nobody_excluded(site, flag, fails):
     add(site, CT, MOUNT + flag)
     site.saved(110), site.saved(120)
-    found = list(ages.findings(usage(site), time.time(), backup="1d"))
+    found = list(judged.of_usage(usage(site), time.time(), backup="1d"))
     assert ["120 dns leave out mp0 (/srv)" in one for one in found] == [True] * fails
 
 
@@ -184,7 +184,7 @@ def test_guest_that_was_created_anew_is_replaced_with_a_warning(site):
 def test_age_check_does_not_count_the_backup_of_another_guest(site, stranger, age, late):
     twins(site, stranger)
     site.saved(120)
-    found = list(ages.findings(usage(site, backup_max_age=age), time.time(), backup=age))
+    found = list(judged.of_usage(usage(site, backup_max_age=age), time.time(), backup=age))
     assert found == [f"pve_verify_backup_max_age: no intact backup within {age} of 110 web"] * late
 
 

@@ -15,8 +15,8 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups import s
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.backups.survivors import Survivors
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import ages
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, run_module
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import fixture_site  # noqa: F401
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_backup import BackupStandIn
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_backup_gaps import REMOVE, usage
@@ -38,14 +38,16 @@ def test_verification_fails_and_the_report_shows_the_real_backup(site):
     forged = site.saved(120, days=-30)
     found = usage(site)
     assert next(one["backup"]["time"] for one in found["guests"] if one["vmid"] == 120) < time.time()
-    (problem,) = ages.findings(found, time.time())
+    (problem,) = judged.of_usage(found, time.time())
     assert problem.startswith(f"storage backup has backups that are dated in the future: {forged}.")
-    assert [one for one in ages.findings(found, time.time(), backup="2d") if "no intact backup" in one and "120" in one]
+    assert [
+        one for one in judged.of_usage(found, time.time(), backup="2d") if "no intact backup" in one and "120" in one
+    ]
 
 
 def test_clocks_may_differ_a_little(site):
     site.saved(120, days=-120 / 86400)
-    assert list(ages.findings(usage(site), time.time())) == []
+    assert list(judged.of_usage(usage(site), time.time())) == []
 
 
 def test_restore_and_drill_take_the_real_backup(site):
@@ -123,4 +125,6 @@ def test_verification_asks_the_server(answer, reported, problem):
     host = Run(variables, DataLoader()).own
     (call,) = verify.servers(host)
     assert (call.on, call.arguments) == ("pbs1", {"namespaces": [{"store": "store1", "ns": "rack"}], "future": True})
-    assert [problem in one for one in verify._of_servers(host, reported)] == ([True] if problem else [])
+    examination = verify.Examination(verify.Consumer.VERIFY)
+    verify._examine_dates(host, examination, reported)
+    assert [problem in str(one) and one.fails for one in examination.problems] == ([True] if problem else [])

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.backups.saved import Saved
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.isolation import isolated
 from ansible_collections.baremetal.proxmox.plugins.modules import usage_info
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import ages
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import (
     Killed,
     fixture_site,  # noqa: F401
@@ -75,10 +75,10 @@ def test_backup_that_does_not_boot_fails_and_is_reported(site, monkeypatch):
     used = usage(site, monkeypatch)
     web, now = used["guests"][0]["drill"], used["guests"][1]["drill"]["passed"]
     assert web["error"] and web["passed"]
-    assert [text.partition(":")[0] for text in ages.findings(used, now, "1d", "1d")] == [
+    assert [text.partition(":")[0] for text in judged.of_usage(used, now, "1d", "1d")] == [
         "The last drill of 110 web failed"
     ]
-    assert list(ages.findings(used, now + 2 * 86400, "1d", "1d"))[:2] == [
+    assert list(judged.of_usage(used, now + 2 * 86400, "1d", "1d"))[:2] == [
         "pve_verify_backup_max_age: no intact backup within 1d of 110 web, 120 dns",
         "pve_verify_drill_max_age: no successful drill within 1d of 110 web, 120 dns",
     ]

@@ -15,6 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.operations impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.security import accounts
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import access, servers
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeClient, FakeTransport
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import judged
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
 
 API = "/cluster/notifications"
@@ -132,12 +133,14 @@ def test_health_of_a_backup_server():
         ("GET", "/admin/sync", {"sync-direction": "all"}, []),
         product=BACKUP_SERVER,
     )
-    assert list(servers.problems("pbs1", health, ["two"], now)) == [
+    assert list(judged.sentences(servers.readings(health, ["two"], now), now, "pbs1")) == [
         "pbs1: datastore one has damaged backups: rack/vm/100/1970-01-01T00:00:00Z",
         "pbs1: garbage collection one has failed: no space",
     ]
-    assert "pbs1: datastore two cannot be read: offline maintenance mode" in servers.problems("pbs1", health, [], now)
-    assert list(servers.advice("pbs1", health, now)) == [
+    assert "pbs1: datastore two cannot be read: offline maintenance mode" in judged.sentences(
+        servers.readings(health, [], now), now, "pbs1"
+    )
+    assert list(judged.sentences(servers.readings(health, [], now), now, "pbs1", fails=False)) == [
         "pbs1: datastore one is 90% full",
         "pbs1: datastore one will be full in 10 days",
         "pbs1: verification job by-hand, which has no schedule, has failed: no space",

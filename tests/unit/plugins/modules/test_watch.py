@@ -2,182 +2,255 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The rounds of the watch on three nodes that share /etc/pve."""
+"""The rounds of the watch on three nodes that share /etc/pve, and on a backup server."""
 
 import json
+import signal
+from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import readings, sending, watch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import readings, sending
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.health import backups, capacity
-from ansible_collections.baremetal.proxmox.plugins.module_utils.health import ceph as ceph_health
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.trouble import Trouble
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.site_machine import Box
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import (
+    Disarmed,
+    Disruption,
+    Holder,
+    Maintenance,
+    Record,
+)
 
-NODES = ("pve1", "pve2", "pve3")
-CONFIG = {"interval": 60, "heartbeat": "https://example.org/beat"}
+from .health_faults import BOND, DISARMED, FAULTS, NO_MONITOR, UNREAD, expires
+from .health_rack import DAY, Rack, refused
 
-
-class World:
-    def __init__(self, directory, monkeypatch):
-        self.now, self.off, self.osds_down, self.damaged, self.used, self.beats = 1e9, set(), set(), [], 10, 0
-        self.checks, self.ceph_answers = [], True
-        self.nodes = {name: Box(directory / name) for name in NODES}
-        (directory / "pve/priv").mkdir(parents=True)
-        for name, box in self.nodes.items():
-            box.hostname = name
-            box.path("/etc/pve").symlink_to(directory / "pve")
-        monkeypatch.setattr(watch, "read_membership", lambda machine: machine.hostname)
-        monkeypatch.setattr(watch, "corosync_status", lambda _machine: ())
-        monkeypatch.setattr(watch, "cluster_info", self.cluster)
-        monkeypatch.setattr(sending, "heartbeat", lambda *_arguments: setattr(self, "beats", self.beats + 1))
-        monkeypatch.setattr(readings.Reader, "areas", lambda reader: self.areas(reader))
-
-    def cluster(self, _name):
-        quorate = len(self.off) < 2
-        nodes = [{"name": name, "nodeid": number, "online": name not in self.off} for number, name in enumerate(NODES)]
-        peers = [{"nodeid": one["nodeid"], "connected": one["online"]} for one in nodes]
-        return {
-            **dict.fromkeys(("quorate", "writable"), quorate),
-            **{"member": True, "name": "rack", "nodes": nodes, "qdevice": None},
-            "votes": {"expected": 3, "total": 3 - len(self.off)},
-            "links": [{"number": 0, "address": "192.0.2.1", "peers": peers}],
-        }
-
-    def ceph(self):
-        if not self.ceph_answers:
-            raise ProxmoxError("no monitor answers")
-        down = self.osds_down | {number for number, name in enumerate(NODES) if name in self.off}
-        osds = [
-            {"id": number, "host": name, "up": number not in down, "in": True, "destroyed": False}
-            for number, name in enumerate(NODES)
-        ]
-        names = [*self.checks, *(["OSD_DOWN", "PG_DEGRADED"] if down else [])]
-        checks = [
-            {"check": one, "severity": "HEALTH_WARN", "summary": "", "detail": [], "muted": False} for one in names
-        ]
-        mons = [{"name": name, "in_quorum": name not in self.off} for name in NODES]
-        return ceph_health.troubles({"osds": osds, "mons": mons, "health": {"checks": checks}}, [])
-
-    def areas(self, reader):
-        storage = {"storage": "nas", "nodes": NODES, "size": 100, "used": self.used}
-        return [
-            readings.Area("members", reader._members),
-            readings.Area("ceph", self.ceph),
-            readings.Area("storages", lambda: capacity.filling([storage], known=reader.known)),
-            readings.Area("backups", lambda: backups.damaged(backups.Backups(damaged=self.damaged), ["pbs"])),
-        ]
-
-    def titles(self, rounds=6):
-        for _round in range(rounds):
-            for name, box in self.nodes.items():
-                self.now += 20
-                if name not in self.off:
-                    watch.Round(box, CONFIG, lambda: self.now).run()
-        found = [json.loads(text)["title"] for box in self.nodes.values() for text in box.cli.secrets]
-        for box in self.nodes.values():
-            box.cli.secrets = []
-        return found
+# Written by the watch of 0.3.0 on this rack, after it had sent the message about each fault
+LEDGERS = json.loads(Path(__file__).with_name("watch_ledgers_0.3.0.json").read_text())
 
 
 @pytest.fixture
-def world(tmp_path, monkeypatch):
-    return World(tmp_path, monkeypatch)
+def rack(tmp_path, monkeypatch):
+    return Rack(tmp_path, monkeypatch)
 
 
-def test_a_healthy_rack_sends_only_one_heartbeat_in_each_round(world):
-    assert (world.titles(10), world.beats) == ([], 10)
+def plant(rack, *names):
+    for name in names:
+        (UNREAD.get(name) or FAULTS[name][1])(rack)
 
 
-def test_a_node_that_is_off_is_one_message_and_its_end_waits_for_ceph(world):
-    world.off = {"pve1"}
-    assert world.titles() == ["rack: pve1 is offline"]
-    world.off, world.checks = set(), ["PG_DEGRADED"]
-    assert world.titles() == []
-    world.checks = []
-    assert world.titles() == ["rack: Resolved: pve1 is offline"]
+def test_a_healthy_rack_sends_only_one_heartbeat_in_each_round(rack):
+    assert (rack.titles(15), rack.beats) == ([], 15)
+    assert rack.requests.count(("pve2", "/version")) == 3
+    assert (rack.pve2.calls.count("lvs"), rack.pve2.calls.count("smartctl")) == (3, 1)
 
 
-def test_the_end_of_an_outage_does_not_wait_for_an_older_problem(world, monkeypatch):
-    new_guest = Trouble("backup/100/", "No backup of 100", after=("node/pve1/",), patience=86400)
-    areas = world.areas
-    monkeypatch.setattr(
-        world, "areas", lambda reader: [*areas(reader)[:-1], readings.Area("backups", lambda: [new_guest])]
-    )
-    assert world.titles() == []
-    world.off = {"pve1"}
-    assert world.titles() == ["rack: pve1 is offline"]
-    world.off = set()
-    assert world.titles() == ["rack: Resolved: pve1 is offline"]
+@pytest.mark.parametrize("name", LEDGERS)
+def test_an_update_sends_only_the_end_of_an_open_problem(rack, name):
+    plant(rack, name)
+    rack.now = LEDGERS[name]["time"] + 900
+    rack.pve1.put(LEDGERS[name]["path"], json.dumps(LEDGERS[name]["ledger"]))
+    assert rack.titles() == []
+    rack.heal()
+    rack.now += 900
+    (title,) = rack.titles()
+    assert "Resolved" in title
 
 
-def test_a_problem_that_outlasts_its_cause_is_told(world):
-    world.osds_down = {1}
-    (begun,) = world.titles()
+def test_a_node_that_is_off_is_one_message_and_its_end_waits_for_ceph(rack):
+    rack.off = {"pve1"}
+    assert (rack.titles(), rack.beats) == (["rack: pve1 is offline"], 4)
+    rack.off, rack.checks = set(), {"PG_DEGRADED": "HEALTH_WARN"}
+    assert rack.titles() == []
+    rack.checks = {}
+    assert rack.titles() == ["rack: Resolved: pve1 is offline"]
+
+
+def test_the_end_of_an_outage_does_not_wait_for_an_older_problem(rack):
+    rack.backup = None
+    assert rack.titles() == []
+    rack.off = {"pve1"}
+    assert rack.titles() == ["rack: pve1 is offline"]
+    rack.off = set()
+    assert rack.titles() == ["rack: Resolved: pve1 is offline"]
+
+
+def test_a_problem_that_outlasts_its_cause_is_told(rack):
+    rack.osds_down = {1}
+    (begun,) = rack.titles()
     assert "pve2: osd.1 is down" in begun
-    world.osds_down, world.checks = set(), ["PG_DEGRADED"]
-    assert [title.split(": ")[1] for title in sorted(world.titles(40))] == ["Ceph", "Resolved"]
+    rack.osds_down, rack.checks = set(), {"PG_DEGRADED": "HEALTH_WARN"}
+    assert [title.split(": ")[1] for title in sorted(rack.titles(33))] == ["Ceph", "Resolved"]
 
 
-def test_a_short_problem_is_not_told(world):
-    world.osds_down = {1}
-    assert world.titles(1) == []
-    world.osds_down = set()
-    assert world.titles() == []
+def test_a_short_problem_is_not_told(rack):
+    plant(rack, "osd/1", "service/pve2/pvescheduler", "api/pve2", "inactive/nas/pve1")
+    assert rack.titles(1) == []
+    rack.heal()
+    assert rack.titles() == []
 
 
-def test_nothing_ends_while_it_cannot_be_read(world):
-    world.osds_down = {1}
-    world.titles()
-    world.ceph_answers = False
-    (title,) = world.titles()
+def test_nothing_ends_while_it_cannot_be_read(rack):
+    plant(rack, "osd/1", "smart/pve2/sda")
+    rack.titles()
+    rack.ceph, rack.pve2.programs["smartctl"] = NO_MONITOR, {"power_mode": "STANDBY"}
+    rack.now += 900
+    (title,) = rack.titles()
     assert "cannot read ceph" in title
 
 
-def test_the_last_node_reports_the_lost_quorum(world):
-    world.off = {"pve1", "pve2"}
-    assert world.titles() == ["rack: pve3: no quorum (1 of 3 votes); pve1 is offline; pve2 is offline"]
-    assert world.beats == 0
-    world.off = set()
-    assert [title.split(": ")[1] for title in world.titles()] == ["Resolved"]
+def test_the_last_node_reports_the_lost_quorum(rack):
+    rack.off = {"pve1", "pve2"}
+    assert rack.titles() == ["rack: pve3: no quorum (1 of 3 votes); pve1 is offline; pve2 is offline"]
+    assert rack.beats == 0
+    rack.off = set()
+    assert [title.split(": ")[1] for title in rack.titles()] == ["Resolved"]
 
 
-def test_a_storage_that_hovers_around_the_limit_is_one_problem(world):
+def test_a_storage_that_hovers_around_the_limit_is_one_problem(rack):
     found = []
-    for world.used in (90, 84, 86, 84):
-        found += world.titles()
+    for rack.nas["disk"] in (90, 84, 86, 84):
+        found += rack.titles()
     assert found == ["rack: Storage nas is 90% full"]
+
+
+def test_a_storage_that_all_nodes_lose_is_one_message(rack):
+    plant(rack, "unread/backups")
+    (begun,) = rack.titles()
+    assert "storage nas is inactive" in begun
+    rack.heal()
+    assert len(rack.titles(8)) == 1
 
 
 @pytest.mark.parametrize(
     ("task", "messages"), [("UPID:pbs1:verificationjob:store1", 0), ("UPID:pbs1:verify:store1", 1)]
 )
-def test_damage_is_told_unless_the_server_has(world, task, messages):
-    world.damaged = [{"storage": "pbs", "backup": "pbs:backup/vm/100", "task": task}]
-    assert len(world.titles()) == messages
-    world.damaged = []
-    assert world.titles() == ["rack: Resolved: The backup pbs:backup/vm/100 is damaged"]
+def test_damage_is_told_unless_the_server_has(rack, task, messages):
+    rack.backup["verification"] = {"state": "failed", "upid": task}
+    assert len(rack.titles()) == messages
+    rack.heal()
+    rack.now += 900
+    assert rack.titles() == ["rack: Resolved: The backup nas:backup/ct/100 is damaged"]
 
 
-def test_a_message_that_no_target_took_is_sent_again(world):
-    world.off = {"pve2", "pve3"}
-    world.nodes["pve1"].cli.answers["perl"] = "ERROR: could not notify via target `mail`: no route"
-    with pytest.raises(ProxmoxError, match="no route"):
-        world.titles()
-    world.nodes["pve1"].cli.answers, world.nodes["pve1"].cli.secrets = {}, []
-    assert len(world.titles()) == 1
+def test_a_message_that_no_target_took_stops_the_heartbeat_and_is_sent_again(rack):
+    plant(rack, "service/pve2/pvescheduler")
+    rack.titles(2)
+    rack.beats = 0
+    for name in ("pve2", "pve3", "pve1"):
+        rack.now += 60
+        rack.boxes[name].programs["perl"] = "ERROR: could not notify via target `mail`: no route"
+        with pytest.raises(ProxmoxError, match="no route"):
+            rack.round_on(name)
+        rack.boxes[name].programs = {}
+    assert rack.beats == 0
+    assert len(rack.titles()) == 1 and rack.beats
 
 
-def test_a_degraded_bond(world):
-    box = world.nodes["pve2"]
-    box.put("/sys/class/net/bond0/bonding/slaves", "eno1 eno2\n")
-    box.put("/sys/class/net/eno1/bonding_slave/mii_status", "up\n")
-    box.put("/sys/class/net/eno2/bonding_slave/mii_status", "down\n")
-    assert world.titles() == ["rack: pve2: bond bond0 has 1 of 2 links: eno2 is down"]
+@pytest.mark.parametrize("name", ["unread/thin-pools/pve2", "api/pve2", "watch/pve2", "unread/ceph"])
+def test_no_node_beats_while_one_cannot_read(rack, name):
+    plant(rack, name)
+    rack.titles()
+    assert (rack.titles(2), rack.beats) == ([], 0)
+    rack.heal()
+    rack.watching = list(rack.boxes)
+    rack.titles()
+    assert rack.beats >= 2
 
 
-def test_the_name_of_a_guest_stays_one_line_of_data(world):
-    (trouble,) = backups.old([{"vmid": 1, "name": "a\r\nBcc: b {{x}}"}], backups.Backups(), 1e9, "1d")
-    sending.send(box := world.nodes["pve1"], sending.message("rack", "pve1", [trouble], ended=False))
-    assert json.loads(box.cli.secrets[0])["title"] == "rack: No backup within 1d of 1 a  Bcc: b {{x}}"
-    assert "Bcc" not in box.cli.calls[0]
+def test_a_dead_api_is_told_as_its_stopped_service(rack):
+    rack.titles(1)
+    rack.pve1.stopped, rack.pve1.api = {"pveproxy"}, {"/version": refused("/version")}
+    assert rack.titles(6) == ["rack: pve1: service pveproxy is not running (inactive)"]
+
+
+@pytest.mark.parametrize("output", [signal.pause, "no JSON"])
+def test_a_reader_that_hangs_or_crashes_silences_no_other(rack, monkeypatch, output):
+    monkeypatch.setattr(readings, "AREA_SECONDS", 0.5)
+    rack.pve2.programs["lvs"] = output
+    plant(rack, "smart/pve2/sda")
+    rack.titles(3)
+    assert "cannot read thin-pools" in rack.sent[0]["text"] and "SMART predicts" in rack.sent[0]["text"]
+
+
+def test_a_read_only_disk_is_told_once_although_it_has_the_ledger(rack):
+    plant(rack, "smart/pbs1/sda")
+    rack.pbs1.path("/var/lib").rmdir()
+    for _round in range(5):
+        rack.now += 60
+        with pytest.raises(FileNotFoundError):
+            rack.round_on("pbs1")
+    assert len(rack.sent) == 1
+    rack.pbs1.path("/var/lib").mkdir()
+    assert rack.titles() == []
+
+
+def test_our_own_work_is_silent_until_its_run_is_interrupted(rack):
+    with Record(rack.pve1).edit() as state:
+        state.holder, state.ha = Holder("run", "root", "network", rack.now, rack.now), Disarmed()
+        state.steps["pve2"] = Disruption("network", "run", rack.now + 600)
+    rack.pve1.stopped = {"pve-ha-lrm", "pve-ha-crm"}
+    plant(rack, "ha-disarmed", "link/0", "bond/pve2/bond0", "api/pve2", "service/pve2/pvescheduler", "osd/1")
+    assert (rack.titles(), rack.beats) == ([], 4)
+    rack.off = {"pve2"}
+    assert rack.titles() == []
+    rack.heal()
+    rack.api = DISARMED
+    rack.now += 900
+    (title,) = rack.titles()
+    assert "HA is disarmed" in title
+
+
+def test_maintenance_excuses_only_its_node(rack):
+    with Record(rack.pve1).edit() as state:
+        state.nodes["pve2"] = Maintenance("root", "upgrade", rack.now)
+    rack.off, rack.pve3.stopped = {"pve2"}, {"pvestatd"}
+    assert rack.titles() == ["rack: pve3: service pvestatd is not running (inactive)"]
+
+
+def test_a_shutdown_is_silent(rack):
+    plant(rack, "shutdown", "quorum")
+    assert (rack.titles(), rack.beats) == ([], 0)
+
+
+def test_proxmox_gets_time_to_renew_its_certificate(rack):
+    expires("pve2", "pve-ssl.pem", 13)(rack)
+    assert rack.titles() == []
+    rack.now += 2 * DAY
+    assert rack.titles() == ["rack: pve2: certificate pve-ssl.pem expires in 11 days"]
+
+
+def test_a_server_that_is_a_node(rack):
+    rack.servers, rack.off = {"pve2"}, set()
+    rack.watching.remove("pbs1")
+    rack.store["avail"] = 0
+    (title,) = rack.titles()
+    assert title.startswith("rack: pve2: datastore store1 is full")
+
+
+def test_a_datastore_in_maintenance_is_silent(rack):
+    rack.pbs1.files["/etc/proxmox-backup/datastore.cfg"] += "\tmaintenance-mode offline\n"
+    rack.store["error"] = "offline maintenance mode"
+    assert rack.titles() == []
+
+
+def test_a_vanished_card_is_one_message(rack):
+    plant(rack, "bond/pve3/bond0")
+    rack.pve3.programs["ip"] = [{"ifname": "e1"}]
+    assert rack.titles() == ["rack: pve3: bond bond0 has 1 of 2 links: e2 is missing"]
+
+
+@pytest.mark.parametrize(("link", "words"), [("down", "is down"), ("up", "is not in the LACP group")])
+def test_a_bond_without_a_file_in_proc(rack, link, words):
+    rack.pve2.path(BOND).unlink()
+    rack.pve2.put("/sys/class/net/bond0/bonding/slaves", "e1 e2\n")
+    rack.pve2.put("/sys/class/net/bond0/bonding/ad_aggregator", "1\n")
+    for number, state in enumerate(("up", link), 1):
+        rack.pve2.put(f"/sys/class/net/e{number}/bonding_slave/mii_status", f"{state}\n")
+        rack.pve2.put(f"/sys/class/net/e{number}/bonding_slave/ad_aggregator_id", f"{number}\n")
+    assert rack.titles() == [f"rack: pve2: bond bond0 has 1 of 2 links: e2 {words}"]
+
+
+def test_the_name_of_a_guest_stays_one_line_of_data(rack):
+    trouble = Trouble("backup/1/", "No backup within 1d of 1 a\r\nBcc: b {{x}}")
+    sending.send(rack.pve1, sending.message("rack", "pve1", [trouble], ended=False))
+    assert rack.sent[0]["title"] == "rack: No backup within 1d of 1 a  Bcc: b {{x}}"
+    assert "Bcc" not in str(rack.pve1.argv)

@@ -178,4 +178,8 @@ def test_failing_disks(tree: Tree) -> None:
         tree.disk(name, f"8:{16 * index}", sata, ids=("by-id/wwn-0x5", "by-id/ata-B") if name == "sdb" else ())
         line = f"smartctl --json --nocheck=standby --info --health --attributes /dev/{name}"
         tree.tools.answers[line] = json.dumps({"smart_status": {"passed": passed}})
-    assert disks.failing(tree.machine, tree.devices) == ["/dev/disk/by-id/ata-B", "/dev/sdc"]
+    found = disks.smart_survey(tree.machine, tree.devices)
+    assert [name for name, health in found.items() if health and health["passed"] is False] == [
+        "/dev/disk/by-id/ata-B",
+        "/dev/sdc",
+    ]

@@ -1,0 +1,181 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The parts of a row in the table of health."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from enum import Enum
+from typing import Any, TypeVar
+
+from .capacity import FULL_PERCENT
+
+Reading = TypeVar("Reading")
+# The result of a module, or a part of it
+Data = Mapping[str, Any]
+
+DAY = 86400
+# Intervals in rounds of the watch. A login to the API costs a node more than all the rest of its round.
+OFTEN, SELDOM = 5, 15
+
+
+class Consumer(Enum):
+    VERIFY = "verify"
+    WATCH = "watch"
+    REPORT = "report"
+
+
+class Severity(Enum):
+    """All but a warning fail the verification. The watch sends a critical problem as an error."""
+
+    WARNING = "warning"
+    FAILURE = "failure"
+    CRITICAL = "critical"
+
+
+class Quiet(Enum):
+    """When the watch holds a problem back, because our own work causes such problems."""
+
+    NEVER = "never"
+    NODE = "during work on that node"
+    RUN = "during a run"
+
+
+@dataclass(frozen=True)
+class Policy:
+    """The site's settings. C(known): reasons by the ID of a problem. Ages are like V(8d), and empty if not set."""
+
+    known: Mapping[str, str] = field(default_factory=dict)
+    full_percent: int = FULL_PERCENT
+    backup_age: str = ""
+    intact_backup_age: str = ""
+    drill_age: str = ""
+
+
+@dataclass(frozen=True)
+class Context:
+    """What a row knows besides its reading. C(open_keys): the problems that the watch is following."""
+
+    check: Check
+    policy: Policy
+    now: float
+    node: str
+    open_keys: Collection[str]
+
+    def is_open(self, names: Mapping[str, object]) -> bool:
+        return key_from(self.check.pattern, {"node": self.node, **names}) in self.open_keys
+
+
+@dataclass(frozen=True)
+class Fault:
+    """What a row has found.
+
+    names        values for the row's patterns. C(node) defaults to the machine that was read.
+    host         the beginning of the sentence, if not that machine
+    item         the end of the sentence. Faults that differ only in it can share one.
+    brief        its words as the consequence of another problem, if not the text
+    severity     if not that of the row
+    independent  nothing explains it
+    patience     seconds before the watch sends it, if not the usual time
+    announced    another program has sent its beginning
+    """
+
+    text: str
+    names: Mapping[str, object] = field(default_factory=dict)
+    hint: str = ""
+    host: str | None = None
+    item: str = ""
+    brief: str = ""
+    severity: Severity | None = None
+    independent: bool = False
+    patience: float | None = None
+    announced: bool = False
+
+
+@dataclass(frozen=True)
+class Unknown:
+    """An object that a row cannot judge now, such as a sleeping disk. Its problem neither begins nor ends."""
+
+    names: Mapping[str, object]
+
+
+Faults = Iterator[Fault | Unknown]
+
+
+@dataclass(frozen=True)
+class Check:
+    """One row.
+
+    pattern       the ID of its problems, such as C(service/{node}/{unit}). Inventories and ledgers store it: never change it.
+    reading       the class of what it judges
+    title         for the manual, where C({limit}) is filled in
+    rounds        its interval in the watch
+    explained_by  patterns of the problems that cause it. One applies if the fault has all of its names.
+    left_out      the reason for each consumer that does not use it
+    """
+
+    pattern: str
+    reading: type
+    judge: Callable[[Any, Context], Faults]
+    title: str
+    advice: str
+    severity: Severity
+    limit: float
+    rounds: int
+    quiet: Quiet
+    explained_by: Sequence[str]
+    left_out: Mapping[Consumer, str]
+
+    @property
+    def id(self) -> str:
+        return self.pattern.partition("/")[0]
+
+
+class Rows(list[Check]):
+    """The rows of one subject."""
+
+    def add(
+        self,
+        pattern: str,
+        reading: type[Reading],
+        *,
+        title: str,
+        advice: str,
+        severity: Severity = Severity.FAILURE,
+        limit: float = 0,
+        rounds: int = 1,
+        quiet: Quiet = Quiet.NEVER,
+        explained_by: Sequence[str] = (),
+        left_out: Mapping[Consumer, str] | None = None,
+    ) -> Callable[[Callable[[Reading, Context], Faults]], Check]:
+        """Return a decorator that turns a function into a row."""
+
+        def register(judge: Callable[[Reading, Context], Faults]) -> Check:
+            row = Check(
+                pattern, reading, judge, title, advice, severity, limit, rounds, quiet, explained_by, left_out or {}
+            )
+            self.append(row)
+            return row
+
+        return register
+
+
+NEEDS_INVENTORY = {Consumer.WATCH: "It needs the inventory"}
+SENT_BY_PROXMOX = {Consumer.WATCH: "Proxmox sends its own notification"}
+
+
+def key_from(pattern: str, names: Mapping[str, object]) -> str:
+    """Fill in a pattern. With the slash at its end, the key of pve1 is no beginning of that of pve10."""
+    return pattern.format_map(names) + "/"
+
+
+def typed(kind: type[Reading], data: Data, **given: object) -> Reading:
+    """Build a dataclass from C(given) and the keys of a module's result that it has fields for."""
+    values = {}
+    for one in fields(kind):  # type: ignore[arg-type]
+        if one.name in data:
+            values[one.name] = data[one.name]
+    return kind(**{**values, **given})

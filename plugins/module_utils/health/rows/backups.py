@@ -1,0 +1,230 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Backups and drills of the guests."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from ...core import units
+from ..check import DAY, NEEDS_INVENTORY, SELDOM, Consumer, Context, Data, Fault, Faults, Rows, Severity, typed
+
+ROWS = Rows()
+
+
+@dataclass
+class Guest:
+    """Times are 0 for never. C(foreign): the recent backups of its VMID are unreadable, or of another guest."""
+
+    vmid: int
+    name: str
+    scheduled: bool
+    node: str = ""
+    template: bool = False
+    backup_time: float = 0
+    damaged: bool = False
+    foreign: bool = False
+    drill_time: float = 0
+    drill_error: str | None = None
+
+    @classmethod
+    def of(cls, guest: Data) -> Guest:
+        """Read one of RV(baremetal.proxmox.usage_info#module:guests)."""
+        backup, drill = guest["backup"] or {}, guest.get("drill") or {}
+        return typed(
+            cls,
+            guest,
+            backup_time=backup.get("time", 0),
+            damaged=backup.get("verified") is False,
+            foreign=guest.get("recent_backup") is False,
+            drill_time=drill.get("passed") or 0,
+            drill_error=drill.get("error"),
+        )
+
+    @property
+    def names(self) -> dict[str, object]:
+        return {"vmid": self.vmid, "node": self.node}
+
+    def __str__(self) -> str:
+        return f"{self.vmid} {self.name}".strip()
+
+
+@dataclass
+class Guests:
+    all: Sequence[Guest]
+
+    @property
+    def scheduled(self) -> list[Guest]:
+        return [one for one in self.all if one.scheduled]
+
+
+@dataclass
+class Gap:
+    """Sentences about the volumes that a guest's backups leave out: C(all), and those that nobody has excluded."""
+
+    guest: Guest
+    all: str
+    undecided: str
+
+
+@dataclass
+class DamagedBackup:
+    """C(announced): its server has sent a message about it."""
+
+    volume: str
+    announced: bool
+
+
+@dataclass
+class FutureBackups:
+    """C(kind): V(storage) or V(datastore)."""
+
+    kind: str
+    name: str
+    backups: Sequence[str]
+
+
+def first_of(names: Iterable[str], most: int) -> str:
+    every = list(names)
+    text = ", ".join(every[:most])
+    if len(every) > most:
+        text += f" and {len(every) - most} more"
+    return text
+
+
+@ROWS.add(
+    "no-job/{vmid}",
+    Guests,
+    title="No backup job includes a guest",
+    advice="Add it to pve_backup_jobs",
+    severity=Severity.WARNING,
+    left_out={Consumer.WATCH: "It is a setting, not an event"},
+)
+def no_job(reading: Guests, _context: Context) -> Faults:
+    for guest in reading.all:
+        if not guest.scheduled and not guest.template:
+            yield Fault("No backup job includes", guest.names, item=guest.name)
+
+
+@ROWS.add(
+    "backup/{vmid}",
+    Guests,
+    title="A guest of a backup job has no backup within `pve_alerts_backup_max_age` ({limit} days for the filter `report`)",
+    advice="Check the log of the job",
+    severity=Severity.WARNING,
+    limit=7,
+    rounds=SELDOM,
+    # its backups may be on the disk of its node
+    explained_by=["node/{node}"],
+)
+def late(reading: Guests, context: Context) -> Faults:
+    age = context.policy.backup_age
+    seconds = units.read_age(age) if age else context.check.limit * DAY
+    for guest in reading.scheduled:
+        if guest.template or guest.backup_time >= context.now - seconds:
+            continue
+        # a guest without any backup may be new, so its time counts from when that is first seen
+        patience = 0 if guest.backup_time else seconds
+        if age:
+            yield Fault(f"No backup within {age} of", guest.names, item=str(guest), patience=patience)
+        else:
+            yield Fault(f"No backup in the last {context.check.limit} days of", guest.names, item=guest.name)
+
+
+@ROWS.add(
+    "latest-backup/{vmid}",
+    Guests,
+    title="The latest backup of a guest is damaged",
+    advice="Make a new backup",
+    severity=Severity.WARNING,
+    left_out={Consumer.WATCH: "It reports each backup as `damaged`"},
+)
+def latest(reading: Guests, _context: Context) -> Faults:
+    for guest in reading.all:
+        if guest.damaged and not guest.template:
+            yield Fault("The latest backup is damaged of", guest.names, item=guest.name)
+
+
+@ROWS.add(
+    "damaged/{volume}",
+    DamagedBackup,
+    title="A backup has failed its verification",
+    advice="Make a new backup, remove this one, and check the server's disks",
+    severity=Severity.CRITICAL,
+    rounds=SELDOM,
+    left_out=dict.fromkeys((Consumer.VERIFY, Consumer.REPORT), "They ask the server: `datastore-damage`"),
+)
+def damaged(reading: DamagedBackup, _context: Context) -> Faults:
+    text = f"The backup {reading.volume} is damaged"
+    yield Fault(text, {"volume": reading.volume}, patience=0, announced=reading.announced)
+
+
+@ROWS.add(
+    "future/{storage}",
+    FutureBackups,
+    title="Backups on a storage or datastore are dated in the future",
+    advice="Stop prune and sync jobs, check the clocks, and find out who made them before you remove them",
+    severity=Severity.CRITICAL,
+    rounds=SELDOM,
+)
+def future(reading: FutureBackups, context: Context) -> Faults:
+    if reading.backups:
+        text = (
+            f"{reading.kind} {reading.name} has backups that are dated in the future: {first_of(reading.backups, 3)}."
+            " Pruning keeps them in place of real ones"
+        )
+        yield Fault(text, {"storage": reading.name}, context.check.advice)
+
+
+@ROWS.add(
+    "intact-backup/{vmid}",
+    Guests,
+    title="A guest of a backup job has no intact backup of its own within `pve_verify_backup_max_age`",
+    advice="Make a new backup",
+    explained_by=["backup/{vmid}"],
+    left_out={Consumer.WATCH: "It opens a backup of each guest"},
+)
+def intact(reading: Guests, context: Context) -> Faults:
+    age = context.policy.intact_backup_age
+    if not age:
+        return
+    for guest in reading.scheduled:
+        if guest.damaged or guest.foreign or guest.backup_time < context.now - units.read_age(age):
+            yield Fault(f"pve_verify_backup_max_age: no intact backup within {age} of", guest.names, item=str(guest))
+
+
+@ROWS.add(
+    "left-out/{vmid}",
+    Gap,
+    title="Backups leave out a volume. With `pve_verify_backup_max_age`, a failure if nobody has excluded it",
+    advice="Set 'backup' on the volume",
+    severity=Severity.WARNING,
+    left_out={Consumer.WATCH: "It is a setting, not an event"},
+)
+def gap(reading: Gap, context: Context) -> Faults:
+    guest = reading.guest
+    if reading.undecided and guest.scheduled and context.policy.intact_backup_age:
+        yield Fault(f"pve_verify_backup_max_age: {reading.undecided}", guest.names, severity=Severity.FAILURE)
+    if guest.scheduled or guest.backup_time:
+        yield Fault(reading.all, guest.names)
+
+
+@ROWS.add(
+    "drill/{vmid}",
+    Guests,
+    title="The last drill has failed, or none has passed within `pve_verify_drill_max_age`. Without that, a warning",
+    advice="Run a drill, and read its error",
+    left_out=NEEDS_INVENTORY,
+)
+def drills(reading: Guests, context: Context) -> Faults:
+    age = context.policy.drill_age
+    for guest in reading.scheduled:
+        if age and guest.drill_time < context.now - units.read_age(age):
+            yield Fault(f"pve_verify_drill_max_age: no successful drill within {age} of", guest.names, item=str(guest))
+    for guest in reading.all:
+        if guest.drill_error:
+            severity = Severity.FAILURE if age and guest.scheduled else Severity.WARNING
+            yield Fault(f"The last drill of {guest} failed: {guest.drill_error}", guest.names, severity=severity)

@@ -1,0 +1,100 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The storages of Proxmox VE, and replication between them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from ..check import OFTEN, SENT_BY_PROXMOX, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
+from .machine import with_reason
+
+ROWS = Rows()
+# A storage that hovers around the limit is one problem, not many
+_RELIEF_PERCENT = 3
+# The cluster has no record of a backup server that reboots after an upgrade
+_REBOOT_SECONDS = 600
+
+
+@dataclass
+class Storage:
+    """A storage as one node sees it."""
+
+    storage: str
+    enabled: bool
+    active: bool
+    type: str = ""
+    error: str | None = None
+
+
+@dataclass
+class Capacity:
+    """In bytes. The size is 0 if no node knows it."""
+
+    storage: str
+    nodes: Sequence[str]
+    size: int
+    used: int
+
+
+@dataclass
+class Replication:
+    id: str
+    error: str | None
+
+
+def is_filling(percent: float, names: Mapping[str, object], context: Context) -> bool:
+    limit = context.policy.full_percent
+    if context.is_open(names):
+        limit -= _RELIEF_PERCENT
+    return percent > limit
+
+
+@ROWS.add(
+    "inactive/{storage}/{node}",
+    Storage,
+    title="A storage is inactive, or its mount hangs",
+    advice="Check its server or disks. See 'pvesm status'",
+    rounds=OFTEN,
+    quiet=Quiet.RUN,
+)
+def inactive(reading: Storage, _context: Context) -> Faults:
+    if reading.enabled and not reading.active:
+        text = with_reason(f"storage {reading.storage} is inactive", reading.error)
+        yield Fault(text, {"storage": reading.storage}, patience=_REBOOT_SECONDS if reading.type == "pbs" else None)
+
+
+@ROWS.add(
+    "storage/{storage}/{node}",
+    Capacity,
+    title="A storage is above `pve_alerts_full_percent`. The ID of a shared one has no node",
+    advice="Free some space, or extend it",
+    severity=Severity.WARNING,
+)
+def filling(reading: Capacity, context: Context) -> Faults:
+    names = {"storage": reading.storage, "node": ""}
+    subject = f"Storage {reading.storage}"
+    if len(reading.nodes) == 1:
+        names["node"] = reading.nodes[0]
+        subject += f" on {reading.nodes[0]}"
+    if not reading.size:
+        yield Unknown(names)
+        return
+    percent = 100 * reading.used / reading.size
+    if is_filling(percent, names, context):
+        yield Fault(f"{subject} is {round(percent)}% full", names)
+
+
+@ROWS.add(
+    "replication/{job}",
+    Replication,
+    title="A replication job has failed",
+    advice="Check 'pvesr status'",
+    left_out=SENT_BY_PROXMOX,
+)
+def replication(reading: Replication, _context: Context) -> Faults:
+    if reading.error:
+        yield Fault(f"replication job {reading.id} failed: {reading.error}", {"job": reading.id})

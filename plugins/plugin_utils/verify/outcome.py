@@ -1,0 +1,82 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Tells each cause once, with what follows from it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from ...module_utils.health.problem import Problem, sentences
+from ...module_utils.health.rows import cluster
+
+
+@dataclass
+class Outcome:
+    """Sentences, and the IDs of failures and warnings. C(offline): the failure of each node that is offline."""
+
+    failures: list[str]
+    warnings: list[str]
+    accepted: list[str]
+    ids: list[str]
+    warning_ids: list[str]
+    offline: dict[str, str]
+
+
+def outcome_of(found: Sequence[Problem], *, has_quorum: bool) -> Outcome:
+    """C(has_quorum): any node has."""
+    problems = _one_view(found, has_quorum=has_quorum)
+    consequences: dict[Problem, list[Problem]] = {}
+    for one in problems:
+        root = _root(one, problems)
+        consequences.setdefault(root, [])
+        if root is not one:
+            consequences[root].append(one)
+    failures, warnings, accepted = [], [], []
+    for root, following in consequences.items():
+        told = _with_consequences(root, following)
+        if root.accepted:
+            accepted.append(f"Accepted as known ({root.id}: {root.accepted}): {told}")
+        elif root.fails:
+            failures.append(told)
+        else:
+            warnings.append(told)
+    offline = {one.node: str(one) for one in failures if one.check is cluster.offline}
+    return Outcome(sentences(failures), sentences(warnings), accepted, _ids(failures), _ids(warnings), offline)
+
+
+def _ids(problems: Sequence[Problem]) -> list[str]:
+    return list(dict.fromkeys(one.id for one in problems))
+
+
+def _one_view(problems: Sequence[Problem], *, has_quorum: bool) -> list[Problem]:
+    """Keep one problem for each offline node. To a node that is cut off, the majority only seems to be offline."""
+    cut_off = {one.host for one in problems if has_quorum and one.check is cluster.quorum}
+    found, seen = [], set()
+    for one in problems:
+        if one.check is not cluster.offline:
+            found.append(one)
+        elif one.host not in cut_off and one.key not in seen:
+            seen.add(one.key)
+            found.append(replace(one, host=""))
+    return found
+
+
+def _root(problem: Problem, problems: Sequence[Problem]) -> Problem:
+    """Follow the causes, which form no cycle. A failure does not disappear behind a warning."""
+    if problem.accepted:
+        return problem
+    for other in problems:
+        if other.key.startswith(problem.causes) and (other.fails or other.accepted or not problem.fails):
+            return _root(other, problems)
+    return problem
+
+
+def _with_consequences(root: Problem, following: Sequence[Problem]) -> Problem:
+    if not following:
+        return root
+    briefs = dict.fromkeys(one.fault.brief or f"{one.fault.text} {one.fault.item}".strip() for one in following)
+    text = f"{root.fault.text} {root.fault.item}".strip()
+    return replace(root, fault=replace(root.fault, text=f"{text}. As a result: {'; '.join(briefs)}", item=""))

@@ -1,0 +1,142 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A planted fault for each row of the table of health: its ID, words of its sentence, and what causes it."""
+
+import json
+import os
+
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Timeout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node import shutdown_record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import journal
+
+from .health_rack import DAY, bond, refused
+
+HA = "/cluster/ha/status/current"
+BOND = "/proc/net/bonding/bond0"
+FAILED = {"verification": {"state": "failed"}}
+FAILING = {"smart_status": {"passed": False}}
+GUEST = {"type": "service", "sid": "ct:100", "node": "pve1", "state": "started"}
+DISARMED = {HA: [{"type": "fencing", "armed-state": "disarmed"}]}
+NO_MONITOR = {"quorum_status": CephError("quorum_status", 110, "no answer")}
+
+
+def sets(path, value):
+    """Return a function that sets an attribute of a rack, or adds to it if it is a dict."""
+
+    def plant(rack):
+        owner, _dot, name = path.rpartition(".")
+        target = getattr(rack, owner) if owner else rack
+        setattr(target, name, {**getattr(target, name), **value} if isinstance(value, dict) else value)
+
+    return plant
+
+
+def both(*plants):
+    def plant(rack):
+        for one in plants:
+            one(rack)
+
+    return plant
+
+
+def expires(box, name, days):
+    return sets(f"{box}.api", {"certificates/info": [{"filename": name, "notafter": 1.8e9 + (days + 0.5) * DAY}]})
+
+
+def stopped_watch(rack):
+    rack.titles(1)
+    rack.now += 600
+    rack.watching.remove("pve2")
+
+
+OLD_RELEASE = sets("pve2.files", {"/usr/share/perl5/PVE/pvecfg.pm": "sub version { return '8.4.1'; }"})
+THIN = {"vg_name": "pve", "lv_name": "data", "data_percent": "5", "metadata_percent": "99"}
+POOL = {"name": "tank", "state": "DEGRADED", "children": [{"children": [{"name": "sdb", "state": "FAULTED"}]}]}
+CEPHFS = {"mdsmap": {"fs_name": "fs", "metadata_pool": 1, "data_pools": [], "max_mds": 1, "info": {}}}
+DRILL = {"format": 1, "restores": {}, "drills": {"100": {"name": "web", "time": 1, "error": "no boot"}}}
+SNAPSHOT = {"backup-type": "ct", "backup-id": "100", "backup-time": 0, **FAILED}
+LARGE = {"/etc/pve/.vmlist": '{"ids": {"100": {"node": "pve1"}}}', "/etc/pve/local/lxc/100.conf": "memory: 20000\n"}
+
+FAULTS = {
+    "shutdown": ("not been started", sets("files", {shutdown_record.PATH: "{}"})),
+    "member/pve2": ("not in the cluster 'rack'", sets("pve2.files", {"/etc/pve/corosync.conf": ""})),
+    "quorum": ("no quorum (1 of 3", sets("off", {"pve2", "pve3"})),
+    "pmxcfs/pve2": ("/etc/pve is read-only", sets("pve2.writable", False)),
+    "node/pve2": ("pve2 is offline", sets("off", {"pve2"})),
+    "link/0": ("to pve3 is disconnected", sets("pve2.lost_peers", {"pve3"})),
+    "qdevice": ("does not vote", sets("pve2.qdevice", "A,NV,NMW")),
+    "releases": ("different major releases", OLD_RELEASE),
+    "unreachable/pve2": ("over SSH", sets("no_ssh", {"pve2"})),
+    "unread/thin-pools/pve2": ("lvs does not respond", sets("pve2.programs", {"lvs": Timeout("lvs", 20)})),
+    "unread/smart/pbs1": ("/dev/sda does not respond", sets("pbs1.programs", {"smartctl": Timeout("smartctl", 20)})),
+    "watch/pve2": ("stopped reporting", stopped_watch),
+    "service/pve2/pvescheduler": ("pvescheduler is not running", sets("pve2.stopped", {"pvescheduler"})),
+    "api/pve2": ("does not answer", sets("pve2.api", {"/version": refused("/version")})),
+    "certificate/pve2/pve-ssl.pem": ("has expired", expires("pve2", "pve-ssl.pem", -1)),
+    "certificate/pve-root-ca.pem": ("expires in 5 days", expires("pve2", "pve-root-ca.pem", 5)),
+    "certificate/pbs1/proxy.pem": ("expires in 13 days", expires("pbs1", "proxy.pem", 13)),
+    "bond/pve1/bond0": ("1 of 2 links: e2 is down", sets("pve1.files", {BOND: bond(("e2", "down", 2, 69))})),
+    "bond/pve2/bond0": ("e2 is not in the LACP group", sets("pve2.files", {BOND: bond(("e2", "up", 2, 71))})),
+    "bond/pve3/bond0": ("1 of 2 links: e2 is missing", sets("pve3.files", {BOND: bond()})),
+    "nic/pve2/e2": ("no NIC `e2`", sets("pve2.programs", {"ip": [{"ifname": "e1"}]})),
+    "sdn/pve2/lab": (
+        "lab is in state error",
+        sets("pve2.api", {"sdn/zones": [{"zone": "lab", "status": "error"}], "sdn/zones/lab/content": []}),
+    ),
+    "filesystem/pve2/root": ("/ is read-only", sets("pve2.mount_flags", os.ST_RDONLY)),
+    "smart/pve2/sda": ("failure of /dev/sda", sets("pve2.programs", {"smartctl": FAILING})),
+    "smart/pbs1/sda": ("failure of /dev/sda", sets("pbs1.programs", {"smartctl": FAILING})),
+    "disk/pve2/sda": ("grown defects", sets("pve2.programs", {"smartctl": {"scsi_grown_defect_list": 99}})),
+    "thin-pool/pve2/pve/data/metadata": ("99% full", sets("pve2.programs", {"lvs": {"report": [{"lv": [THIN]}]}})),
+    "zfs/pve2/tank/sdb": ("sdb is FAULTED", sets("pve2.api", {"disks/zfs/tank": POOL})),
+    "zfs/pbs1/tank/state": ("state DEGRADED", sets("pbs1.programs", {"zpool": "tank\tDEGRADED\n"})),
+    "inactive/nas/pve1": ("/mnt/pve/nas does not respond", sets("pve1.hanging", {"/mnt/pve/nas"})),
+    "inactive/nas/pve2": (
+        "nas is inactive",
+        sets("pve2.api", {"storage": [{"storage": "nas", "type": "nfs", "enabled": 1}]}),
+    ),
+    "storage/nas": ("nas is 90% full", sets("nas", {"disk": 90})),
+    "replication/100-0": ("no route", sets("pve1.api", {"replication": [{"id": "100-0", "error": "no route"}]})),
+    "ha-missing/ct:100": ("not an HA resource", sets("demands", {"pve_verify_ha_guests": ["ct:100"]})),
+    "ha/ct:100": ("in state error", sets("api", {HA: [{**GUEST, "state": "error"}]})),
+    "ha-disarmed": ("HA is disarmed", sets("api", DISARMED)),
+    "ha-manager/pve2/pve-ha-lrm": (
+        "old timestamp",
+        sets("api", {HA: [GUEST, {"type": "lrm", "node": "pve2", "status": "pve2 (old timestamp - dead?, today)"}]}),
+    ),
+    "ceph-answer/pve2": ("pve2: Ceph does not answer", sets("ceph", NO_MONITOR)),
+    "mon/pve2": ("not in quorum", sets("mons_down", {"pve2"})),
+    "ceph-daemon/mds/pve2": ("no metadata server", sets("demands", {"pve_ceph_mds": ["pve2"]})),
+    "osd/1": ("pve2: osd.1 is down", sets("osds_down", {1})),
+    "osd-out/1": ("up and out", sets("osds_out", {1})),
+    "mgr": ("no active manager", sets("ceph", {"mgr dump": {}})),
+    "ceph-versions": ("different versions", sets("ceph", {"versions": {"overall": {"19": 1, "20": 1}}})),
+    "cephfs/fs": ("found none", sets("ceph", {"fs dump": {"filesystems": [CEPHFS], "standbys": []}})),
+    "ceph/RECENT_CRASH": ("Ceph: RECENT_CRASH", sets("checks", {"RECENT_CRASH": "HEALTH_WARN"})),
+    "ceph/OSD_FULL/severe": ("Ceph: OSD_FULL", sets("checks", {"OSD_FULL": "HEALTH_ERR"})),
+    "no-job/100": ("No backup job includes web", sets("api", {"/cluster/backup-info/not-backed-up": [{"vmid": 100}]})),
+    "backup/100": ("No backup within 8d of 100 web", sets("backup", {"ctime": 1})),
+    "latest-backup/100": ("damaged of web", sets("backup", FAILED)),
+    "damaged/nas:backup/ct/100": ("is damaged", sets("backup", FAILED)),
+    "future/nas": ("dated in the future", sets("backup", {"ctime": 4e9})),
+    "intact-backup/100": (
+        "no intact backup",
+        both(sets("backup", FAILED), sets("demands", {"pve_verify_backup_max_age": "1d"})),
+    ),
+    "left-out/100": ("leave out mp0", sets("api", {"lxc/100/config": {"mp0": "nas:100/vm-100-disk-1.raw,mp=/srv"}})),
+    "drill/100": ("failed: no boot", sets("files", {journal.PATH: json.dumps(DRILL)})),
+    "datastore/pbs1/store1": ("/mnt/store1 does not respond", sets("pbs1.hanging", {"/mnt/store1"})),
+    "datastore-filling/pbs1/store1": ("store1 is 90% full", sets("store", {"used": 90, "avail": 10})),
+    "datastore-damage/pbs1/store1": ("damaged backups", sets("api", {"/admin/datastore/store1/snapshots": [SNAPSHOT]})),
+    "job/pbs1/store1": (
+        "has failed: no space",
+        sets("api", {"/admin/gc": [{"store": "store1", "schedule": "daily", "last-run-state": "no space"}]}),
+    ),
+    "support/proxmox-ve-8": ("support ended", OLD_RELEASE),
+    "memory": ("not have enough memory", sets("files", LARGE)),
+}
+# The watch of 0.3.0 reports these as unread
+UNREAD = {"unread/ceph": sets("ceph", NO_MONITOR), "unread/backups": sets("nas", {"status": "unknown"})}
