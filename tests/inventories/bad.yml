@@ -3029,6 +3029,17 @@
     - >-
       pve1, pve2, pve3: pve_datacenter_notification_matchers[alerts]: the role pve_alerts manages this name. Remove the item,
       or rename it
+- name: wrong known problems
+  set:
+    pve.pve_verify_known: {servce/pve2: in repair, osd/1: null, bond/elsewhere: in repair, node/pve2: in repair}
+  errors:
+    - >-
+      pve1, pve2, pve3: pve_verify_known[servce/pve2]: no check `servce` (did you mean `service`?). docs/health.md lists the IDs
+    - >-
+      pve1, pve2, pve3: pve_verify_known[osd/1]: expected a reason. Write why this problem is accepted
+  warnings:
+    - >-
+      pve1, pve2, pve3: pve_verify_known[bond/elsewhere]: no host `elsewhere` in the inventory
 - name: a wrong proxy, key and kernel
   set:
     pve.pve_base_proxy: proxy.example.org

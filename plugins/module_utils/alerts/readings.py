@@ -15,7 +15,7 @@ from typing import Any
 from ..api import disk_health, status
 from ..api.client import Client
 from ..api.product import BACKUP_SERVER
-from ..ceph import connection, info
+from ..ceph import connection
 from ..ceph.conf import PATH as CEPH_CONF
 from ..core.errors import ProxmoxError
 from ..health import backup_server, backups, capacity, table
@@ -247,6 +247,9 @@ class Reader:
         yield reading
 
     def _ceph(self) -> Readings:
+        # Not at the top: most rounds of the watch do not need it
+        from ..ceph import info
+
         with closing(connection.Ceph(CEPH_CONF, CALL_SECONDS / 2)) as session:
             found = info.cluster(session)
         own = ceph_health.own(found, dict.fromkeys(self.config["ceph_flags"], True), self.work.maintenance)

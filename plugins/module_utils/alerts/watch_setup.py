@@ -33,7 +33,17 @@ _UNITS = "/etc/systemd/system"
 _TEMPLATES = "/usr/share/pve-manager/templates/default"
 _SERVER_TEMPLATES = "/usr/share/proxmox-backup/templates/default"
 _PACKAGE = __name__.rsplit(".", 2)[0]
-_MAIN = "import sys\n\nfrom collection.{entry} import main\n\nsys.exit(main())\n"
+# Imports are most of a round, and leave no garbage to collect
+_MAIN = """import gc
+import sys
+
+gc.disable()
+from collection.{entry} import main
+
+gc.freeze()
+gc.enable()
+sys.exit(main())
+"""
 _SERVICE = f"""
 [Unit]
 Description=Watch the health of the cluster
@@ -114,8 +124,17 @@ def _source(name: str) -> str | None:
     return None if spec.submodule_search_locations is not None else str(spec.loader.get_source(spec.name))
 
 
+def _statements(body: list[ast.stmt]) -> Iterator[ast.stmt]:
+    """Also those of functions, which import what few rounds need."""
+    for node in body:
+        if isinstance(node, (ast.ClassDef, ast.FunctionDef)):
+            yield from _statements(node.body)
+        else:
+            yield node
+
+
 def _imported(name: str, text: str) -> Iterator[str]:
-    for node in ast.parse(text).body:
+    for node in _statements(ast.parse(text).body):
         if isinstance(node, ast.ImportFrom) and node.level:
             place = ".".join(filter(None, [*name.split(".")[: -node.level], node.module]))
             if place and _source(place) is not None:

@@ -15,7 +15,6 @@ from ..node import ceph_keys, hangs
 from ..node.certificates import fingerprint
 from ..node.files import TimedCalls
 from ..node.machine import Machine
-from . import backup_proof
 from .client import Client, local_session
 from .direct import DirectReader
 
@@ -74,6 +73,9 @@ def _certificates(client: Client, node: str) -> dict[str, Any]:
 
 def _storages(client: Client, node: str) -> dict[str, Any]:
     """All storages of the node, or only those that hang, because then Proxmox's own list would hang too."""
+    # Not at the top: the watch does not need it
+    from . import backup_proof
+
     config = client.get("/storage")
     if dead := hanging(Machine(), config, node):
         return {"storage": dead}

@@ -41,6 +41,9 @@ class Problem:
     def fails(self) -> bool:
         return self.severity is not Severity.WARNING and not self.accepted
 
+    def as_accepted(self) -> str:
+        return f"Accepted as known ({self.id}: {self.accepted}): {self}"
+
     def __str__(self) -> str:
         text = f"{self.fault.text} {self.fault.item}".rstrip()
         return str(Finding("", text, self.fault.hint, self.host))

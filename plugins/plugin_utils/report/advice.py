@@ -33,4 +33,8 @@ def advice(report: Data, usage: Data, policy: Policy) -> list[str]:
         for reading in servers.readings(server, (), examination.now):
             examination.judge(reading, server["name"], servers.machine_name(server["name"], server))
     found = sentences(one for one in examination.problems if not one.fails and not one.accepted)
+    for one in examination.problems:
+        # the verification lists the others, with their consequences
+        if one.accepted and Consumer.VERIFY in one.check.left_out:
+            found.append(one.as_accepted())
     return [text for text in found if text not in report["problems"]]

@@ -38,7 +38,7 @@ def outcome_of(found: Sequence[Problem], *, has_quorum: bool) -> Outcome:
     for root, following in consequences.items():
         told = _with_consequences(root, following)
         if root.accepted:
-            accepted.append(f"Accepted as known ({root.id}: {root.accepted}): {told}")
+            accepted.append(told.as_accepted())
         elif root.fails:
             failures.append(told)
         else:

@@ -110,6 +110,12 @@ def test_warnings_pass_and_show_their_id(rack, name):
     assert found["passed"] and found["summary"][-1].endswith(f"pve_verify_known: {name}")
 
 
+def test_the_report_shows_accepted_advice_with_its_reason(rack):
+    FAULTS["memory"][1](rack)
+    (line,) = report(rack.host(pve_verify_known={"memory": "a lab"}))["advice"]
+    assert line.startswith("Accepted as known (memory: a lab)")
+
+
 def test_site_ends_with_one_line_for_a_node_that_is_off(rack):
     rack.off = {"pve2"}
     site = {"__pve_site": True, "__pve_postponed": {"hosts": ["pve2"]}}

@@ -9,7 +9,7 @@ import signal
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import readings, sending
+from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import readings, sending, watch_setup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.trouble import Trouble
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import (
@@ -204,6 +204,10 @@ def test_maintenance_excuses_only_its_node(rack):
         state.nodes["pve2"] = Maintenance("root", "upgrade", rack.now)
     rack.off, rack.pve3.stopped = {"pve2"}, {"pvestatd"}
     assert rack.titles() == ["rack: pve3: service pvestatd is not running (inactive)"]
+
+
+def test_the_program_has_the_modules_that_are_imported_late():
+    assert {"collection/ceph/info.py", "collection/node/hardware/smart.py"} <= watch_setup.sources().keys()
 
 
 def test_a_shutdown_is_silent(rack):
