@@ -146,9 +146,9 @@ def test_a_member_that_is_down_is_told_and_stops_nobody_else(first: Site):
     _wait_for(has_left, 60, "pve3 to leave")
     run = first.play(playbook="verify.yml")
     run.assert_refused("pve3", role="pve_verify")
-    # each finding begins with its host
-    telling = {finding.partition(":")[0] for finding in run.failures[-1].result["msg"] if "pve3" in finding}
-    assert telling == {*others, "pve3"}, run.output
+    *findings, ids = run.failures[-1].result["msg"]
+    assert len([finding for finding in findings if "pve3" in finding]) == 1, run.output
+    assert "node/pve3" in ids
     assert first.converge("--limit", "pve1", "--tags", "host,cluster,storage").changed == {"pve1": 0}
 
 
