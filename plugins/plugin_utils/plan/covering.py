@@ -1,0 +1,93 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether one approved line includes a current line with the same subject."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ...module_utils.resources.guests import creation
+from ..phases.registry import STEPS
+from .lines import Line
+
+_CREATING = ("create", "recreate", "join", "add")
+
+
+def covers(approved: Line, now: Line) -> bool:
+    if approved["kind"] != now["kind"] or not _is_same_target(approved, now):
+        return False
+    if _adds_effects(approved, now) or _is_of_another_module(approved, now):
+        return False
+    if not approved["action"]:
+        # a remark, or a line of an earlier release, has only its text
+        return approved["change"] == now["change"]
+    if approved["name"] != now["name"]:
+        return False
+    if approved["action"] in _CREATING and now["action"] == "update":
+        return _completes_creation(approved, now)
+    if approved["action"] != now["action"]:
+        return False
+    if now["action"] in _CREATING:
+        return _is_same_creation(approved, now)
+    return _is_part_of_change(approved, now)
+
+
+def _is_same_target(approved: Line, now: Line) -> bool:
+    """The host has to be the same, except that any node may speak for the cluster."""
+    if approved["host"] == now["host"]:
+        return True
+    step = STEPS[now["id"]]
+    for_cluster = step.anywhere or (step.once and not step.delegates)
+    return for_cluster and approved["id"] == now["id"]
+
+
+def _adds_effects(approved: Line, now: Line) -> bool:
+    return not set(now["effects"]) <= set(approved["effects"])
+
+
+def _is_of_another_module(approved: Line, now: Line) -> bool:
+    """Several modules apply or set different things in the same words."""
+    if now["action"] not in ("apply", "set") or approved["id"] not in STEPS:
+        return False
+    return STEPS[approved["id"]].module != STEPS[now["id"]].module
+
+
+def _completes_creation(approved: Line, now: Line) -> bool:
+    """An interrupted creation leaves an update, which sets approved values and unsets nothing."""
+    now = _without_mark(now)
+    unset = now["old"].keys() - now["new"].keys()
+    return not unset and _within(now["new"], approved["new"])
+
+
+def _is_same_creation(approved: Line, now: Line) -> bool:
+    """A creation needs all approved values, because one that is left out would get a default that nobody has seen."""
+    values = dict(now["new"])
+    if now["id"] == "backup.storages" and "fingerprint" not in approved["new"]:
+        # a new backup server had no certificate when the plan was made
+        values.pop("fingerprint", None)
+    return values == approved["new"]
+
+
+def _is_part_of_change(approved: Line, now: Line) -> bool:
+    """A resumed run may change fewer settings, but each from its approved old value to its approved new one."""
+    unset = now["old"].keys() - now["new"].keys()
+    may_unset = approved["old"].keys() - approved["new"].keys()
+    return unset <= may_unset and _within(now["new"], approved["new"]) and _within(now["old"], approved["old"])
+
+
+def _without_mark(one: Line) -> Line:
+    """The last step of a guest's creation takes a line out of its notes."""
+    notes = one["old"].get("description")
+    if not isinstance(notes, str) or not creation.is_marked(notes, one["name"]):
+        return one
+    old, new = dict(one["old"]), dict(one["new"])
+    del old["description"]
+    if new.get("description") == creation.unmarked(notes):
+        new.pop("description", None)
+    return {**one, "old": old, "new": new}
+
+
+def _within(part: Mapping[str, object], whole: Mapping[str, object]) -> bool:
+    return all(key in whole and whole[key] == value for key, value in part.items())
