@@ -125,7 +125,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 
 from ..module_utils.api.client import CONNECTION_SPEC, Client, asking
 from ..module_utils.core.errors import InputError, ProxmoxError
-from ..plugin_utils.guests import listing as guests
+from ..plugin_utils.guests import discovery as guests
 
 # Seconds for one question about one guest. Proxmox VE gives up on a guest agent after 8.
 TIMEOUT = 10

@@ -1,6 +1,7 @@
 """Imports point down."""
 
 import ast
+from graphlib import TopologicalSorter
 from pathlib import Path
 
 PLUGINS = Path(__file__).parents[2] / "plugins"
@@ -32,3 +33,16 @@ def test_imports_point_down():
 def test_upward_import_is_detected():
     text = "from ..api import client\nfrom . import errors"
     assert list(upward(("module_utils", "core", "plan"), text)) == ["module_utils.api.client"]
+
+
+def siblings(text):
+    """The files of the same package that a file imports, even if only for their types."""
+    for node in ast.walk(ast.parse(text)):
+        if isinstance(node, ast.ImportFrom) and node.level == 1:
+            yield from [node.module] if node.module else (one.name for one in node.names)
+
+
+def test_guest_resources_have_no_import_circle():
+    files = (PLUGINS / "module_utils/resources/guests").glob("*.py")
+    order = list(TopologicalSorter({file.stem: set(siblings(file.read_text())) for file in files}).static_order())
+    assert order.index("needs") < order.index("newcomers") < order.index("common")

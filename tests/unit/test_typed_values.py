@@ -15,7 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.batch import checked, runners
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.described import describe
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.all_entries import describe
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.files import ambiguous
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values

@@ -12,7 +12,7 @@ from typing import Any
 
 from ...module_utils.core.findings import Invalid, expected
 from ..common.switches import read_switch
-from . import items
+from . import module_options
 from .connection import Connection, read_connection
 from .devices import read_devices
 from .keys import absent, with_booleans
@@ -48,16 +48,16 @@ def read_entry(written: Mapping[str, Any], site: Site, index: int) -> Entry:
     """C(index): its position in the list. Raises C(Invalid) for the first wrong value."""
     settings = merge(with_booleans(written), site)
     connection = read_connection(settings, site)
-    options = items.plain_options(settings)
+    options = module_options.plain_options(settings)
     options["vmid"] = read_vmid(settings, connection, site.numbers, index)
     name, kind, vmid = settings.name, settings.kind, int(options["vmid"])
     if absent(settings.written):
-        return Entry(name, kind, vmid, items.to_remove(options), connection, absent=True)
+        return Entry(name, kind, vmid, module_options.to_remove(options), connection, absent=True)
     devices = read_devices(settings, connection, site)
     firewall = _firewall(settings.written, site.defaults)
     if firewall and read_switch(firewall.get("enable")):
         devices.use_firewall()
-    item = items.with_devices(options, settings, devices)
+    item = module_options.with_devices(options, settings, devices)
     return Entry(name, kind, vmid, item, connection, firewall=firewall, software=read_software(settings))
 
 

@@ -14,9 +14,9 @@ from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
 
 from . import firewalls
-from .described import Described, describe
+from .all_entries import Described, describe
 from .entry import Entry
-from .items import Item
+from .module_options import Item
 from .site import Site
 from .systems import System
 

@@ -14,7 +14,7 @@ from typing import Any
 from ...module_utils.core import units
 from ...module_utils.core.findings import listed
 from ...module_utils.resources.cluster import KINDS
-from ..guests.listed import as_restored
+from ..guests.restore_targets import as_restored
 from . import survivors
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work

@@ -12,7 +12,7 @@ from ...module_utils.resources.backups.guards import Predecessor
 from ...module_utils.resources.cluster import KINDS
 from ..backups.storages import Storage
 from ..backups.survivors import Survivors
-from ..guests.listed import Listed, listed
+from ..guests.restore_targets import Listed, listed
 from . import backup, guest
 from .context import Host, cached
 from .model import Call, Work

@@ -21,7 +21,7 @@ from ...module_utils.core.parsers import GIB, PEM, read_address, read_bytes, rea
 from ...module_utils.network.interfaces.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
 from ..guests import keys as guest_keys
-from ..guests.listed import read_guests
+from ..guests.restore_targets import read_guests
 from .files import ambiguities
 from .raw import plain, survey
 

@@ -24,18 +24,15 @@ from ...core.errors import ProxmoxError
 from ...core.findings import Finding, Invalid, missing
 from ...core.kinds import TAGS, read_bool
 from ...core.plan import Planner
-from ...core.resource import Item, Reference, Resource
+from ...core.resource import Item
 from ...core.wait import Deadline
 from ...lease.away import HOME_TAG
 from .. import postponing
 from ..backups import guards
-from ..cluster import KINDS, Node
-from ..mappings import HardwareMapping
+from ..cluster import KINDS
 from ..relations import guest_vlans
 from ..relations.state import State
 from ..run import ResourceModule
-from ..sdn.objects import Vnet
-from ..storage import Storage
 from . import (
     addresses,
     creation,
@@ -53,10 +50,9 @@ from .cloning import Cloning
 from .drained import DrainedNodes, own_tags
 from .fields import CREATION, Part
 from .images import GuestImage, volume_id
+from .needs import GuestNeeds
 from .placement import Files, Placement
-from .reading import ExistingGuests
-from .slots import Entry, given, is_rounded, merged, number_of_bytes
-from .snippets import GuestSnippet
+from .slots import Entry, is_rounded, merged, number_of_bytes
 from .startup import Startup, in_startup_order
 
 # of a file system, ZFS and LVM
@@ -87,7 +83,7 @@ class GuestModule(ResourceModule):
         return found
 
 
-class ManagedGuest(ExistingGuests):
+class ManagedGuest(GuestNeeds):
     """C(title) is the setting with the guest's name.
 
     C(asynchronous): whether changes of the configuration are a task.
@@ -173,10 +169,6 @@ class ManagedGuest(ExistingGuests):
     def written(self, part: Part, entry: Entry, volume: str = "") -> str:
         """A device as Proxmox takes it. C(volume): the one that it has already."""
         return str(part.entry.write(entry))
-
-    def files(self, values: Item) -> Iterator[tuple[str, str]]:
-        """What a new guest needs on its node: where it is named, and its volume ID."""
-        yield from ()
 
     def advice(self, item: Item) -> Iterator[Finding]:
         """Warnings about a whole item."""
@@ -343,43 +335,8 @@ class ManagedGuest(ExistingGuests):
             yield Finding("running", "a template cannot run")
         yield from creation.unknown_paths(item, [one.option for one in self.fields], self.parts)
 
-    def volumes(self, item: Item) -> Iterator[tuple[str, Entry]]:
-        """All volumes, and where they are listed."""
-        for part in (one for one in self.parts if one.volume):
-            for slot, entry in given(part.by_slot(item.get(part.option))).items():
-                yield part.place(slot), entry
-
-    def storages(self, item: Item) -> Iterator[tuple[str, str]]:
-        """Those for its new volumes, and the options that name them."""
-        if item.get("storage"):
-            yield "storage", str(item["storage"])
-        for place, entry in self.volumes(item):
-            if entry.get("storage"):
-                yield f"{place}.storage", str(entry["storage"])
-
-    @classmethod
-    def built_on(cls) -> set[type[Resource]]:
-        """Without its VNet or hardware mapping, a guest does not start."""
-        return {Node, Storage, GuestImage, GuestSnippet, Vnet, HardwareMapping}
-
-    def references(self, item: Item) -> Iterator[Reference]:
-        if item.get("node"):
-            yield Reference("node", Node, str(item["node"]))
-        yield from (Reference(place, Storage, storage) for place, storage in self.storages(item))
-
-    def named_anew(self, change: Any) -> Item:
-        """Without the volumes that stay as they are, whose storage may no longer exist."""
-        item = super().named_anew(change)
-        for part in (one for one in self.parts if change.present and one.option in item and not one.single):
-            now = change.present.values.get(part.option, {})
-            item[part.option] = {slot: one for slot, one in item[part.option].items() if one != now.get(slot)}
-        return item
-
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         return guest_vlans.findings(state, places)
-
-    def depends(self, item: Item) -> set[str]:
-        return {str(item["clone"])} if item.get("clone") else set()
 
     def arrange(self, changes: Sequence[Any], present: Mapping[str, Any]) -> Sequence[Any]:
         """A template can only be removed after its linked clones, whose volumes are named after it."""

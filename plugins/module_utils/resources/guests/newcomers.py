@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ...api.connection import Api
 from ...core.changes import Change
@@ -19,15 +19,13 @@ from ..new_vmids import NewVmids
 from . import identity
 from .active_storages import HINT, ActiveStorages
 from .located import offline
+from .needs import GuestNeeds
 from .placement import Files, Placement
 from .reading import on_offline_node
 
-if TYPE_CHECKING:
-    from .common import ManagedGuest
-
 
 def namesakes(
-    guest: ManagedGuest, api: Api, new: Sequence[Change], guests: Mapping[str, Any], known: Collection[str]
+    guest: GuestNeeds, api: Api, new: Sequence[Change], guests: Mapping[str, Any], known: Collection[str]
 ) -> Iterator[Finding]:
     """Guests that were probably meant by an item whose VMID has changed."""
     others = [row for vmid, row in guests.items() if new and row["type"] == guest.type and vmid not in known]
@@ -67,7 +65,7 @@ def clones_to_older_nodes(api: Api, new: Sequence[Change], rows: Sequence[Mappin
 
 
 def place(
-    guest: ManagedGuest, api: Api, new: Sequence[Change], placement: Placement, files: Files, active: ActiveStorages
+    guest: GuestNeeds, api: Api, new: Sequence[Change], placement: Placement, files: Files, active: ActiveStorages
 ) -> Iterator[Finding]:
     """Fills in the nodes that the user has left open. Finds guests that are not apart, or for which no memory is left."""
 
@@ -105,7 +103,7 @@ def place(
             yield change.finding("overcommit", problem)
 
 
-def _storages(guest: ManagedGuest, values: dict[str, Any]) -> dict[str, str]:
+def _storages(guest: GuestNeeds, values: dict[str, Any]) -> dict[str, str]:
     """Return the storages that a new guest needs, each with an option that names it."""
     found = {storage: place for place, storage in guest.storages(values)}
     if values.get("source"):
@@ -113,7 +111,7 @@ def _storages(guest: ManagedGuest, values: dict[str, Any]) -> dict[str, str]:
     return found
 
 
-def _inactive_storages(guest: ManagedGuest, change: Change, active: ActiveStorages) -> Iterator[Finding]:
+def _inactive_storages(guest: GuestNeeds, change: Change, active: ActiveStorages) -> Iterator[Finding]:
     """Only a warning, because an earlier phase of the same run may set up the disks."""
     node = change.goal.values["node"]
     places = _storages(guest, change.goal.values)

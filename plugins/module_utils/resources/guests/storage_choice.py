@@ -8,32 +8,29 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
+from ...api.connection import Api
+from ...core.changes import Change
 from ...core.findings import Finding, listed, missing
 from ..content_types import takes
 from ..storage import Storage
-
-if TYPE_CHECKING:
-    from ...api.connection import Api
-    from ...core.changes import Change
-    from .common import ManagedGuest
+from .needs import GuestNeeds
 
 # Without a storage.cfg, it takes all content types (PVE/Storage/Plugin.pm, parse_config)
 _ON_DEBIAN = "local"
 
 
-def _hint(guest: ManagedGuest, names: Collection[str]) -> str:
+def _hint(guest: GuestNeeds, names: Collection[str]) -> str:
     if names:
         return f"Storages that take {guest.name}s: {listed(sorted(names))}"
     return f"No storage has the content type {_content(guest)}. Add one"
 
 
-def _content(guest: ManagedGuest) -> str:
+def _content(guest: GuestNeeds) -> str:
     return "rootdir" if guest.type == "lxc" else "images"
 
 
-def advised(guest: ManagedGuest, api: Api, findings: Iterable[Finding]) -> Iterator[Finding]:
+def advised(guest: GuestNeeds, api: Api, findings: Iterable[Finding]) -> Iterator[Finding]:
     for finding in findings:
         if finding.absent.startswith(f"{Storage.name} "):
             rows = [row for row in api.get(Storage.path) if not row.get("disable")]
@@ -43,7 +40,7 @@ def advised(guest: ManagedGuest, api: Api, findings: Iterable[Finding]) -> Itera
             yield finding
 
 
-def on_debian(guest: ManagedGuest, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
+def on_debian(guest: GuestNeeds, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
     """Only Proxmox's installer creates local-lvm or local-zfs."""
     known = {_ON_DEBIAN, *api.expected(Storage)}
     for change in changes:

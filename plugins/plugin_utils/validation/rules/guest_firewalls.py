@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.resources.firewall.guest import GuestFirewall
-from ...guests.described import Described
+from ...guests.all_entries import Described
 from ...guests.firewalls import vmid_of
 from ...guests.keys import KINDS, VARIABLE
 from ..inventory import Host, Inventory

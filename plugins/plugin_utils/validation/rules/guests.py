@@ -17,7 +17,7 @@ from ....module_utils.resources.guests.common import ManagedGuest
 from ...common.findings import Place
 from ...common.ip import address as ip_address
 from ...common.ip import network
-from ...guests.described import Described, describe
+from ...guests.all_entries import Described, describe
 from ...guests.keys import KINDS, VARIABLE, ignored_defaults
 from ...guests.presets import DEFAULTS
 from ...guests.site import EVERY, Site

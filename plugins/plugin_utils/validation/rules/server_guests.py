@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ....module_utils.core.findings import Finding
 from ...common.switches import read_switch
-from ...guests.described import Described
+from ...guests.all_entries import Described
 from ...guests.entry import Entry
 from ..inventory import Host, Inventory
 

@@ -22,7 +22,7 @@ from ansible_collections.baremetal.proxmox.plugins.doc_fragments import connecti
 from ansible_collections.baremetal.proxmox.plugins.inventory.guests import DOCUMENTATION, EXAMPLES, InventoryModule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests import listing as guests
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests import discovery as guests
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 PLUGIN = "baremetal.proxmox.guests"

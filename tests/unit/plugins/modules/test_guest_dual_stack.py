@@ -5,7 +5,7 @@
 """Guests with addresses of both IP versions."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.described import describe
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.all_entries import describe
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
 
 NETWORKS = {"six": {"cidr": "2001:db8::/64", "gateway": "2001:db8::1"}}

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.described import describe
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.all_entries import describe
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.site import Site
 
 NETWORKS = {

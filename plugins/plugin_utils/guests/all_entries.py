@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 
 from ...module_utils.core.findings import Finding, Invalid, expected, missing
 from .entry import Entry, read_defaults, read_entry
-from .items import Item
 from .keys import KINDS, VARIABLE, unknown
+from .module_options import Item
 from .site import Site
 from .systems import System, join
 from .templates import Templates
