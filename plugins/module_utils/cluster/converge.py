@@ -136,7 +136,9 @@ def _result(
             "after": {"cluster": wanted.name, "nodes": nodes, "ready": True} if changed else _view(before, nodes),
         },
     }
-    return result if step is Action.NONE else Declared(result, Change(step.value, f"cluster {wanted.name}"))
+    if step is Action.NONE:
+        return Declared(result)
+    return Declared(result, Change(step.value, f"cluster {wanted.name}"))
 
 
 def _view(local: Membership, nodes: list[str]) -> dict[str, Any]:

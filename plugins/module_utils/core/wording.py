@@ -19,6 +19,13 @@ RUNNING_SYSTEM = "settings to the running system"
 _LOGIN = re.compile(r"://[^/\s]+@")
 
 
+class UndeclaredChange(TypeError):
+    """A bug in the collection. A guessed line would hide from the plan what the change destroys or interrupts."""
+
+    def __init__(self, what: str) -> None:
+        super().__init__(f"{what} declares no change. A copy of a Declared loses its changes: update it in place.")
+
+
 def entry(values: Values, action: str, subject: str, effects: Iterable[str] = ()) -> Declared:
     """Return an entry of C(changes). Its other values are the details of its change."""
     details = {key: value for key, value in values.items() if key not in ("action", "item")}
@@ -82,9 +89,21 @@ def changes_in(result: Result) -> Iterator[Change]:
     elif isinstance(parts, Mapping):
         for name, part in parts.items():
             if part.get("changed"):
-                yield from list(changes_in(part)) or [whole(part, name.replace("_", " "))]
+                yield from _of_changed_module(name, part)
     else:
-        yield from (change for one in result.get("changes") or () for change in one.changes)
+        for one in result.get("changes") or ():
+            if not isinstance(one, Declared):
+                raise UndeclaredChange("An entry of 'changes'")
+            yield from one.changes
+
+
+def _of_changed_module(name: str, result: Result) -> list[Change]:
+    """Return at least one change. Only a C(Declared) result may leave its words to the name of the module."""
+    if found := list(changes_in(result)):
+        return found
+    if not isinstance(result, Declared):
+        raise UndeclaredChange(f"The changed result of {name}")
+    return [whole(result, name.replace("_", " "))]
 
 
 def with_done(result: Result) -> dict[str, Any]:

@@ -14,7 +14,6 @@ from ..api.client import BACKUP_CONNECTION_SPEC, Client
 from ..certificates import server_certificate
 from ..certificates.converge import ARGUMENTS, converge
 from ..certificates.server_certificate import ServerCertificate
-from ..core.effects import Declared
 from ..core.operation import Operation, Result
 from .certificate import Certificate
 
@@ -41,8 +40,8 @@ class PbsCertificate(Operation):
             return result
         # a remote connection may not trust the new one
         new = result["after"].get("fingerprint") or (in_force() if endpoint.local else endpoint.presented())
-        changes = result.changes if isinstance(result, Declared) else ()
-        return Declared({**result, "previous_fingerprint": previous, "fingerprint": new}, *changes)
+        result.update(previous_fingerprint=previous, fingerprint=new)
+        return result
 
     documentation = """
 short_description: Manage the certificate of a Proxmox Backup Server

@@ -45,9 +45,18 @@ def test_a_changed_module_always_has_a_line():
     modules = {
         "cluster": Declared({"changed": True}, Change("join", "cluster prod")),
         "node_network": Declared({"changed": False}, Change("change", "the network")),
-        "ceph_mgr_module": {"changed": True, "modules": ["prometheus"]},
+        "ceph_mgr_module": Declared({"changed": True, "modules": ["prometheus"]}),
     }
     assert changes({"modules": modules}) == ["join cluster prod", "change ceph mgr module"]
+
+
+@pytest.mark.parametrize("copy", [lambda one: {**one}, lambda one: one | {"more": 1}, dict, dict.copy])
+def test_a_copy_that_has_lost_its_changes_is_an_error(copy):
+    wipe = Declared({"changed": True}, Change("wipe", "/dev/sdb", (DESTROYS,)))
+    with pytest.raises(wording.UndeclaredChange, match="result of ceph_osd"):
+        changes({"modules": {"ceph_osd": copy(wipe)}})
+    with pytest.raises(wording.UndeclaredChange, match="entry of 'changes'"):
+        changes({"changes": [copy(wipe)]})
 
 
 def test_nothing_is_guessed_from_the_keys_of_a_result():
