@@ -19,8 +19,7 @@ Row = tuple[str, ...]
 def steps(role: Path) -> Iterator[Row]:
     """Name, module and file of each step that the tasks of a role name."""
     known = importlib.import_module(f"{PLUGINS}.plugin_utils.plan.tasks").STEPS
-    files = sorted(role.glob("tasks/*.yml"), key=lambda one: (one.stem != "main", one.name))
-    for name in dict.fromkeys(name for file in files for name in site_order.steps(file, follow=False)):
+    for name in site_order.steps_of_role(role):
         step = known[name]
         source = Path(inspect.getfile(step.decide)).resolve().relative_to(ROOT / "plugins/plugin_utils")
         yield f"`{name}`", f"`{step.module}`" if step.module else "none: it only checks", f"`{source}`"

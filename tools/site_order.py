@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -28,15 +29,33 @@ def files() -> dict[str, str]:
     }
 
 
-def steps(file: Path, *, follow: bool = True) -> Iterator[str]:
-    """The steps that the tasks in a file name, in their order. C(follow): also those of the files that it includes."""
+def steps(file: Path) -> Iterator[str]:
+    """The steps that the tasks in a file and in those that it includes name, in their order."""
+    return (name for _source, name in _located_steps(file))
+
+
+def steps_of_role(role: Path) -> list[str]:
+    """Return the role's own steps in the order of site.yml, then those that only other playbooks or entry points run."""
+    playbooks = sorted(ROOT.glob("playbooks/*.yml"))
+    namesake = [one for one in playbooks if role.name == f"pve_{one.stem}"]
+    found = []
+    for start in (SITE, *namesake, role / "tasks/main.yml", *playbooks, *sorted(role.glob("tasks/*.yml"))):
+        found += [name for source, name in _located_steps(start) if source.is_relative_to(role)]
+    return list(dict.fromkeys(found))
+
+
+@cache
+def _located_steps(file: Path) -> tuple[tuple[Path, str], ...]:
+    """Return each step with the file of its task."""
+    found = []
     for task in _tasks(_load(file)):
         if STEP in task:
-            yield task[STEP]["name"]
+            found.append((file, task[STEP]["name"]))
         elif hooks := _HOOKS.search(str(task.get("loop"))):
-            yield hooks[1]
-        elif follow and (included := _included(file, task)):
-            yield from steps(included)
+            found.append((file, hooks[1]))
+        elif included := _included(file, task):
+            found += _located_steps(included)
+    return tuple(found)
 
 
 def _load(file: Path) -> list[Mapping[str, Any]]:

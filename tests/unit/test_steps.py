@@ -95,6 +95,14 @@ def test_plan_has_the_order_of_the_run():
     assert [name for name in run if name in planned] == planned
 
 
+@pytest.mark.parametrize("role", ["pve_ceph", "pve_cluster", "pbs_server"])
+def test_table_of_a_role_has_the_order_of_the_run(role):
+    table = re.findall(r"(?m)^\| `(\w+\.\w+)` \|.*\.py` \|$", (ROOT / f"roles/{role}/README.md").read_text())
+    run = dict.fromkeys(task[STEP]["name"] for action, task in SITE if action == STEP)
+    expected = [name for name in run if name in table]
+    assert expected and table[: len(expected)] == expected
+
+
 def test_all_names_exist_and_are_used():
     steps = set(re.findall(r"proxmox\.step: {name: ([\w.]+)", SOURCES))
     steps |= set(re.findall(r"decided', '((?:before|after)_\w+\.tasks)'", SOURCES))
