@@ -14,6 +14,7 @@
     docs/health.md                               the table of health
     plugins/plugin_utils/phases/order.py         the order of the steps, from playbooks/site.yml
     playbooks/restore_phases/*.yml               its phases for restore.yml
+    plugins/plugin_utils/phases/registered.py    the variables that tasks register
     docs/plan.svg                                the picture of a plan
     playbooks/vars/awx_surveys.yml               questions of job templates in AWX
 
@@ -33,6 +34,7 @@ from typing import Any
 import doc_lists
 import json_schema
 import operation_modules
+import registered
 import site_order
 import variable_shapes
 import yaml
@@ -483,6 +485,7 @@ def main() -> None:
     files["playbooks/vars/awx_surveys.yml"] = surveys()
     configs = {one: config(one) for one in described(resources)}
     files |= json_schema.files(variable_shapes.variables(configs, files))
+    files |= registered.files()
     files |= site_order.files()
     files |= readmes(files)
     files["docs/plan.svg"] = picture()

@@ -5,8 +5,10 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import registry
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import variable_of
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run, variable_of
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registered import REGISTERED
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks as known
 
 ROOT = Path(__file__).parents[2]
@@ -131,6 +133,25 @@ def test_each_answer_has_a_task_and_a_reader():
         name for name in answers() - stages if f'"{name}"' not in python and f'"{variable_of(name)}"' not in python
     ]
     assert unread == []
+
+
+def test_result_that_no_task_registers_is_an_error():
+    host = Run({}, DataLoader()).own
+    assert host.answer("ceph.repository") == {}
+    with pytest.raises(NameError, match="No task registers __pve_ceph_repositry"):
+        host.answer("ceph.repositry")
+
+
+def test_private_variables_have_the_same_names_in_tasks_and_phases():
+    """Of two tasks that register the same variable, one may be mistyped."""
+    files = [path for path in ROOT.glob("plugins/plugin_utils/**/*.py") if path.name != "registered.py"]
+    python = "\n".join(path.read_text() for path in files)
+    assert set(re.findall(r'\.result\("(\w+)"', python)) - REGISTERED == set()
+    in_python = set(re.findall(r'"(__[a-z]+_[a-z]\w*)"', python))
+    in_tasks = set(re.findall(r"\b__\w+", re.sub(r"register: \w+", "", SOURCES)))
+    private = {name for name in REGISTERED if name.startswith("__")}
+    assert in_python - in_tasks - private == set()
+    assert private - in_python - in_tasks - set(map(variable_of, answers())) == set()
 
 
 def test_few_private_variables():

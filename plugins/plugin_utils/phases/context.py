@@ -16,6 +16,7 @@ from ..common.awx import in_stable_order
 from ..common.vault import decrypted
 from ..validation.raw import plain
 from ..validation.values import Values
+from .registered import REGISTERED
 
 # The result of a module, or its options
 Data = Mapping[str, Any]
@@ -127,8 +128,10 @@ class Host:
         return Values(self.name, self._variables, self.run.loader)
 
     def result(self, variable: str) -> Data:
-        """Empty if the task has not run. It is never templated."""
+        """Empty if the task has not run. It is never templated. Raises C(NameError) if no task could have set it."""
         if variable not in self.memory:
+            if variable not in REGISTERED and variable not in self._variables:
+                raise NameError(f"No task registers {variable}. Correct the name, or run make generate.")
             found = plain(self._variables.get(variable))
             self.memory[variable] = found if isinstance(found, dict) and not found.get("skipped") else {}
         return dict(self.memory[variable])

@@ -17,7 +17,8 @@ from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
 SHUTDOWN, STARTUP = Phase("shutdown"), Phase("startup")
-_FOUND, _POWER, _STOPPED, _STARTED = (f"__pve_power_{name}" for name in ("found", "bmc", "stopped", "started"))
+_FOUND, _POWER = "__pve_power_found", "__pve_power_bmc"
+_STOPPED, _STARTED = "__pve_power_stopped", "__pve_power_started"
 _STILL = "__pve_power_still"
 
 
