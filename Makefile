@@ -254,8 +254,9 @@ lint: tools
 types: tools
 	@files=$$(git ls-files -co --exclude-standard 'plugins/*.py' 'tools/*.py' | grep -vxFf tools/untyped.txt)
 	mypy --cache-dir $(STATE)/mypy $$files
-	MYPYPATH=rehearsal/src:tests mypy --cache-dir $(STATE)/mypy-rehearsal --package pve_rehearsal.rehearsal \
-	  --module affected --module acceptance.suite
+	files=$$(git ls-files -co --exclude-standard 'rehearsal/src/*.py' | grep -vxFf tools/untyped.txt)
+	MYPYPATH=rehearsal/src:rehearsal/src/pve_rehearsal/standin:tests mypy --cache-dir $(STATE)/mypy-rehearsal $$files \
+	  tests/affected.py tests/acceptance/suite.py
 
 .PHONY: unit
 unit: tools

@@ -59,7 +59,7 @@ def request(url: str, fingerprint: str | None = None, content: Any = None, **hea
     connection = http.client.HTTPSConnection(parts.netloc, timeout=20, context=context)
     connection.connect()
     try:
-        certificate = connection.sock.getpeercert(True)
+        certificate = connection.sock.getpeercert(True) or b""
         assert fingerprint in (None, hashlib.sha256(certificate).hexdigest())
         body = None if content is None else json.dumps(content)
         connection.request("GET" if content is None else "POST", parts.path, body, headers)

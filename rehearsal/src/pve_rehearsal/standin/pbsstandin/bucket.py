@@ -78,7 +78,7 @@ class Bucket:
         connection = http.client.HTTPSConnection(host, port or 443, timeout=30, context=context)
         try:
             connection.connect()
-            if pin and hashlib.sha256(connection.sock.getpeercert(True)).digest().hex(":") != pin.lower():
+            if pin and hashlib.sha256(connection.sock.getpeercert(True) or b"").digest().hex(":") != pin.lower():
                 raise ssl.SSLError("certificate verify failed")
             authority = (f"[{host}]" if ":" in host else host) + (f":{port}" if port else "")
             connection.request(method, path, body, self._signed(authority, region, method, path, body))

@@ -103,13 +103,11 @@ def _validate_fabric(fabric: Section, nodes: Config) -> None:
         raise Failure("IPv6 is currently not supported for protocol ospf")
     for key, prefix in _FAMILIES:
         _unique((one.get(key) for one in nodes.values()), f"fabric {name} contains nodes with duplicated IPs")
-        for node in nodes.values():
-            if (key in node) != (prefix in fabric):
-                raise Failure(f"node '{node['id']}' and its fabric do not both have an IP of this family")
-            if key in node and ipaddress.ip_address(node[key]) not in ipaddress.ip_network(
-                fabric[prefix], strict=False
-            ):
-                raise Failure(f"node IP {node[key]} is outside the IP prefix {fabric[prefix]} of the fabric")
+        for one in nodes.values():
+            if (key in one) != (prefix in fabric):
+                raise Failure(f"node '{one['id']}' and its fabric do not both have an IP of this family")
+            if key in one and ipaddress.ip_address(one[key]) not in ipaddress.ip_network(fabric[prefix], strict=False):
+                raise Failure(f"node IP {one[key]} is outside the IP prefix {fabric[prefix]} of the fabric")
     interfaces = {(node, port["name"]) for node, one in nodes.items() for port in pairs(one, "interfaces")}
     for node, one in nodes.items():
         for peer in pairs(one, "peers"):

@@ -143,7 +143,8 @@ class Directory:
         for one in self.listed(vmid):
             if kind not in (None, one["subtype"]):
                 continue
-            entry = {"type": one["subtype"], **{key: one[key] for key in ("ctime", "volid", "vmid") if key in one}}
+            entry: Entry = {"type": one["subtype"]}
+            entry |= {key: one[key] for key in ("ctime", "volid", "vmid") if key in one}
             found.append(entry)
             if one.get("protected"):
                 entry["mark"] = "protected"
@@ -166,7 +167,7 @@ class Directory:
         archives, offset = {}, 0
         for name, (source, size) in backup.archives.items():
             source.seek(0)
-            digest = hashlib.file_digest(source, "sha256").hexdigest()  # type: ignore[arg-type]
+            digest = hashlib.file_digest(source, "sha256").hexdigest()  # type: ignore[call-overload]
             archives[name] = {"size": size, "offset": offset, "length": source.tell(), "sha256": digest}
             offset += source.tell()
         if not space.fits(self.storage, offset):

@@ -112,7 +112,7 @@ class Server:
             name = Name.of(one)
             if name.type not in _KINDS or not re.fullmatch(r"\d+", name.id):
                 continue
-            entry = {"volid": f"{self.storage}:backup/{name}", "content": "backup", "format": f"pbs-{name.type}"}
+            entry: Entry = {"volid": f"{self.storage}:backup/{name}", "content": "backup", "format": f"pbs-{name.type}"}
             entry |= {"size": one.get("size", 1), "vmid": int(name.id), "ctime": name.time}
             known = {"verification": "verification", "notes": "comment", "encrypted": "fingerprint"}
             entry |= {key: one[theirs] for key, theirs in known.items() if theirs in one}
