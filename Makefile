@@ -187,6 +187,9 @@ code=0
 $(MAKE) --no-print-directory --keep-going --jobs=$(JOBS) --output-sync=recurse WANTED='$(1)' $(LANES) || code=$$?
 printf '\n%s\n' "$(words $(1)) parts in $$((SECONDS / 60)) min:"
 cat $(STATE)/times
+if [ -n '$(filter unit,$(1))' ] && grep -qs '^SKIPPED.*no recorded answers' $(STATE)/logs/unit; then
+  echo "Skipped: the conformance files that need Proxmox's answers in ../shared/golden. See 'Compare the stand-in' in CONTRIBUTING.md."
+fi
 exit $$code
 endef
 
