@@ -58,18 +58,18 @@ COUNTERPARTS = {
 # What holds here instead
 WITHOUT_COUNTERPART = {
     "pve_check_for_kernel_update": "`pve_host_reboot` decides whether a new kernel is booted",
-    "pve_default_kernel_version": "Pin a kernel with `proxmox-boot-tool kernel pin`",
+    "pve_default_kernel_version": "`pve_host_kernel` pins a kernel by its full version",
     "pve_fetch_directory": "No files are fetched",
     "pve_hooks": "List your task files in `pve_task_hooks`, by phase",
     "pve_manage_hosts_enabled": "`/etc/hosts` only gets the entry of the node itself",
-    "pve_manage_ssh": "The configuration of SSH is not changed",
+    "pve_manage_ssh": "`pve_security_ssh_keys` sets the keys of root, and `pve_security_hardening` refuses its password",
     "pve_no_log": "Secrets are never logged",
     "pve_reboot_on_kernel_update_delay": "A reboot waits until the node is back",
     "pve_remove_old_kernels": "Kernels of Proxmox VE are not removed",
     "pve_remove_subscription_warning": "It changes files of Proxmox VE, which each update restores",
     "pve_run_proxmox_upgrades": "`upgrade.yml` installs updates",
     "pve_run_system_upgrades": "`upgrade.yml` installs updates",
-    "pve_ssh_port": "Set `ansible_port`. The configuration of SSH is not changed",
+    "pve_ssh_port": "Set `ansible_port`. The port of SSH is not changed",
     "pve_zfs_enabled": "ZFS comes with Proxmox VE, and `pve_storage_local` creates pools",
     "pve_zfs_zed_email": "ZED writes to root, and `pve_datacenter_notification_targets` forwards root's mail",
 }
