@@ -17,6 +17,7 @@ sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parents[1] / "rehearsal/sr
 
 import golden  # noqa: E402
 import rig  # noqa: E402
+from remote_tmp import own_remote_tmp  # noqa: E402, F401
 
 _TASKS = {
     "pve1": "UPID:pve1:000003DC:0008872E:6B002585:srvreload:networking:root@pam!cap:",

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 import site_playbook
 from offline import no_dns  # noqa: F401
+from remote_tmp import own_remote_tmp  # noqa: F401
 
 
 @pytest.fixture(scope="module")
