@@ -60,7 +60,7 @@ def inventory(rack, directory):
     variables = {
         "ansible_user": "root",
         "ansible_ssh_private_key_file": str(rack.directory / "id_ed25519"),
-        "ansible_ssh_common_args": f"-o UserKnownHostsFile={directory}/known_hosts",
+        "ansible_ssh_common_args": f"-o UserKnownHostsFile={rack.directory}/known_hosts",
         "pve_cluster_name": "prod",
         "pve_networks": {"management": {"cidr": "10.99.0.0/24", "gateway": "10.99.0.1"}},
         "pve_network_interfaces": [
@@ -70,7 +70,7 @@ def inventory(rack, directory):
         "pve_install_filesystem": "ext4",
         "pve_install_iso": str(image / live.IMAGE),
         "pve_install_ssh_keys": [(rack.directory / "id_ed25519.pub").read_text().strip()],
-        "pve_install_known_hosts": str(directory / "known_hosts"),
+        "pve_install_known_hosts": str(rack.directory / "known_hosts"),
         "pve_install_directory": str(directory / "state"),
     }
     (directory / "hosts.yml").write_text(yaml.safe_dump({"pve": {"hosts": hosts, "vars": variables}}))
@@ -96,6 +96,16 @@ def installers_booted(rack):
     return {name: file.read_bytes().count(b'machine: {"') for name, file in consoles.items()}
 
 
+def reboot(rack):
+    """All at once: OVMF spends minutes on its other kinds of network boot before it tries the disk."""
+    ended = {None, *map(rack.leader, NODES)}
+    for name in NODES:
+        rack.reboot(name, wait=False)
+    wait_until(lambda: ended.isdisjoint(map(rack.leader, NODES)), 600, "the machines boot again")
+    for name in NODES:
+        rack.wait_for_ssh(name, 1200)
+
+
 def test_only_bare_machines_of_the_inventory_are_installed(rack, tmp_path):
     def by_hand(log):
         wait_until(lambda: "Still waiting for: pve2, pve3." in log.read_text(), 600, "the run waits")
@@ -117,8 +127,7 @@ def test_only_bare_machines_of_the_inventory_are_installed(rack, tmp_path):
         assert "vendor class: HTTPClient" in told
 
         # Now that the controller serves nothing
-        for name in NODES:
-            rack.reboot(name)
+        reboot(rack)
         boots = [rack.leader(name) for name in NODES]
         assert set(play(tmp_path, "-v").changed.values()) == {0}
         assert [rack.leader(name) for name in NODES] == boots
