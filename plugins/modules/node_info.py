@@ -374,7 +374,7 @@ node:
       elements: str
       version_added: 0.4.0
     unread:
-      description: What hangs, by the reading C(smart) or C(thin-pools). With V(disks), if any.
+      description: What hangs or fails, by the reading C(smart) or C(thin-pools). With V(disks), if any.
       type: dict
       version_added: 0.4.0
     ha:

@@ -58,6 +58,10 @@ class Incident:
         return key != self.trouble.key and key.startswith(tuple(self.trouble.after))
 
 
+def _times(stored: Mapping[str, Any]) -> dict[str, float]:
+    return {area: float(time) for area, time in stored.items()}
+
+
 def _with_siblings(due: list[Incident], others: list[Incident]) -> list[Incident]:
     """Add the same trouble of other nodes, whose rounds come a little later. A lost NAS is one message."""
     subjects = {one.subject for one in due}
@@ -75,19 +79,25 @@ class Ledger:
     @classmethod
     def load(cls, data: Mapping[str, Any], patience: float) -> Ledger:
         """A record that cannot be understood only costs a second message."""
+        if data.get("format") != FORMAT:
+            return cls(patience)
         try:
-            incidents = {
-                key: Incident(**{**one, "trouble": Trouble(**one["trouble"])}) for key, one in data["incidents"].items()
-            }
-            return cls(patience, dict(data["read"]), incidents) if data["format"] == FORMAT else cls(patience)
+            ledger = cls(patience, _times(data["read"]))
+            for one in data["incidents"].values():
+                trouble, seen = Trouble(**one["trouble"]), _times(one["seen"])
+                if seen and seen.keys() <= ledger.read.keys():
+                    ledger.incidents[trouble.key] = Incident(trouble, float(one["first"]), seen, bool(one.get("told")))
         except (KeyError, TypeError, AttributeError, ValueError):
             return cls(patience)
+        return ledger
 
     def dump(self) -> dict[str, Any]:
         incidents = {key: asdict(one) for key, one in self.incidents.items()}
         return {"format": FORMAT, "read": self.read, "incidents": incidents}
 
     def note(self, area: str, now: float, troubles: Iterable[Trouble]) -> None:
+        if now < self.read.get(area, now) - self.patience:
+            self._set_back(area, now - self.patience / 2)
         for one in self.incidents.values():
             # it may have lasted until a moment ago, so its end takes a second reading, also in an area that is seldom read
             if area in one.seen and one.seen[area] == self.read[area]:
@@ -101,6 +111,14 @@ class Ledger:
                 incident.first = now
             incident.trouble = trouble
             incident.seen[area] = now
+
+    def _set_back(self, area: str, latest: float) -> None:
+        """A clock was ahead. With its times, nothing would begin or end until they have come."""
+        self.read[area] = latest
+        for one in self.incidents.values():
+            if area in one.seen:
+                one.first = min(one.first, latest)
+                one.seen[area] = min(one.seen[area], latest)
 
     def adopt(self, spare: Ledger) -> None:
         """Take over what was noted elsewhere while this ledger could not be written."""

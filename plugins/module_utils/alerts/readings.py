@@ -20,12 +20,13 @@ from ..ceph.conf import PATH as CEPH_CONF
 from ..core.errors import ProxmoxError
 from ..health import backup_server, backups, capacity, table
 from ..health import ceph as ceph_health
-from ..health.check import Check, Consumer, Data, Severity, typed
+from ..health.check import Check, Consumer, Data, Severity, key_from, typed
+from ..health.problem import reason_for
 from ..health.rows import ceph, disks, ha, servers
 from ..health.rows.backups import DamagedBackup, FutureBackups, Guest, Guests
 from ..health.rows.cluster import Corosync, Members
 from ..health.rows.machine import Api, Bond, Certificate, MissingNic, Service, Unread, Watch, Zone
-from ..health.rows.storages import Capacity, Storage
+from ..health.rows.storages import Capacity, Storage, inactive
 from ..node import hangs
 from ..node.hardware import bonds, nics
 from ..node.machine import SERVICES, Machine
@@ -60,6 +61,22 @@ class Area:
     def rows(self) -> list[Check]:
         return table.rows_of(Consumer.WATCH, *self.kinds)
 
+    def examine(self, examination: table.Examination) -> Unread | None:
+        """Judge the readings as far as they can be taken. Return what has kept it from the rest."""
+        try:
+            with hangs.limited_to(AREA_SECONDS):
+                for reading in self.read():
+                    examination.judge(reading, self.node)
+        # even an answer that a reader or a row does not understand must not silence the other areas
+        except Exception as error:
+            unread = Unread(self.name, f"cannot read {self.title}: {error}")
+            if isinstance(error, Blocked):
+                unread.blamed = error.blamed
+            if self.title == "ceph":
+                unread.severity = Severity.CRITICAL
+            return unread
+        return None
+
 
 class Blocked(Exception):
     """An area cannot be read, or only in part. See C(Unread.blamed)."""
@@ -67,6 +84,11 @@ class Blocked(Exception):
     def __init__(self, reason: str, **blamed: str) -> None:
         super().__init__(reason)
         self.blamed = blamed
+
+
+def _unavailable(storage: capacity.Row) -> Blocked:
+    name = storage["storage"]
+    return Blocked(f"storage {name} is not available", storage=name, statistics=storage["node"])
 
 
 class Reader:
@@ -112,23 +134,6 @@ class Reader:
                 Area("server-certificate", self._server_certificate, [Certificate], self.name),
             ]
         return found
-
-    def take(self, area: Area) -> tuple[list[object], Unread | None]:
-        """Return the readings of an area as far as they can be taken, and what has kept it from the rest."""
-        found = []
-        try:
-            with hangs.limited_to(AREA_SECONDS):
-                for reading in area.read():
-                    found.append(reading)
-        # even an answer that a reader does not understand must not silence the other areas
-        except Exception as error:
-            unread = Unread(area.name, f"cannot read {area.title}: {error}")
-            if isinstance(error, Blocked):
-                unread.blamed = error.blamed
-            if area.title == "ceph":
-                unread.severity = Severity.CRITICAL
-            return found, unread
-        return found, None
 
     # -- any machine
 
@@ -259,18 +264,25 @@ class Reader:
         for one in capacity.storages(self._resources):
             yield typed(Capacity, one)
 
-    def _require_backup_storages(self) -> None:
-        """Without one of them, backups would seem to be missing. Listing one that hangs would block pvedaemon."""
+    def _absent_backup_storages(self) -> Iterator[list[capacity.Row]]:
+        """Yield the resources of each one. Listing one that hangs would block pvedaemon."""
         gone = capacity.offline(self._resources)
         hanging = {one["storage"] for one in self._hanging}
         for group in capacity.grouped(row for row in backups.places(self._resources) if row["node"] not in gone):
-            name = group[0]["storage"]
-            if name in hanging or all(row["status"] != "available" for row in group):
-                raise Blocked(f"storage {name} is not available", storage=name, statistics=group[0]["node"])
+            if group[0]["storage"] in hanging or all(row["status"] != "available" for row in group):
+                yield group
+
+    def _may_be_inactive(self, storage: capacity.Row) -> bool:
+        return bool(reason_for(key_from(inactive.pattern, storage), self.config.get("known") or {}))
 
     def _backups(self) -> Readings:
-        self._require_backup_storages()
-        found = backups.read(self.client, self._resources)
+        absent = []
+        for group in self._absent_backup_storages():
+            if not any(map(self._may_be_inactive, group)):
+                # this is tried again in each round, which is too often for listing the others
+                raise _unavailable(group[0])
+            absent += group
+        found = backups.read(self.client, [row for row in self._resources if row not in absent])
         for one in found.damaged:
             is_reporting = one["storage"] in (self.config.get("reporting_storages") or ())
             yield DamagedBackup(one["backup"], announced=is_reporting and _JOB in one["task"])
@@ -278,6 +290,9 @@ class Reader:
             yield FutureBackups("storage", storage, volumes)
         if found.errors:
             raise Blocked(found.errors[0])
+        if absent:
+            # its backups would seem to be missing
+            raise _unavailable(absent[0])
         unscheduled = backups.unscheduled(self.client)
         guests = []
         for row in self._resources:

@@ -17,15 +17,20 @@ _NEXT_ROUND = 0.8
 
 def is_due(area: Area, ledger: Ledger, now: float, interval: float) -> bool:
     last = ledger.read.get(area.name)
-    if last is None or f"unread/{area.name}/" in ledger.incidents:
+    if last is None:
         return True
+    rounds = min(row.rounds for row in area.rows)
+    # with fixed periods, slow areas fall into the same round, and share one login to the API
+    period = rounds * interval
+    if unread := ledger.incidents.get(f"unread/{area.name}/"):
+        # an accepted failure may last for months, so each node only tries in the first round of a period
+        is_first_round = now % period < interval
+        if is_first_round or not ledger.is_excused(unread):
+            return True
     # also if a clock was ahead
     is_done_by_another = not area.node and abs(now - last) < _NEXT_ROUND * interval
     if is_done_by_another:
         return False
-    rounds = min(row.rounds for row in area.rows)
-    # with fixed periods, slow areas fall into the same round, and share one login to the API
-    period = rounds * interval
     return rounds == 1 or now // period != last // period or _decides_message(area, ledger, now)
 
 

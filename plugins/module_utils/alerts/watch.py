@@ -14,7 +14,7 @@ import json
 import sys
 import time
 from collections.abc import Callable, Mapping
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, ExitStack, nullcontext
 from dataclasses import replace
 
 from ..cluster.membership import cluster_info, corosync_status, parse_json, read_membership
@@ -91,16 +91,17 @@ class Round:
         found = {}
         for area in areas:
             if is_due(area, before, self.now, interval):
-                found[area.name] = self._examine(reader, area, before)
-        try:
-            with lock:
-                ledger = self._updated(path, before, found)
-                ledger.forget_others(self.online, self.name, [area.name for area in areas])
-                self._settle(ledger, path)
-        except Timeout:
-            # pmxcfs grants no lock once its database cannot be written
-            self._settle(self._updated(path, before, found), SPARE[path])
-            raise
+                found[area.name] = self._examine(area, before)
+        with ExitStack() as held:
+            try:
+                held.enter_context(lock)
+            except Timeout:
+                # pmxcfs grants no lock once its database cannot be written
+                self._settle(self._updated(path, before, found), SPARE[path])
+                raise
+            ledger = self._updated(path, before, found)
+            ledger.forget_others(self.online, self.name, [area.name for area in areas])
+            self._settle(ledger, path)
         is_first = "members" in found or not self.cluster
         if is_first and self.config.get("heartbeat") and not is_blind(ledger, self.online, self.now, interval):
             sending.heartbeat(self.machine, self.config["heartbeat"])
@@ -108,12 +109,10 @@ class Round:
     def _examination(self, ledger: Ledger) -> Examination:
         return Examination(Consumer.WATCH, self.policy, self.now, ledger.incidents)
 
-    def _examine(self, reader: Reader, area: Area, ledger: Ledger) -> list[Trouble]:
+    def _examine(self, area: Area, ledger: Ledger) -> list[Trouble]:
         """Return the troubles of an area, with the earlier ones about which it has no news."""
-        readings, unread = reader.take(area)
         examination = self._examination(ledger)
-        for reading in readings:
-            examination.judge(reading, area.node)
+        unread = area.examine(examination)
         if unread:
             examination.judge(unread, self.name)
         troubles = [self._trouble(one) for one in examination.problems]

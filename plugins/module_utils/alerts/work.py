@@ -39,9 +39,14 @@ class Work:
         return cls(is_held or bool(disrupted), state.ha is not None, set(state.nodes), disrupted)
 
     def excuses(self, problem: Problem) -> bool:
-        is_at_node = problem.node in self.maintenance | self.disrupted
+        is_critical = problem.severity is Severity.CRITICAL
+        if problem.check.quiet is Quiet.NEVER or (is_critical and problem.fault.independent):
+            return False
+        if problem.node in self.disrupted:
+            return True
+        in_maintenance = problem.node in self.maintenance
         if problem.check.quiet is Quiet.NODE:
-            return is_at_node
-        if problem.check.quiet is Quiet.RUN:
-            return is_at_node or (self.running and problem.severity is not Severity.CRITICAL)
-        return False
+            return in_maintenance
+        # a node in maintenance also sees the problems of the whole cluster, and must not mute them for the others
+        is_about_node = problem.node in problem.id.split("/")[1:]
+        return (in_maintenance and is_about_node) or (self.running and not is_critical)

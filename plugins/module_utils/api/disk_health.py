@@ -47,7 +47,7 @@ def without_api(machine: Machine) -> dict[str, Any]:
     found = {"thin_pools": [], **smart(machine)}
     try:
         found["thin_pools"] = thin_pools(machine)
-    except hangs.Hung as error:
+    except ProxmoxError as error:
         found.setdefault("unread", {})["thin-pools"] = str(error)
     return found
 
@@ -87,11 +87,12 @@ def zfs_pools(client: Client, node: str) -> list[dict[str, Any]]:
 
 
 def zfs_states(machine: Machine) -> list[dict[str, Any]]:
-    """Return each C(pool) with its C(state), without Proxmox VE. Raises Hung."""
+    """Return each C(pool) with its C(state), without Proxmox VE."""
     if not has_zfs(machine):
         return []
     found = []
-    for line in (hangs.output(machine, ZFS_STATES) or "").splitlines():
+    has_pools = any(machine.path("/proc/spl/kstat/zfs").glob("*/state"))
+    for line in (hangs.output(machine, ZFS_STATES, required=has_pools) or "").splitlines():
         pool, _tab, state = line.partition("\t")
         found.append({"pool": pool, "state": state})
     return found
@@ -99,7 +100,8 @@ def zfs_states(machine: Machine) -> list[dict[str, Any]]:
 
 def thin_pools(machine: Machine) -> list[dict[str, Any]]:
     """An inactive pool has no percentages."""
-    reports = json.loads(hangs.output(machine, THIN_POOLS) or "{}").get("report", [])
+    has_pools = any(machine.path("/dev/mapper").glob("*_tmeta"))
+    reports = json.loads(hangs.output(machine, THIN_POOLS, required=has_pools) or "{}").get("report", [])
     return [
         {
             "pool": f"{row['vg_name']}/{row['lv_name']}",

@@ -13,7 +13,7 @@ from typing import Any
 
 from ..api import disk_health
 from ..api.client import Client
-from ..core.errors import ApiError
+from ..core.errors import ApiError, ProxmoxError
 from ..node import hangs
 from ..node.files import TimedCalls
 from ..node.hardware import bonds
@@ -90,7 +90,7 @@ def _own_state(machine: Machine) -> Row:
     found = disk_health.without_api(machine)
     try:
         found["zfs"] = disk_health.zfs_states(machine)
-    except hangs.Hung as error:
+    except ProxmoxError as error:
         found.setdefault("unread", {})["zfs"] = str(error)
     found["services"] = machine.services(SERVICES)
     found["filesystems"] = machine.filesystems()

@@ -79,6 +79,7 @@ class Fault:
     brief        its words as the consequence of another problem, if not the text
     severity     if not that of the row
     independent  nothing explains it
+    causes       the patterns that explain it, if not all those of the row
     patience     seconds before the watch sends it, if not the usual time
     announced    another program has sent its beginning
     """
@@ -91,6 +92,7 @@ class Fault:
     brief: str = ""
     severity: Severity | None = None
     independent: bool = False
+    causes: Sequence[str] | None = None
     patience: float | None = None
     announced: bool = False
 

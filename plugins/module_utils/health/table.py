@@ -76,7 +76,8 @@ def _causes(row: Check, fault: Fault, names: dict[str, object]) -> tuple[str, ..
     if fault.independent:
         return ()
     keys = []
-    for pattern in row.explained_by:
+    patterns = row.explained_by if fault.causes is None else fault.causes
+    for pattern in patterns:
         with suppress(KeyError):
             keys.append(key_from(pattern, names))
     return tuple(keys)

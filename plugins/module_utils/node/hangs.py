@@ -48,13 +48,15 @@ def statvfs(machine: Machine, calls: TimedCalls, path: str) -> os.statvfs_result
         raise Hung(path) from None
 
 
-def output(machine: Machine, command: Command, **given: Any) -> str | None:
-    """Return the output of a command, or None if it is not installed or fails. Raises Hung."""
+def output(machine: Machine, command: Command, *, required: bool = False, **given: Any) -> str | None:
+    """Return the output of a command. Raises Hung. Unless it is C(required), one that is missing or fails gives None."""
     what = " ".join([command.words[0], *given.values()])
     _refuse_second(machine, what)
     try:
         return machine.cli.run(command, timeout=COMMAND_SECONDS, **given).stdout
     except (CliError, NotInstalled):
+        if required:
+            raise
         return None
     except Timeout as error:
         _note(machine, what, error.pid)

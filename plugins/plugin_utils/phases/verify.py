@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -235,27 +235,37 @@ def usage(host: Host) -> Work:
         yield Call({"backup_max_age": _ages(host)["backup"]} if "backup" in _ages(host) else {})
 
 
+def _have_all_joined(host: Host) -> bool:
+    nodes = filter(None, _nodes(host).values())
+    if host.values["pve_verify_cluster_name"]:
+        return all(node["cluster"]["member"] for node in nodes)
+    return all(node["proxmox"]["installed"] for node in nodes)
+
+
+def _summary(host: Host, outcome: Outcome) -> Iterator[str]:
+    if not outcome.failures:
+        yield from summary_lines(_nodes(host), _cephs(host))
+    yield from verify_servers.summary(host)
+    for text in outcome.warnings:
+        yield f"Warning: {text}"
+    yield from _how_to_accept(outcome.warning_ids)
+    yield from outcome.accepted
+    for name in _in_maintenance(host):
+        yield f"{name} is in maintenance."
+    # the run does not get to its end if all of these guests fail
+    if outcome.failures and host.run.variables.get("__pve_site") and guest_system.vmids(host):
+        yield from outcome.failures
+
+
 @PHASE.step(reads=True)
 def verdict(host: Host) -> Work:
-    clustered = host.values["pve_verify_cluster_name"]
-    joined = (
-        node["cluster"]["member"] if clustered else node["proxmox"]["installed"]
-        for node in _nodes(host).values()
-        if node
-    )
     outcome = _outcome(host, Consumer.VERIFY)
-    findings, early = outcome.failures, host.run.check_mode and not all(joined)
+    findings = outcome.failures
+    early = host.run.check_mode and not _have_all_joined(host)
     if early:
         summary = ["Check mode: some hosts are not part of the cluster yet, so there is nothing to verify."]
     else:
-        summary = [] if findings else summary_lines(_nodes(host), _cephs(host))
-        summary += verify_servers.summary(host)
-        summary += [f"Warning: {text}" for text in outcome.warnings]
-        summary += _how_to_accept(outcome.warning_ids)
-        summary += outcome.accepted
-        summary += [f"{name} is in maintenance." for name in _in_maintenance(host)]
-        # the run does not get to its end if all of these guests fail
-        summary += findings if findings and host.run.variables.get("__pve_site") and guest_system.vmids(host) else []
+        summary = list(_summary(host, outcome))
     offline = {name: outcome.offline.get(_node_name(host, name)) for name in _nodes(host)}
     passed = early or not findings
     yield Call(

@@ -14,11 +14,19 @@ from ...ceph.health import counts
 from ..check import NEEDS_INVENTORY, Consumer, Context, Data, Fault, Faults, Quiet, Rows, Severity, typed
 
 ROWS = Rows()
-# What a node, an OSD or a monitor causes while it is away or catches up
-_CONSEQUENCES = re.compile(
-    r"OSD_DOWN|OSD_\w+_DOWN|OSD_SLOW_PING_TIME_\w+|PG_AVAILABILITY|PG_DEGRADED|OBJECT_MISPLACED|SLOW_OPS|MON_DOWN"
-    r"|MON_CLOCK_SKEW|MON_NETSPLIT|MGR_DOWN|FS_DEGRADED|MDS_INSUFFICIENT_STANDBY|MDS_SLOW_\w+"
-)
+# The health checks that a node, an OSD or a monitor causes for as long as it is away
+_LASTING = {
+    r"OSD_DOWN|OSD_\w+_DOWN|PG_DEGRADED|OBJECT_MISPLACED": ["node", "osd"],
+    r"MON_DOWN": ["node", "mon"],
+    r"MDS_INSUFFICIENT_STANDBY": ["node"],
+}
+# Those that it only causes while it leaves or catches up
+_PASSING = {
+    r"OSD_SLOW_PING_TIME_\w+|PG_AVAILABILITY|MDS_SLOW_\w+": ["node", "osd"],
+    r"MON_CLOCK_SKEW|MON_NETSPLIT": ["node", "mon"],
+    r"MGR_DOWN|FS_DEGRADED": ["node"],
+    r"SLOW_OPS": ["node", "osd", "mon"],
+}
 _TITLES = {"mons": "monitor", "mgrs": "manager", "mds": "metadata server", "rgw": "running object gateway"}
 _HAS_HEALTH_CHECK = {Consumer.WATCH: "Ceph raises a health check if it lasts"}
 
@@ -216,12 +224,26 @@ def cephfs(reading: CephFs, _context: Context) -> Faults:
     quiet=Quiet.RUN,
     explained_by=["node", "osd", "mon"],
 )
-def health_check(reading: HealthCheck, _context: Context) -> Faults:
+def health_check(reading: HealthCheck, context: Context) -> Faults:
     name = reading.check
     text = f"{name}: {reading.summary}"
     if reading.severity == "HEALTH_ERR" or reading.blocks_data:
         # with a key of its own, a warning that gets worse is sent again
         yield Fault(text, {"check": f"{name}/severe"}, host="Ceph", severity=Severity.CRITICAL, independent=True)
     else:
-        is_consequence = _CONSEQUENCES.fullmatch(name)
-        yield Fault(text, {"check": name}, host="Ceph", brief=f"Ceph reports {name}", independent=not is_consequence)
+        causes = _causes(name, context.policy.known)
+        yield Fault(text, {"check": name}, host="Ceph", brief=f"Ceph reports {name}", causes=causes)
+
+
+def _causes(check: str, known: Collection[str]) -> list[str]:
+    """Return the rows that explain a health check. An accepted outage is an old one, and explains nothing that passes."""
+    for pattern, rows in _LASTING.items():
+        if re.fullmatch(pattern, check):
+            return rows
+    accepted = {one.partition("/")[0] for one in known}
+    if "node" in accepted:
+        accepted |= {"osd", "mon"}
+    for pattern, rows in _PASSING.items():
+        if re.fullmatch(pattern, check):
+            return [row for row in rows if row not in accepted]
+    return []

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ..check import OFTEN, SELDOM, Context, Data, Fault, Faults, Rows, Severity, Unknown, typed
+from .storages import RELIEF_PERCENT
 
 ROWS = Rows()
 
@@ -140,9 +141,12 @@ def thin_pool(reading: ThinPool, context: Context) -> Faults:
         ("data", reading.data_percent, "Delete or move disks of guests, or extend it (lvextend)"),
         ("metadata", reading.metadata_percent, f"Extend it (lvextend --poolmetadatasize +1G {reading.pool})"),
     ):
-        if used >= context.check.limit:
+        names, limit = {"pool": reading.pool, "part": part}, context.check.limit
+        if context.is_open(names):
+            limit -= RELIEF_PERCENT
+        if used >= limit:
             text = f"{part} of the LVM-thin pool {reading.pool} is {used:.0f}% full"
-            yield Fault(text, {"pool": reading.pool, "part": part}, hint)
+            yield Fault(text, names, hint)
 
 
 @ROWS.add(

@@ -16,6 +16,8 @@ from .machine import Certificate
 from .storages import is_filling
 
 ROWS = Rows()
+# The estimate moves with each backup and garbage collection
+_RELIEF_DAYS = 10
 
 
 @dataclass
@@ -84,7 +86,10 @@ def filling(reading: Datastore, context: Context) -> Faults:
         return
     if is_filling(reading.percent, reading.names, context):
         yield Fault(f"datastore {reading.name} is {round(reading.percent)}% full", reading.names)
-    if reading.full_at and reading.full_at < context.now + context.check.limit * DAY:
+    days = context.check.limit
+    if context.is_open(reading.names):
+        days += _RELIEF_DAYS
+    if reading.full_at and reading.full_at < context.now + days * DAY:
         yield Fault(f"datastore {reading.name} will be full in {age(reading.full_at - context.now)}", reading.names)
 
 

@@ -14,7 +14,7 @@ from .machine import with_reason
 
 ROWS = Rows()
 # A storage that hovers around the limit is one problem, not many
-_RELIEF_PERCENT = 3
+RELIEF_PERCENT = 3
 # The cluster has no record of a backup server that reboots after an upgrade
 _REBOOT_SECONDS = 600
 
@@ -49,7 +49,7 @@ class Replication:
 def is_filling(percent: float, names: Mapping[str, object], context: Context) -> bool:
     limit = context.policy.full_percent
     if context.is_open(names):
-        limit -= _RELIEF_PERCENT
+        limit -= RELIEF_PERCENT
     return percent > limit
 
 

@@ -135,3 +135,15 @@ def test_an_outage_and_a_hanging_mount_hide_no_other_problem(rack):
     assert set(verdict(rack.host())["ids"]) == {*names, "osd/0"}
     rack.titles()
     assert all(f"\n{name}: " in rack.sent[0]["text"] for name in (*names, "osd/0"))
+
+
+@pytest.mark.parametrize(
+    ("known", "check"),
+    [("osd/1", "MON_CLOCK_SKEW"), ("osd/1", "SLOW_OPS"), ("mon/pve2", "PG_DEGRADED"), ("node/pve2", "FS_DEGRADED")],
+)
+def test_an_accepted_outage_hides_no_other_trouble_of_ceph(rack, known, check):
+    FAULTS[known][1](rack)
+    rack.checks = {check: "HEALTH_WARN"}
+    rack.variables["pve_verify_known"] = rack.config["known"] = {known: "in repair"}
+    assert verdict(rack.host())["ids"] == [f"ceph/{check}"]
+    assert rack.titles() == [f"rack: Ceph: {check}: so"]

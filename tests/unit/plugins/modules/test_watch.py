@@ -9,8 +9,8 @@ import signal
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import readings, sending, watch_setup
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import readings, sending, watch, watch_setup
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import CliError, ProxmoxError, Timeout
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.trouble import Trouble
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import (
     Disarmed,
@@ -20,7 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record imp
     Record,
 )
 
-from .health_faults import BOND, DISARMED, FAULTS, NO_MONITOR, UNREAD, expires
+from .health_faults import BOND, DISARMED, FAULTS, HA, NO_MONITOR, THIN, UNREAD, expires
 from .health_rack import DAY, Rack, refused
 
 # Written by the watch of 0.3.0 on this rack, after it had sent the message about each fault
@@ -258,3 +258,116 @@ def test_the_name_of_a_guest_stays_one_line_of_data(rack):
     sending.send(rack.pve1, sending.message("rack", "pve1", [trouble], ended=False))
     assert rack.sent[0]["title"] == "rack: No backup within 1d of 1 a  Bcc: b {{x}}"
     assert "Bcc" not in str(rack.pve1.argv)
+
+
+@pytest.mark.parametrize("name", ["unread/ceph", "qdevice", "link/0", "ha/ct:100"])
+def test_a_node_in_maintenance_hides_no_problem_of_the_cluster(rack, name):
+    with Record(rack.pve1).edit() as state:
+        state.nodes["pve1"] = Maintenance("root", "new fans", rack.now)
+    plant(rack, name)
+    rack.pve1.qdevice, rack.pve1.lost_peers = rack.pve2.qdevice, rack.pve2.lost_peers
+    assert len(rack.titles(6)) == 1
+    assert f"\n{name}: " in rack.sent[0]["text"]
+
+
+@pytest.mark.parametrize("name", ["damaged/nas:backup/ct/100", "future/nas"])
+def test_an_accepted_storage_hides_no_bad_backup_on_another(rack, name):
+    usb = {"storage": "usb", "node": "pve1", "content": "backup", "plugintype": "dir", "status": "unknown"}
+    rack.api["/cluster/resources"] = [*rack._get("/cluster/resources"), {"type": "storage", **usb}]
+    rack.pve1.api["storage"] = [{"storage": "usb", "type": "dir", "enabled": 1}]
+    rack.config["known"] = {"inactive/usb": "in the safe"}
+    plant(rack, name)
+    (title,) = rack.titles(5)
+    assert FAULTS[name][0] in title
+    rack.requests.clear()
+    assert (rack.titles(), rack.beats) == ([], 4)
+    assert not [path for _node, path in rack.requests if path.endswith("/content")]
+
+
+@pytest.mark.parametrize(
+    ("name", "program", "trace"),
+    [
+        ("thin-pool/pve2/pve/data/metadata", "lvs", "/dev/mapper/pve-data_tmeta"),
+        ("zfs/pbs1/tank/state", "zpool", "/proc/spl/kstat/zfs/tank/state"),
+    ],
+)
+def test_a_failing_program_ends_no_problem_and_only_counts_with_pools(rack, name, program, trace):
+    box, error = rack.boxes[name.split("/")[1]], CliError([program], 5, stderr="I/O error")
+    box.programs[program] = error
+    assert rack.titles() == []
+    box.put(trace, "")
+    plant(rack, name)
+    assert len(rack.titles(8)) == 1
+    box.programs[program] = error
+    (title,) = rack.titles(8)
+    assert "cannot read" in title and "I/O error" in title
+
+
+def test_a_row_that_crashes_silences_no_other(rack):
+    rack.store["used"] = "many"
+    plant(rack, "smart/pbs1/sda")
+    rack.titles()
+    assert "cannot read datastores" in rack.sent[0]["text"] and "SMART predicts" in rack.sent[0]["text"]
+
+
+@pytest.mark.parametrize("damage", [{"seen": {}}, {"seen": {"ceph": None}}, {"first": "x"}, {"seen": {"ha": 1}}])
+def test_a_damaged_ledger_is_replaced(rack, damage):
+    incident = {"trouble": {"key": "osd/1/", "text": "down"}, "first": 1, "seen": {"ceph": 1}, **damage}
+    rack.pve1.put(watch.SHARED, json.dumps({"format": 1, "read": {"ceph": 1}, "incidents": {"osd/1/": incident}}))
+    plant(rack, "osd/1")
+    assert rack.titles() == ["rack: pve2: osd.1 is down and in"]
+
+
+def test_problems_begin_and_end_after_the_clock_was_set_back(rack):
+    plant(rack, "osd/1")
+    rack.titles()
+    plant(rack, "service/pve2/pvescheduler")
+    rack.titles(1)
+    rack.now -= 3000
+    rack.osds_down = set()
+    assert sorted(rack.titles()) == [
+        "rack: Resolved: pve2: osd.1 is down and in",
+        "rack: pve2: service pvescheduler is not running (inactive)",
+    ]
+
+
+def test_a_target_that_hangs_gets_one_attempt_in_a_round(rack):
+    plant(rack, "backup/100")
+    rack.pve1.programs["perl"] = Timeout("perl", 50)
+    with pytest.raises(Timeout):
+        rack.round_on("pve1")
+    assert rack.pve1.calls.count("perl") == 1
+
+
+def test_a_read_only_root_is_told_once_without_the_lock(rack, monkeypatch):
+    locked = watch.cfs.locked
+    monkeypatch.setattr(watch.cfs, "locked", lambda root, name: locked(root, name, 0))
+    rack.pve2.put(watch.cfs.LOCKS, "")
+    plant(rack, "filesystem/pve2/root")
+    for _round in range(5):
+        rack.now += 60
+        with pytest.raises(Timeout):
+            rack.round_on("pve2")
+    assert (len(rack.sent), rack.beats) == (1, 0)
+
+
+def test_a_pool_and_an_estimate_that_hover_around_their_limits_are_told_once(rack):
+    found = []
+    for percent, days in ((90, 29), (89, 32), (91, 28)):
+        rack.pve2.programs["lvs"] = {"report": [{"lv": [{**THIN, "metadata_percent": percent}]}]}
+        rack.store["estimated-full-date"] = rack.now + days * DAY
+        found += rack.titles(8)
+    assert len(found) == 2
+
+
+def test_a_single_node_without_ceph_with_idle_ha_and_a_disabled_storage(rack):
+    rack.watching, rack.files = ["pve1"], {}
+    for path in ("/etc/pve/ceph.conf", "/run/corosync.pid", "/proc/7/comm"):
+        rack.pve1.path(path).unlink()
+    rack.pve1.stopped, rack.ceph = {"corosync"}, NO_MONITOR
+    rack.api[HA] = [{"type": "master", "node": "pve1", "status": "pve1 (old timestamp - dead?, last year)"}]
+    rack.api["storage"] = [{"storage": "old", "type": "nfs", "enabled": 0, "active": 0}]
+    assert (rack.titles(), rack.beats) == ([], 4)
+    rack.pve1.stopped.add("pvestatd")
+    (title,) = rack.titles()
+    assert "pvestatd is not running" in title
