@@ -17,6 +17,10 @@ from ...core.findings import Finding
 from ...node.architectures import ARM
 
 
+def _free_slot(disks: Mapping[str, object]) -> str:
+    return next(f"scsi{number}" for number in count(2) if f"scsi{number}" not in disks)
+
+
 def adapt(change: Any, stated: Mapping[str, Any], host: str | None) -> Iterator[Finding]:
     """Adjust a creation once its node is chosen. C(stated): the user's options. C(host): the architecture of the node."""
     if (stated.get("arch") or host) != ARM:
@@ -30,7 +34,7 @@ def adapt(change: Any, stated: Mapping[str, Any], host: str | None) -> Iterator[
     for slot in [one for one in disks if one.startswith("ide")]:
         movable = slot in (stated.get("adapt") or ()) and slot not in (stated.get("boot") or ())
         if movable:
-            free = next(f"scsi{number}" for number in count(2) if f"scsi{number}" not in disks)
+            free = _free_slot(disks)
             disks[free] = disks.pop(slot)
             settings["disks"] = disks
         else:
