@@ -20,6 +20,8 @@ extends_documentation_fragment:
 options: {}
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
+notes:
+  - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 """
 
 EXAMPLES = r"""

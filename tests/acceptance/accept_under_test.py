@@ -22,7 +22,7 @@ ls /etc/pve/nodes/*/qemu-server/* /etc/pve/nodes/*/lxc/* 2> /dev/null | xargs -r
 grep -s '^[a-z]*:' /etc/pve/ha/resources.cfg
 find /srv/backup /srv/guests /var/lib/vz -type f 2> /dev/null | sort
 if [ -e /etc/pve/ceph.conf ]; then ceph osd pool ls; rbd ls vms; ceph osd dump | grep flags | grep -v ^pool; fi
-ha-manager status | grep -i disarm
+pvesh get /cluster/ha/status/current --output-format json | grep -o '"disarm[a-z]*"'
 true
 """
 

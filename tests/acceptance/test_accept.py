@@ -16,6 +16,7 @@ STAGES = ("cabling", "sameness", "network", "disks", "function", "failure")
 CONFIRMED = {"confirm": "rack", "seconds": 3}
 # The third disk of pve3 is the one that is empty
 KNOWN = {"pve3/disks": "it has a spare disk"}
+HA = "pvesh get /cluster/ha/status/current --output-format json"
 BLOCK = ["from", "10.98.0.12", "ipproto", "udp", "blackhole"]
 
 
@@ -161,9 +162,9 @@ def test_a_kill_leaves_nothing_after_the_next_run(accept, number):
 
 def test_ha_is_armed_again_without_another_run(accept):
     with accept.running("failure", **CONFIRMED) as running:
-        running.until(runs(accept, "pve1", "ha-manager status | grep -q disarmed"), "HA to be disarmed", 900)
+        running.until(runs(accept, "pve1", f"{HA} | grep -q disarmed"), "HA to be disarmed", 900)
         running.interrupt()
-    waiting = "ha-manager status | grep -q disarm || test -e /usr/local/lib/baremetal-proxmox-arm-ha"
+    waiting = f"{HA} | grep -q disarm || test -e /usr/local/lib/baremetal-proxmox-arm-ha"
     assert runs(accept, "pve1", f"timeout 480 sh -c 'while {waiting}; do sleep 5; done'")()
     assert accept("sameness", known=KNOWN).run.code == 0
 

@@ -57,6 +57,7 @@ def _install(machine: Machine) -> None:
 class AcceptTimer(Operation):
     module = "accept_timer"
     arguments = {}
+    lock = True
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()

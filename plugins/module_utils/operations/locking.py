@@ -13,6 +13,7 @@ NAMES = {
     "accept_cleanup",
     "accept_fault",
     "accept_pool",
+    "accept_timer",
     "ceph_mds",
     "ceph_mgr",
     "ceph_mgr_module",

@@ -8,6 +8,7 @@ import os
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.accept import rearm
@@ -149,3 +150,11 @@ def test_ha_stays_disarmed_after_a_shutdown(site):
     kill(site)
     site.machine.path(shutdown_record.PATH).write_text("{}")
     assert fire(site) == (True, [])
+
+
+def test_each_operation_that_asks_for_its_run_is_told():
+    """Otherwise, every call is a run of its own."""
+    sources = {path.stem: path.read_text() for path in Path(accept_timer.__file__).parent.glob("*.py")}
+    asking = [name for name, text in sources.items() if "Run.current()" in text]
+    assert "accept_timer" in asking
+    assert [name for name in asking if f'"{name}"' not in sources["locking"]] == []
