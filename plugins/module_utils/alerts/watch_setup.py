@@ -33,17 +33,7 @@ _UNITS = "/etc/systemd/system"
 _TEMPLATES = "/usr/share/pve-manager/templates/default"
 _SERVER_TEMPLATES = "/usr/share/proxmox-backup/templates/default"
 _PACKAGE = __name__.rsplit(".", 2)[0]
-# Imports are most of a round, and leave no garbage to collect
-_MAIN = """import gc
-import sys
-
-gc.disable()
-from collection.{entry} import main
-
-gc.freeze()
-gc.enable()
-sys.exit(main())
-"""
+_MAIN = "import sys\n\nfrom collection.{entry} import main\n\nsys.exit(main())\n"
 _SERVICE = f"""
 [Unit]
 Description=Watch the health of the cluster
