@@ -569,7 +569,7 @@ class VirtualMachine(ManagedGuest):
 
     def fit(self, change: Any, architecture: str | None) -> Iterable[Finding]:
         if not self.copied(change.goal.values):
-            yield from arm.adapt(change, self._given[change.key].values, architecture)
+            yield from arm.adapt(change, self._given.get(change.key, change.goal).values, architecture)
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         values = change.goal.values
