@@ -25,6 +25,7 @@ PARTS = (
     "tests/unit",
     "rehearsal/src",
     "tests/offline.py",
+    "tests/remote_tmp.py",
     "tools",
 )
 
