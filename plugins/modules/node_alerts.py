@@ -109,7 +109,7 @@ options:
           kept.
         type: str
       known:
-        description: Problems that are not sent, as reasons by ID.
+        description: Accepted problems, which are not sent. Maps each ID to a reason.
         type: dict
         default: {}
         version_added: 0.4.0

@@ -83,7 +83,7 @@ options:
       heartbeat:
         description: URL that one node requests in each round. An empty text removes it. If omitted, the present one is kept.
       known:
-        description: Problems that are not sent, as reasons by ID.
+        description: Accepted problems, which are not sent. Maps each ID to a reason.
         version_added: 0.4.0
       services:
         description: Services that have to run on a node. If omitted, those of Proxmox VE.

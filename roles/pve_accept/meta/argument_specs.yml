@@ -55,7 +55,7 @@ argument_specs:
           retransmit_share:
             type: float
             version_added: 0.4.0
-            description: The part of the load that TCP may send again, by default 0.05.
+            description: Highest allowed share of TCP retransmissions, by default 0.05.
           corosync_ms:
             type: float
             description: Latency of each link of corosync under load, and of each idle network, by default 5.
@@ -83,7 +83,7 @@ argument_specs:
           disk_stall_ms:
             type: float
             version_added: 0.4.0
-            description: The slowest single request to a disk or OSD, by default 1000.
+            description: Longest time for one request to a disk or OSD in ms, by default 1000.
           disk_reallocated:
             type: float
             version_added: 0.4.0
