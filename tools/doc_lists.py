@@ -10,8 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import site_order
-import yaml
-from generated import PLUGINS, ROOT
+from generated import PLUGINS, ROOT, load
 
 Row = tuple[str, ...]
 
@@ -58,12 +57,12 @@ def playbooks() -> Iterator[Row]:
     for file in sorted(ROOT.glob("playbooks/*.yml")):
         text = file.read_text()
         comment = " ".join(re.findall(r"# (.*)", re.split(r"(?m)^- ", text)[0]))
-        plays: list[Any] = [one for one in yaml.safe_load(text) if "hosts" in one]
+        plays: list[Any] = [one for one in load(text) if "hosts" in one]
         sentence = re.split(r"(?<=\.) ", comment)[0] if comment else plays[0]["name"]
         yield f"`{file.name}`", f"{sentence.rstrip('.')}."
 
 
 def filters() -> Iterator[Row]:
     for file in sorted(ROOT.glob("plugins/filter/[!_]*.py")):
-        documentation = yaml.safe_load(re.findall(r'(?s)DOCUMENTATION = r?"""(.*?)"""', file.read_text())[0])
+        documentation = load(re.findall(r'(?s)DOCUMENTATION = r?"""(.*?)"""', file.read_text())[0])
         yield f"`{documentation['name']}`", f"{documentation['short_description']}."

@@ -39,7 +39,7 @@ import site_order
 import variable_shapes
 import yaml
 from doc_tables import cell, markdown, with_checks, with_lists, with_modules, with_variables
-from generated import AUTHOR, HEADER, PLUGINS, ROOT, dump, module_file, of_spec, subclasses, version_added
+from generated import AUTHOR, HEADER, PLUGINS, ROOT, dump, load, module_file, of_spec, subclasses, version_added
 from plan_picture import picture
 
 # -- the definitions
@@ -367,7 +367,7 @@ def argument_specs(resources: Sequence[Any]) -> dict[str, str]:
         found = block.search(text)
         assert found, f"{path}: {one.variable} is not where the options are"
         indent = found[1]
-        old = yaml.safe_load(found[0])[one.variable]
+        old = load(found[0])[one.variable]
         module = f"M(baremetal.proxmox.{one.module})"
         option = "C(config)" if not hasattr(one, "option") else f"C({one.option})"
         shape = {"type": "dict"} if one.single and not one.listed else {"type": "list", "elements": "dict"}
@@ -391,7 +391,7 @@ def variables(resources: Sequence[Any], specs: Mapping[str, str]) -> str:
     ]
     for role in sorted(path.name for path in (ROOT / "roles").iterdir()):
         path = f"roles/{role}/meta/argument_specs.yml"
-        main = yaml.safe_load(specs.get(path) or (ROOT / path).read_text())["argument_specs"]["main"]
+        main = load(specs.get(path) or (ROOT / path).read_text())["argument_specs"]["main"]
         lines += ["", f"## {role}", "", f"{main['short_description']}.", ""]
         lines += ["| Variable | Type | Default | Description |", "|---|---|---|---|"]
         for name, option in (main.get("options") or {}).items():
@@ -439,7 +439,7 @@ def surveys() -> str:
 
 
 def question(variable: str) -> dict[str, Any]:
-    roles = (yaml.safe_load(path.read_text()) for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
+    roles = (load(path.read_text()) for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
     options = (role["argument_specs"]["main"].get("options") or {} for role in roles)
     option = next(one[variable] for one in options if variable in one)
     text = re.sub(r"\b[VCO]\(([^)]*)\)", r"\1", " ".join(as_list(option["description"])))
@@ -459,7 +459,7 @@ def readmes(generated: Mapping[str, str]) -> dict[str, str]:
     pages = {"README.md": with_modules((ROOT / "README.md").read_text(), names)}
     for role in (ROOT / "roles").iterdir():
         spec, page = f"roles/{role.name}/meta/argument_specs.yml", f"roles/{role.name}/README.md"
-        main = yaml.safe_load(generated.get(spec) or (ROOT / spec).read_text())["argument_specs"]["main"]
+        main = load(generated.get(spec) or (ROOT / spec).read_text())["argument_specs"]["main"]
         steps = list(doc_lists.steps(role))
         pages[page] = with_variables((ROOT / page).read_text(), page, main.get("options") or {}, steps)
     page = "docs/playbooks.md"

@@ -39,6 +39,11 @@ Dumper.add_representer(
 )
 
 
+def load(text: str) -> Any:
+    """Reads YAML with libyaml, in a tenth of the time of yaml.safe_load."""
+    return yaml.load(text, yaml.CSafeLoader)
+
+
 def dump(value: Any, width: int = 118) -> str:
     text = ""
     # PyYAML breaks a line after the word that is too much; the linters allow 130 characters
@@ -67,8 +72,8 @@ def of_spec(option: Mapping[str, Any]) -> dict[str, Any]:
 
 def coming_version(root: Path) -> str:
     """That of galaxy.yml, or the next minor version if the changelog already has it."""
-    version = str(yaml.safe_load((root / "galaxy.yml").read_text())["version"])
-    if version not in yaml.safe_load((root / "changelogs/changelog.yaml").read_text())["releases"]:
+    version = str(load((root / "galaxy.yml").read_text())["version"])
+    if version not in load((root / "changelogs/changelog.yaml").read_text())["releases"]:
         return version
     major, minor, _patch = version.split(".")
     return f"{major}.{int(minor) + 1}.0"

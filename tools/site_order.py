@@ -8,8 +8,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-import yaml
-from generated import HEADER, ROOT
+from generated import HEADER, ROOT, load
 
 SITE = ROOT / "playbooks/site.yml"
 STEP, IMPORT = "baremetal.proxmox.step", "ansible.builtin.import_playbook"
@@ -59,7 +58,7 @@ def _located_steps(file: Path) -> tuple[tuple[Path, str], ...]:
 
 
 def _load(file: Path) -> list[Mapping[str, Any]]:
-    return list(yaml.load(file.read_text(), getattr(yaml, "CSafeLoader", yaml.SafeLoader)))
+    return list(load(file.read_text()))
 
 
 def _tasks(entries: Iterable[Mapping[str, Any]]) -> Iterator[Mapping[str, Any]]:

@@ -14,9 +14,8 @@ from dataclasses import dataclass, field, replace
 from types import ModuleType
 from typing import Any, Literal
 
-import yaml
 from doc_tables import markdown
-from generated import PLUGINS, ROOT
+from generated import PLUGINS, ROOT, load
 
 Option = Mapping[str, Any]
 # Variables that a module gets as its option C(config), although they hold no resources
@@ -66,13 +65,13 @@ def variables(configs: Mapping[Any, Option], generated: Mapping[str, str]) -> di
 
     found: dict[str, Shape] = {}
     for path in sorted(ROOT.glob("roles/*/meta/argument_specs.yml")):
-        entries = yaml.load(read(str(path.relative_to(ROOT))), yaml.CSafeLoader)["argument_specs"]
+        entries = load(read(str(path.relative_to(ROOT))))["argument_specs"]
         for entry in entries.values():
             found |= {name: _of_option(option) for name, option in (entry.get("options") or {}).items()}
     details = {resource.variable: _of_resource(resource, config) for resource, config in configs.items()}
     for name, module in _CONFIGS.items():
         documentation = read(f"plugins/modules/{module}.py").split('"""')[1]
-        details[name] = _of_option(yaml.load(documentation, yaml.CSafeLoader)["options"]["config"])
+        details[name] = _of_option(load(documentation)["options"]["config"])
     guest = _guest(details)
     details["pve_guests"] = Shape("list", each=guest)
     details["pve_guest_defaults"] = replace(guest, unknown="warns", foreign={})
