@@ -32,14 +32,15 @@ class Run:
     """One task's view of the run.
 
     C(planning): the steps are only described. C(only): the phases whose resources are wanted, None for all. C(current): what
-    the comparison has read still holds. C(idle): it has found nothing to do.
+    the comparison has read still holds. C(idle): it has found nothing to do. C(keeps_readings): nothing that changes what it has
+    read.
     """
 
     def __init__(
         self, variables: Data, loader: DataLoader, *, check_mode: bool = False, only: Sequence[str] | None = None
     ) -> None:
         self.variables, self.loader, self.check_mode, self.only = variables, loader, check_mode, only
-        self.planning = self.current = self.idle = False
+        self.planning = self.current = self.idle = self.keeps_readings = False
         # whether none of the steps from one to another has to run
         self.settled: Callable[[str, str], bool] = lambda _first, _last: False
         self.own = Host(self, str(variables.get("inventory_hostname", "localhost")), variables)

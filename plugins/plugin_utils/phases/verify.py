@@ -55,10 +55,10 @@ def _members(host: Host) -> list[Host]:
 
 
 def _answer(host: Host) -> Data:
-    """If the plan was empty, nothing has been changed since the comparison. That has asked for more services."""
+    """The answer to the comparison, if the run has not outdated it. That has asked for more services."""
     if host.name in host.run.postponed:
         return host.result(SEEN)
-    if not host.run.idle:
+    if not host.run.keeps_readings:
         return dict(host.result("__pve_verify"))
     node, asked = host.result(SEEN)["node"], _questions(host)["services"]
     return {"node": {**node, "services": {name: node["services"][name] for name in asked}}}
@@ -225,7 +225,7 @@ def servers(host: Host) -> Work:
 
 @PHASE.step("node_info", reads=True)
 def read(host: Host) -> Work:
-    if not host.run.idle:
+    if not host.run.keeps_readings:
         yield Call(_questions(host))
 
 

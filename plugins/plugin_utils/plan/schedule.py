@@ -15,6 +15,11 @@ from ..phases.registry import POSITION, STEPS
 PLAN = "__pve_plan"
 # Set by site.yml for its plays. Elsewhere, a plan may be outdated, or made from other values.
 SITE = "__pve_site"
+# Work that changes nothing of what node_info reads: the step, and the first words of its subjects
+_RECORDS = ("user", "group", "role", "ACL", "token", "pool", "notification")
+_UNSEEN_WORK = {"resources.cluster", *(f"resources.cluster {kind}" for kind in _RECORDS)}
+# node_info logs in as this one
+_READER = "user root@pam"
 
 
 def _plan(run: Run) -> Data:
@@ -38,6 +43,12 @@ class Schedule:
     @property
     def idle(self) -> bool:
         return self.known and not self._work
+
+    @property
+    def keeps_readings(self) -> bool:
+        """Whether node_info would answer after the run as it did before, so that no node has to be read again."""
+        changes_reader = any(one.get("subject") == _READER for one in self._lines)
+        return self.known and self._work.keys() <= _UNSEEN_WORK and not changes_reader
 
     def lists(self, host: str, text: str) -> bool:
         return any((one["host"], one["change"]) == (host, text) for one in self._lines)

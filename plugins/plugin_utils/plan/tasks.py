@@ -38,6 +38,7 @@ def task(run: Run, name: str) -> Task:
         raise InputError(missing("step", name, STEPS))
     step, schedule = STEPS[name], Schedule(run)
     run.current, run.idle, run.settled = schedule.current(step), schedule.idle, schedule.settled
+    run.keeps_readings = schedule.keeps_readings
     work = step.work(run.own)
     calls = [one for one in work if isinstance(one, Call)]
     if step.planned and not schedule.runs(step, run.own.name):
@@ -66,6 +67,7 @@ def decided(run: Run, name: str) -> object:
         return schedule.enters(PHASES[name]) and PHASES[name].applies(run.own)
     if name in DECISIONS:
         run.idle, run.settled = schedule.idle, schedule.settled
+        run.keeps_readings = schedule.keeps_readings
         return DECISIONS[name](run.own)
     found = task(run, name)
     if found.step.opaque and found.problems:

@@ -180,3 +180,31 @@ def test_libraries_of_a_backup_server_wait_for_the_first_change(packages):
 def test_only_a_new_repository_requires_a_subscription(changed):
     (call,) = debian.installing(["python3-proxmoxer"], {"changed": changed})
     assert call.arguments.get("subscribed", True) is changed
+
+
+@pytest.mark.parametrize(
+    ("step", "subject", "reads"),
+    [
+        ("resources.cluster", "group admins", False),
+        ("resources.cluster", "ACL entry /vms", False),
+        ("resources.cluster", "user root@pam", True),
+        ("resources.cluster", "storage nfs", True),
+        ("resources.cluster", "vm 200", True),
+        ("ceph.data", "pool vms", True),
+        ("host.settings", "sysctl", True),
+    ],
+)
+def test_nodes_are_read_again_unless_only_accounts_change(step, subject, reads):
+    changes = (("resources.cluster", "user alice@pve"), (step, subject))
+    lines = [line(STEPS[name], "pve1", Change("update", what)) for name, what in changes]
+    variables = {
+        "__pve_site": True,
+        "__pve_seen": {"node": {"proxmox": {"installed": True}}},
+        "__pve_compared": {"planned": [], "declared": lines},
+        "ansible_run_tags": ["all"],
+        **dict.fromkeys(("ansible_play_hosts", "ansible_play_hosts_all"), ("pve1",)),
+    }
+    [plan] = comparison.plan(run(**variables).own)
+    assert bool(tasks.task(run(**variables, __pve_plan=plan.returns), "verify.read").calls) == reads
+    partial = {**plan.returns, "complete": False}
+    assert tasks.task(run(**variables, __pve_plan=partial), "verify.read").calls
