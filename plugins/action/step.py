@@ -16,6 +16,8 @@ from ..plugin_utils.common import repeats
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
 from ..plugin_utils.plan import tasks
+from ..plugin_utils.shipping import subjects
+from ..plugin_utils.shipping.action import SendsBundle
 from ..plugin_utils.validation.raw import plain
 
 SPEC = {"name": {"type": "str", "required": True}, "item": {"type": "raw"}, "only": {"type": "list", "elements": "str"}}
@@ -78,6 +80,9 @@ class ActionModule(ActionBase):
             templar=self._templar,
             shared_loader_obj=self._shared_loader_obj,
         )
+        if isinstance(action, SendsBundle):
+            task.args = subjects.reduced(step.module, task.args)
+            action.send_only(step.module, subjects.code(step.module, task.args))
         try:
             answer = dict(action.run(task_vars=variables))
         except AnsibleActionFail as error:

@@ -64,6 +64,28 @@ def test_actions_can_override_the_execution():
     assert "self._discovered_interpreter_key = " in inspect.getsource(ActionBase)
 
 
+def test_step_sends_a_bundle_and_the_whole_module_if_that_does_not_fit(tmp_path):
+    python = tmp_path / "python"
+    python.write_text(
+        f"""#!/bin/sh
+grep -o 'plugins.modules.node_info[_0-9a-f]*' | head -1 >> {tmp_path}/sent
+[ "$(wc -l < {tmp_path}/sent)" = 1 ] && echo '{{"failed": true, "not_unpacked": true}}' || echo '{{"node": {{}}}}'
+"""
+    )
+    python.chmod(0o755)
+    step = {"baremetal.proxmox.step": {"name": "ceph.read"}}
+    misspelt = {"module_defaults": {"baremetal.proxmox.node_info": {"misspelt": 1}}, "register": "answer"}
+    tasks = [
+        {**step, "vars": {"ansible_python_interpreter": str(python), "ansible_pipelining": True}},
+        {**step, **misspelt, "failed_when": "'(baremetal.proxmox.node_info) module: misspelt' not in answer.msg"},
+    ]
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+    command = ["ansible-playbook", str(tmp_path / "play.yml")]
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert re.fullmatch(r"\S+node_info_\w{16}\n\S+node_info\n", (tmp_path / "sent").read_text())
+
+
 def test_neither_python_nor_ansible_is_patched():
     patches = re.compile(r"meta_path|zipimport|\bgc\.|_low_level_execute_command")
     plugins = Path(__file__).parents[2] / "plugins"

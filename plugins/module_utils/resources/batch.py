@@ -23,10 +23,7 @@ from .relations.state import Forecast
 from .run import ResourceModule, as_dict, version_of
 
 if TYPE_CHECKING:
-    # Ansible ships only files that an import statement names
-    from .access.syncing import RealmModule  # noqa: F401  # pylint: disable=unused-import
-    from .all import RESOURCES  # noqa: F401  # pylint: disable=unused-import
-    from .sdn.run import SdnModule  # noqa: F401  # pylint: disable=unused-import
+    from . import shipped  # noqa: F401  # pylint: disable=unused-import
 
 _ALL = frozenset(DEFINITIONS)
 HA = {
@@ -144,16 +141,13 @@ class Part:
         return self.runner.result(self, api, self.wanted, **limits)
 
 
-def _idle(runner: ResourceModule, options: Mapping[str, Any]) -> bool:
+def is_idle(runner: ResourceModule, options: Mapping[str, Any]) -> bool:
     """Whether a module has nothing to do, because its items are not given or none is listed."""
     state = options.get("state", "merged")
-    if "config" in options or _lists_sdn(options):
+    lists = {"config", *(name for _option, _state, names, *_rest in runner.required_if() for name in names)}
+    if any(name in options for name in lists):
         return options.get("config") == [] and state in ("merged", "deleted")
     return state in [needing for _option, needing, *_rest in runner.required_if()]
-
-
-def _lists_sdn(options: Mapping[str, Any]) -> bool:
-    return bool(options) and not options.keys().isdisjoint(_imported("resources.sdn.objects.TABLES"))
 
 
 def _parts(connections: Connections, config: Mapping[str, Any], given: Mapping[str, Any]) -> list[Part]:
@@ -164,7 +158,7 @@ def _parts(connections: Connections, config: Mapping[str, Any], given: Mapping[s
         options = config.get(name) or {}
         if not isinstance(options, Mapping):
             raise InputError(f"config.{name}: expected the options of this module.")
-        if _idle(runner, options):
+        if is_idle(runner, options):
             continue
         try:
             parts.append(Part(connections, name, runner, options, given[name]))
@@ -227,23 +221,21 @@ class Batch:
         return {"modules": self.results, "pending": pending}
 
     def _ha(self, options: Mapping[str, Any]) -> dict[str, Any]:
-        from .ha import placement
-        from .ha.objects import HaRule
-
+        rule = _imported(DEFINITIONS["ha_rule"])
         given = checked("ha", options, HA)
-        client = self.connections.client(runners([HaRule.module])[HaRule.module])
+        client = self.connections.client(runners([rule.module])[rule.module])
         version = version_of(client)
-        if version and not HaRule.known_in(version):
+        if version and not rule.known_in(version):
             rules = None
         else:
-            rules = {str(row["rule"]) for row in client.get(HaRule.path)} if client.installed else set()
-        found = placement.options(given, rules=rules)
+            rules = {str(row["rule"]) for row in client.get(rule.path)} if client.installed else set()
+        found = _imported("resources.ha.placement.options")(given, rules=rules)
         if given["missing"] == "skip" and client.installed:
             sids = [one["sid"] for one in given["guests"] or ()]
             api = Api(client)
             api.planned = self.planned
             self.connections.skipped |= postponing.missing_guests(api, sids)
-        self.notes = placement.notes(given["placement"] or (), rules or ())
+        self.notes = _imported("resources.ha.placement.notes")(given["placement"] or (), rules or ())
         return found
 
     def _removes_later(self, part: Part) -> bool:

@@ -30,11 +30,11 @@ KEEP_SECONDS = 86400
 
 
 class KeepsPayloads(ActionBase):
-    def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
-        module = (kwargs.get("module_name") or self._task.action).rpartition(".")[2]
+    def _configure_module(self, module_name: str, *args: Any, **kwargs: Any) -> Any:
+        module = module_name.rpartition(".")[2]
         store = Path(constants.ANSIBLE_HOME, "baremetal-proxmox-payloads")
         with kept(module, Path(constants.DEFAULT_LOCAL_TMP, "ansiballz_cache"), store, _SOURCES):
-            return dict(super()._execute_module(*args, **kwargs))
+            return super()._configure_module(module_name, *args, **kwargs)
 
 
 @contextlib.contextmanager

@@ -9,7 +9,6 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Iterator
 
-from ...module_utils.alerts import proof
 from ...module_utils.health.rows.machine import Unreachable
 from ...module_utils.health.table import Examination
 from ..backups.storages import Server
@@ -90,6 +89,9 @@ def examine(host: Host, examination: Examination) -> None:
 def failed_messages(host: Host) -> Iterator[str]:
     tests = (host.answer(f"verify_servers.{kind}_messages") for kind in ("node", "server"))
     for answer in (one for test in tests for one in test.get("results", ())):
+        # Not at the top: site.yml has no such answers, and would compile it in every run
+        from ...module_utils.alerts import proof
+
         name = answer["item"]
         yield from proof.sentences(name, answer.get("failures") or {})
         if "tested" not in answer and answer.get("msg"):

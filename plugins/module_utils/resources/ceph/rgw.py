@@ -22,7 +22,6 @@ from dataclasses import replace
 from typing import Any
 
 from ...ceph import conf
-from ...ceph.info import gateways
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding
 from ...core.kinds import PATH
@@ -266,6 +265,9 @@ class S3Bucket(_OfGateway):
 
 def _endpoints(api: Any) -> Iterator[tuple[str, int]]:
     """Addresses and ports of the running gateways, as they report them to Ceph."""
+    # Not at the top: the controller needs only the fields, and would compile it in every run
+    from ...ceph.info import gateways
+
     for one in gateways(api.command("status")):
         if port := re.search(r"\bssl_port=(\d+)", one["frontend"]):
             yield one["address"], int(port[1])

@@ -1,0 +1,14 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""All that batch.py imports by name. Ansible ships only files that an import statement names."""
+
+from __future__ import annotations
+
+from .access.syncing import RealmModule
+from .all import RESOURCES
+from .ha import placement
+from .sdn.run import SdnModule
+
+__all__ = ["RESOURCES", "RealmModule", "SdnModule", "placement"]

@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lets an action send a bundle in the place of its module."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.plugins.action import ActionBase
+
+from . import bundle
+
+
+class SendsBundle(ActionBase):
+    _bundle = ""
+
+    def send_only(self, module: str, files: Mapping[str, str]) -> None:
+        """Without this call, Ansible sends the module with all that it could import."""
+        file = bundle.write(Path(constants.DEFAULT_LOCAL_TMP, "bundles"), module, files)
+        self._shared_loader_obj.module_loader.add_directory(str(file.parent))
+        self._bundle = file.stem
+
+    def _configure_module(self, module_name: str, *args: Any, **kwargs: Any) -> Any:
+        """The arguments are complete by now, so the module has its usual name in messages and in the journal."""
+        if self._bundle and module_name == self._task.action:
+            module_name = f"ansible.legacy.{self._bundle}"
+        return super()._configure_module(module_name, *args, **kwargs)
+
+    def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
+        result = super()._execute_module(*args, **kwargs)
+        if self._bundle and result.get(bundle.NOT_UNPACKED):
+            self._bundle = ""
+            result = super()._execute_module(*args, **kwargs)
+        return dict(result)

@@ -1,0 +1,63 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reduces a call of C(resources) or C(planned_changes), which can run many other modules, to those that have work."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...module_utils.operations import planned
+from ...module_utils.resources import batch
+from . import sources
+
+# They import every subject, so that Ansible ships them all for a direct call
+_REGISTRIES = ("module_utils.operations.planned", "module_utils.resources.shipped")
+_HA = ("ha_group", "ha_resource", "ha_rule")
+
+
+def reduced(module: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the arguments without the resource modules that the host would only import and skip."""
+    found = dict(arguments)
+    if module == "resources":
+        found["config"] = _with_work(arguments["config"])
+    elif module == "planned_changes":
+        found["steps"] = [{**step, "modules": _with_work(step["modules"])} for step in arguments["steps"]]
+    return found
+
+
+def code(module: str, arguments: Mapping[str, Any]) -> dict[str, str]:
+    """Return the files that a call needs, by name."""
+    roots = [f"modules.{module}"]
+    if module == "resources":
+        roots += _files(arguments["config"])
+    elif module == "planned_changes":
+        roots.append("module_utils.core.operation")
+        for step in arguments["steps"]:
+            roots += _files(step["modules"])
+    else:
+        return sources.collect(roots)
+    return sources.collect(roots, _REGISTRIES)
+
+
+def _with_work(modules: Mapping[str, Any]) -> dict[str, Any]:
+    found = dict(modules)
+    for name, runner in batch.runners(modules).items():
+        if batch.is_idle(runner, modules[name] or {}):
+            del found[name]
+    return found
+
+
+def _files(modules: Mapping[str, Any]) -> Iterator[str]:
+    """Yield the files that the host imports by the names of these modules."""
+    names = set(modules)
+    if "ha" in names:
+        names.update(_HA)
+        yield "module_utils.resources.ha.placement"
+    for name in names & planned.NAMES:
+        yield f"module_utils.operations.{name}"
+    for name, runner in batch.runners(names).items():
+        yield f"module_utils.{batch.DEFINITIONS[name].rpartition('.')[0]}"
+        yield type(runner).__module__.partition(".plugins.")[2]
