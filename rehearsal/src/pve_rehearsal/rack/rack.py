@@ -134,13 +134,28 @@ class Rack:
         """Remove every trace of the rack, in whatever state it is; cached images and packages stay."""
         host.check_root()
         with state.locked(f"rack-{self.name}"):
-            self._close_ssh_masters()
-            processes.kill_all(self.directory)
-            cgroup.remove_all(self.directory)
-            disks.detach(self.directory)
+            self.stop()
             self._unmount()
             if self.directory.exists():
                 state.remove_tree(self.directory)
+
+    def stop(self) -> None:
+        """Cut the power of the machines and the switch. Their files stay."""
+        self._close_ssh_masters()
+        processes.kill_all(self.directory)
+        cgroup.remove_all(self.directory)
+        disks.detach(self.directory)
+
+    def make_directory(self, spec: Spec) -> None:
+        """With RACK_IN_MEMORY=1, a new rack of containers has its machines and their guests on tmpfs."""
+        state.private_dir(self.directory)
+        if spec.backend != "container" or os.environ.get("RACK_IN_MEMORY") != "1":
+            return
+        for place in (self.directory / "nodes", self.directory / machine.CONTAINERS):
+            if not place.exists():
+                place.mkdir()
+                # The machines take this size for that of their disk. Only what they write takes memory.
+                kernel.mount("tmpfs", str(place), "tmpfs", 0, "mode=755,size=100g")
 
     def _adopt(self, spec: Spec) -> None:
         """A rack may grow; anything else that differs needs a new one."""
@@ -160,7 +175,7 @@ class Rack:
             )
 
     def _write_spec(self, spec: Spec) -> None:
-        state.private_dir(self.directory)
+        self.make_directory(spec)
         state.write_json(self.directory / "spec.json", spec.to_dict())
 
     def _provision(self, spec: Spec, nodes: list[Node], image: Path, mirrors: host.Mirrors) -> None:
