@@ -259,7 +259,7 @@ types: tools
 	mypy --cache-dir $(STATE)/mypy $$files
 	files=$$(git ls-files -co --exclude-standard 'rehearsal/src/*.py' | grep -vxFf tools/untyped.txt)
 	MYPYPATH=rehearsal/src:rehearsal/src/pve_rehearsal/standin:tests mypy --cache-dir $(STATE)/mypy-rehearsal $$files \
-	  tests/affected.py tests/acceptance/suite.py
+	  tests/affected.py tests/used_code.py tests/acceptance/suite.py tests/acceptance/saved_racks.py
 
 .PHONY: unit
 unit: tools
@@ -360,10 +360,10 @@ test-ansible-scenario:
 
 # ---- the rest
 
-ACCEPTANCE := python3 tests/acceptance/suite.py --state $(STATE)/acceptance
+ACCEPTANCE := python3 tests/acceptance/suite.py --state $(STATE)/acceptance --since='$(SINCE)' $(if $(QEMU),--qemu='$(QEMU)')
 .PHONY: acceptance
-acceptance: metal ## the long tests that have not passed on this code yet (hours): [FILES='backup site'] [SINCE=commit] [AGAIN=1]
-	@$(ACCEPTANCE) --since='$(SINCE)' $(call flag,$(AGAIN),--again) $(FILES)
+acceptance: metal ## the long tests that have not passed on this code (hours): [FILES='backup site'] [QEMU=0] [SINCE=commit] [AGAIN=1]
+	@$(ACCEPTANCE) $(call flag,$(AGAIN),--again) $(FILES)
 
 .PHONY: acceptance-list
 acceptance-list: ## their last results

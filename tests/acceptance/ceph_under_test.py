@@ -225,17 +225,10 @@ def machines(name: str, release: str = "trixie") -> Iterator[Ceph]:
 
 
 @contextmanager
-def cluster(name: str, release: str = "trixie") -> Iterator[Ceph]:
-    """Machines with a cluster made by site.yml, and no Ceph."""
-    with machines(name, release) as fresh:
-        fresh.site.converge(*CLUSTER_ONLY)
-        yield fresh
-
-
-@contextmanager
 def ceph(name: str, release: str = "trixie") -> Iterator[Ceph]:
     """Machines with a cluster made by site.yml and a Ceph made by hand."""
-    with cluster(name, release) as fresh:
+    with machines(name, release) as fresh:
+        fresh.site.converge(*CLUSTER_ONLY)
         set_up(fresh)
         print(f"seconds: {fresh.seconds}, together {sum(fresh.seconds.values()):.0f}")
         yield fresh

@@ -1,9 +1,8 @@
-"""A running cluster of three nodes without Ceph, and a log of its quorum."""
+"""Changes to a running cluster, and a log of its quorum."""
 
 from __future__ import annotations
 
 import json
-import os
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -11,7 +10,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Any
 
-from site_under_test import SPEC, Rack, Run, Site, load_spec
+from site_under_test import Run, Site
 
 LOG = "/var/log/quorum.log"
 UNIT = "quorum-log.service"
@@ -33,29 +32,6 @@ def rollback(run: Run, node: str) -> str:
     assert run.code != 0, run.output
     assert [(one.host, one.result.get("state")) for one in run.failures] == [(node, "rolled_back")], run.output
     return str(run.failures[0].result["reason"])
-
-
-@contextmanager
-def cluster(name: str, variables: Mapping[str, Any] | None = None) -> Iterator[Site]:
-    """Only network, host and cluster are set up, with `variables` on top of inventories/rack.
-
-    With RACK_REUSE=NAME, that rack is built if necessary, and stays up. If it has a cluster, it is used as it is.
-    """
-    reused = os.environ.get("RACK_REUSE")
-    spec = load_spec(SPEC, reused or name, os.environ.get("RACK_RELEASE", "trixie"), 3)
-    if reused:
-        yield _set_up(Rack.bring_up(spec), variables or {})
-    else:
-        with Rack.running(spec) as rack:
-            yield _set_up(rack, variables or {})
-
-
-def _set_up(rack: Rack, variables: Mapping[str, Any]) -> Site:
-    site = Site(rack, skip="ceph")
-    if any(rack.exec(node, ["test", "-e", "/etc/pve/corosync.conf"]).returncode for node in site.nodes):
-        for playbook in ("network.yml", "host.yml", "cluster.yml"):
-            site.converge(*extra(variables), playbook=playbook)
-    return site
 
 
 @dataclass(frozen=True)

@@ -17,7 +17,9 @@ from site_under_test import ROOT
 
 EXAMPLES = sorted(path.parent.name for path in ROOT.glob("inventories/*/hosts.yml"))
 # They have bonds or VLANs
-ON_QEMU = ["compute", "homelab", "techops"]
+ON_QEMU = ["compute", "homelab"]
+# It also has Ceph
+ON_KVM = ["techops"]
 PASSED = ["create", "plan", "site", "again", "verify", "report"]
 
 

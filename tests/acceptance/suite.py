@@ -8,13 +8,16 @@ import os
 import signal
 import subprocess
 import sys
-import tempfile
 import time
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree
 
+import used_code
+
 HERE = Path(__file__).resolve().parent
+# The reason with which conftest.py skips a test
+NEEDS_KVM = "needs KVM"
 
 
 @dataclass
@@ -27,6 +30,11 @@ class Record:
     passed_commit: str = ""
     passed_tree: str = ""
     passed_with_changes: bool = False
+    passed_settings: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def lacked_kvm(self) -> bool:
+        return self.result == "not run" and NEEDS_KVM in self.tests
 
 
 class Suite:
@@ -35,19 +43,13 @@ class Suite:
     def __init__(self, directory: Path, state: Path, limit: float) -> None:
         self.directory, self.state, self.limit = directory, state, limit
         self.names = sorted(file.stem.removeprefix("test_") for file in directory.glob("test_*.py"))
+        self.checkout = used_code.Checkout(directory)
 
-    def git(self, *words: str, **environment: str) -> str:
-        return subprocess.check_output(
-            ["git", *words], cwd=self.directory, env=os.environ | environment, text=True
-        ).strip()
+    def file(self, name: str) -> Path:
+        return self.directory / f"test_{name}.py"
 
-    def tree(self) -> str:
-        """Identifies the code, with the changes that are not committed."""
-        with tempfile.TemporaryDirectory() as directory:
-            index = f"{directory}/index"
-            self.git("read-tree", "HEAD", GIT_INDEX_FILE=index)
-            self.git("add", "--all", GIT_INDEX_FILE=index)
-            return self.git("write-tree", GIT_INDEX_FILE=index)
+    def needs_qemu(self, name: str) -> bool:
+        return "pytest.mark.qemu" in self.file(name).read_text()
 
     def record(self, name: str) -> Record:
         file = self.state / f"{name}.json"
@@ -59,18 +61,19 @@ class Suite:
         draft.replace(self.state / f"{name}.json")
 
     def is_done(self, name: str, since: str) -> bool:
-        """Its last run has passed: on this code, or at the commit C(since) or a later one."""
+        """Its last run has passed: on the code that it uses now, or at the commit C(since) or a later one."""
         record = self.record(name)
-        if record.result != "passed":
+        if record.result != "passed" or record.passed_settings != used_code.settings():
             return False
-        if since and not record.passed_with_changes:
-            later = [self.git("rev-parse", f"{since}^{{commit}}"), *self.git("rev-list", f"{since}..HEAD").split()]
-            return record.passed_commit in later
-        return record.passed_tree == self.tree()
+        if since and not record.passed_with_changes and record.passed_commit in self.checkout.commits_from(since):
+            return True
+        if not self.checkout.has(record.passed_tree, "tree"):
+            return False
+        return not self.checkout.changes(self.file(name), record.passed_tree, self.checkout.tree())
 
-    def run(self, name: str) -> None:
+    def run(self, name: str, since: str = "") -> None:
         self.state.mkdir(parents=True, exist_ok=True)
-        record, commit, tree = self.record(name), self.git("rev-parse", "HEAD"), self.tree()
+        record, commit, tree = self.record(name), self.checkout.commit(), self.checkout.tree()
         # This stays if we are killed
         record.result, record.seconds, record.tests = "interrupted", 0, ""
         self.keep(name, record)
@@ -79,7 +82,8 @@ class Suite:
         command = [sys.executable, "-m", "pytest", "-v", "--durations=0", "--durations-min=5", f"--junitxml={report}"]
         command += ["-p", "instafail", "--instafail", "-o", "verbosity_assertions=2"]
         with (self.state / f"{name}.log").open("w") as log:
-            process = subprocess.Popen([*command, self.directory / f"test_{name}.py"], stdout=log, stderr=log)
+            environment = os.environ | {"ACCEPTANCE_SINCE": since}
+            process = subprocess.Popen([*command, self.file(name)], env=environment, stdout=log, stderr=log)
             try:
                 code = process.wait(self.limit)
             except subprocess.TimeoutExpired:
@@ -92,32 +96,45 @@ class Suite:
         counts = _counts(report)
         record.seconds = round(time.monotonic() - start)
         record.tests = ", ".join(f"{count} {kind}" for kind, count in counts.items() if count)
-        record.result = "passed" if code == 0 and counts.get("passed") else "FAILED"
+        record.result = _result(code, counts)
         if record.result == "passed":
-            record.passed_commit, record.passed_tree = commit, tree
-            record.passed_with_changes = {tree, self.tree()} != {self.git("rev-parse", f"{commit}^{{tree}}")}
+            record.passed_commit, record.passed_tree, record.passed_settings = commit, tree, used_code.settings()
+            at_start = self.checkout.changes(self.file(name), commit, tree)
+            at_end = self.checkout.changes(self.file(name), commit, self.checkout.tree())
+            record.passed_with_changes = bool(at_start or at_end)
         self.keep(name, record)
 
-    def line(self, name: str) -> str:
+    def line(self, name: str, outdated: bool = False) -> str:
         record = self.record(name)
         commit = record.passed_commit[:8] + ("+" if record.passed_with_changes else "") or "never"
         minutes, seconds = divmod(record.seconds, 60)
-        return _row(name, record.result, f"{minutes}:{seconds:02d}" if record.tests else "", commit, record.tests)
+        result = "outdated" if outdated else record.result
+        return _row(name, result, f"{minutes}:{seconds:02d}" if record.tests else "", commit, record.tests)
+
+
+def _result(code: int, counts: dict[str, int]) -> str:
+    if code == 0 and counts.get(NEEDS_KVM):
+        return "not run"
+    if code == 0 and counts.get("passed"):
+        return "passed"
+    return "FAILED"
 
 
 def _row(name: str, result: str, minutes: str, commit: str, tests: str) -> str:
-    return f"{name:<18} {result:<12} {minutes:>7}  {commit:<12} {tests}".rstrip()
+    return f"{name:<19} {result:<12} {minutes:>7}  {commit:<12} {tests}".rstrip()
 
 
 def _counts(report: Path) -> dict[str, int]:
     if not report.exists():
         return {}
-    counts = {"passed": 0, "failed": 0, "skipped": 0, "stopped": 0}
+    counts = {"passed": 0, "failed": 0, "skipped": 0, "stopped": 0, NEEDS_KVM: 0}
     for case in ElementTree.parse(report).iter("testcase"):
         if case.find("failure") is not None or case.find("error") is not None:
             counts["failed"] += 1
         elif not case.get("name"):
             counts["stopped"] += 1
+        elif case.find(f"skipped[@message='{NEEDS_KVM}']") is not None:
+            counts[NEEDS_KVM] += 1
         else:
             counts["passed" if case.find("skipped") is None else "skipped"] += 1
     return counts
@@ -128,6 +145,7 @@ def main(words: list[str], directory: Path = HERE) -> int:
     parser.add_argument("--state", type=Path, required=True, help="the directory for results and logs")
     parser.add_argument("--since", default="", help="leave out the files that passed at this commit or a later one")
     parser.add_argument("--again", action="store_true", help="also run the files that have passed")
+    parser.add_argument("--qemu", choices=("0", "1"), help="only the files without QEMU machines, or with them")
     parser.add_argument("--list", action="store_true", help="only print the last results")
     parser.add_argument("--limit", type=float, default=3 * 3600, help="seconds after which a file is stopped")
     parser.add_argument("names", nargs="*", help="such as backup for test_backup.py; by default all")
@@ -138,20 +156,35 @@ def main(words: list[str], directory: Path = HERE) -> int:
     names = [Path(name).stem.removeprefix("test_") for name in arguments.names] or suite.names
     if unknown := [name for name in names if name not in suite.names]:
         parser.error(f"there is no file for {', '.join(unknown)}. Choose from: {' '.join(suite.names)}")
-    if arguments.since:
-        try:
-            suite.git("rev-parse", "--verify", "--quiet", f"{arguments.since}^{{commit}}")
-        except subprocess.CalledProcessError:
-            parser.error(f"{arguments.since} is no commit")
+    if arguments.since and not suite.checkout.has(arguments.since, "commit"):
+        parser.error(f"{arguments.since} is no commit")
+    if arguments.qemu:
+        names = [name for name in names if suite.needs_qemu(name) == (arguments.qemu == "1")]
+    if not names:
+        parser.error("none of these files is selected")
 
     print(_row("File", "Result", "Minutes", "Last passed", "Tests"), flush=True)
+    passed, without_kvm, seconds = [], [], 0
     for name in names:
-        if not arguments.list and (arguments.again or not suite.is_done(name, arguments.since)):
-            suite.run(name)
-        print(suite.line(name), flush=True)
-    failed = [name for name in names if suite.record(name).result != "passed"]
-    print(f"{len(names) - len(failed)} of {len(names)} files passed. The logs are in {suite.state}.")
-    return 1 if failed and not arguments.list else 0
+        done = suite.is_done(name, arguments.since)
+        if not arguments.list and (arguments.again or not done):
+            suite.run(name, arguments.since)
+            done = suite.record(name).result == "passed"
+        record = suite.record(name)
+        seconds += record.seconds
+        if done:
+            passed.append(name)
+        elif record.lacked_kvm:
+            without_kvm.append(name)
+        print(suite.line(name, outdated=record.result == "passed" and not done), flush=True)
+
+    hours, minutes = divmod(round(seconds / 60), 60)
+    summary = f"{len(passed)} of {len(names)} files passed. Together, their last runs took {hours} h {minutes} min."
+    if without_kvm:
+        summary += f" Not run without KVM: {', '.join(without_kvm)}."
+    print(f"{summary} The logs are in {suite.state}.")
+    is_green = len(passed) + len(without_kvm) == len(names)
+    return 0 if is_green or arguments.list else 1
 
 
 if __name__ == "__main__":

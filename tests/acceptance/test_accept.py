@@ -5,13 +5,12 @@ from __future__ import annotations
 import json
 from xml.etree import ElementTree
 
+import builds
 import pytest
 from accept_under_test import Accept
-from pve_rehearsal.rack.rack import Rack
-from pve_rehearsal.rack.spec import load_spec
-from site_under_test import ROOT, Site
+from site_under_test import Site
 
-SPEC = ROOT / "tests/rack/specs/spare.yml"
+BUILD = builds.CEPH
 STAGES = ("cabling", "sameness", "network", "disks", "function", "failure")
 CONFIRMED = {"confirm": "rack", "seconds": 3}
 # The third disk of pve3 is the one that is empty
@@ -21,10 +20,8 @@ BLOCK = ["from", "10.98.0.12", "ipproto", "udp", "blackhole"]
 
 
 @pytest.fixture(name="accept", scope="module")
-def fixture_accept(tmp_path_factory):
-    with Rack.running(load_spec(SPEC, "accept", "trixie")) as rack:
-        Site(rack, skip="guest").converge()
-        yield Accept(Site(rack), tmp_path_factory.mktemp("accept"))
+def fixture_accept(rack, tmp_path_factory):
+    return Accept(Site(rack), tmp_path_factory.mktemp("accept"))
 
 
 def shell(accept, node, script):

@@ -13,6 +13,8 @@ from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
 from site_under_test import PATIENCE, ROOT, Site
 
+pytestmark = pytest.mark.qemu
+
 SPEC = ROOT / "tests/rack/specs/accept.yml"
 SAFE = "cabling,sameness"
 BONDS_WORK = """

@@ -10,41 +10,37 @@ import base64
 import json
 import os
 import re
-import time
 from pathlib import Path
 from typing import Any
 
+import builds
 import pytest
 from ceph_under_test import Ceph, disks_of, machines, osds, unchanged, wait_for, whole, wishes, write_objects
 from pve_rehearsal.rack import contents
-from site_under_test import Run, difference
+from pve_rehearsal.rack.rack import Rack
+from site_under_test import Run, Site, difference
 from watching import returned
 
+BUILD = builds.CEPH
 RELEASE = os.environ.get("RACK_RELEASE", "trixie")
 WATCHED = ("/etc", "/usr/bin", "/var/lib/dpkg", "/var/lib/ceph")
 SPARE = "/dev/sdd"
 HASH = f"head -c 16M {SPARE} | sha256sum; tail -c 16M {SPARE} | sha256sum"
 
 
-@pytest.fixture(name="fresh", scope="module")
-def fixture_fresh():
-    """Machines on which nothing of Proxmox is."""
-    with machines("ceph", RELEASE) as rack:
-        yield rack
-
-
 @pytest.fixture(name="made", scope="module")
-def fixture_made(fresh: Ceph):
-    """The same machines after site.yml, which was tried in check mode before."""
-    before = {node: fresh.site.snapshot(node, *WATCHED) for node in fresh.nodes}
-    run = fresh.site.converge("--check", "--diff")
-    assert all(changed > 0 for changed in run.changed.values()), run.output
-    for node in fresh.nodes:
-        assert difference(before[node], fresh.site.snapshot(node, *WATCHED)) == {}
-    begin = time.monotonic()
-    fresh.site.converge()
-    print(f"site.yml with Ceph: {time.monotonic() - begin:.0f} s")
-    return fresh
+def fixture_made(rack: Rack) -> Ceph:
+    return Ceph(Site(rack, skip="guest"))
+
+
+def test_check_mode_writes_nothing_on_bare_machines():
+    """First: one rack at a time."""
+    with machines("ceph", RELEASE) as fresh:
+        before = {node: fresh.site.snapshot(node, *WATCHED) for node in fresh.nodes}
+        run = fresh.site.converge("--check", "--diff")
+        assert all(changed > 0 for changed in run.changed.values()), run.output
+        for node in fresh.nodes:
+            assert difference(before[node], fresh.site.snapshot(node, *WATCHED)) == {}
 
 
 def again(made: Ceph, *arguments: str) -> Run:

@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
-import os
 import random
 from collections.abc import Callable
 
+import builds
 import pytest
-from ceph_under_test import DISKS, Ceph, cluster, disks_of, osds, unchanged, whole, wishes, write_objects
+from ceph_under_test import DISKS, Ceph, disks_of, osds, unchanged, whole, wishes, write_objects
 from cluster_under_test import extra
+from pve_rehearsal.rack.rack import Rack
+from site_under_test import Site
 
+pytestmark = pytest.mark.usefixtures("impatient_ssh")
+
+BUILD = builds.CLUSTER
 POOLS = "Configure CRUSH rules, pools, file systems and OSD flags"
 # A task, and the most seconds from its start to the kill. The tenth run is killed when it has made a pool.
 KILLS = (
@@ -38,10 +43,9 @@ for disk in {" ".join(DISKS)}; do wipefs -qa $disk; blkdiscard -f $disk; done
 
 
 @pytest.fixture(name="fresh", scope="module")
-def fixture_fresh():
+def fixture_fresh(rack: Rack) -> Ceph:
     """Machines with a cluster, and no Ceph."""
-    with cluster("ceph-killed", os.environ.get("RACK_RELEASE", "trixie")) as fresh:
-        yield fresh
+    return Ceph(Site(rack, skip="guest"))
 
 
 def undo(fresh: Ceph) -> None:

@@ -6,9 +6,12 @@ import json
 import os
 import subprocess
 
-from ceph_under_test import Ceph, ceph, osds, wait_for
-from site_under_test import ROOT
+import builds
+from ceph_under_test import Ceph, osds, wait_for
+from pve_rehearsal.rack.rack import Rack
+from site_under_test import ROOT, Site
 
+BUILD = builds.CEPH_BY_HAND
 OBJECTS = 300
 WRITE = f"""
 import rados
@@ -66,7 +69,7 @@ def paused_then_running(made: Ceph) -> None:
     assert int(made.site.run("pve1", ["python3", "-c", READ])) == OBJECTS
 
 
-def test_osds_are_destroyed_only_after_their_data_has_moved():
-    with ceph("ceph-removal", os.environ.get("RACK_RELEASE", "trixie")) as made:
-        fill(made)
-        paused_then_running(made)
+def test_osds_are_destroyed_only_after_their_data_has_moved(rack: Rack):
+    made = Ceph(Site(rack))
+    fill(made)
+    paused_then_running(made)

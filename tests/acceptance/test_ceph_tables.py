@@ -3,22 +3,25 @@
 from __future__ import annotations
 
 import json
-import os
 from typing import Any
 
+import builds
 import pytest
-from ceph_under_test import Ceph, ceph
+from ceph_under_test import Ceph
+from pve_rehearsal.rack.rack import Rack
+from site_under_test import Site
 
+BUILD = builds.CEPH_BY_HAND
 TABLES = ("ceph_pool", "ceph_crush_rule", "ceph_config", "ceph_flags", "ceph_fs")
 FAULTS = "/run/pve-standin/faults.json"
 
 
 @pytest.fixture(name="running", scope="module")
-def fixture_running():
-    with ceph("ceph-tables", os.environ.get("RACK_RELEASE", "trixie")) as made:
-        for node in made.nodes[:2]:
-            made.run(node, "pveceph mds create")
-        yield made
+def fixture_running(rack: Rack) -> Ceph:
+    made = Ceph(Site(rack))
+    for node in made.nodes[:2]:
+        made.run(node, "pveceph mds create")
+    return made
 
 
 def call(running: Ceph, module: str, check: bool = False, **arguments: Any) -> dict[str, Any]:

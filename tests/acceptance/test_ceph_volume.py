@@ -12,6 +12,8 @@ from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
 from site_under_test import PATIENCE, ROOT, Running, Site
 
+pytestmark = pytest.mark.qemu
+
 SPEC = ROOT / "tests/rack/specs/ceph_volume.yml"
 # The disks
 PLAIN, ENCRYPTED, DATABASES, DOUBLE, NEW, FOREIGN = range(6)

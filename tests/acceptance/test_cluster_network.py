@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
 from pathlib import Path
 
+import builds
 import pytest
-from cluster_under_test import cluster, extra, quorum_log, rollback
+from cluster_under_test import extra, quorum_log, rollback
 from pve_rehearsal.rack import processes
+from pve_rehearsal.rack.rack import Rack
 from site_under_test import Site
 
+BUILD = builds.CLUSTER
 CLUSTER, MANAGEMENT = "{{ rack_networks.cluster }}", "{{ rack_networks.management }}"
 RENUMBERED = "{{ rack_networks.cluster | replace('10.98.', '10.96.') }}"
 NIC = "{{ rack_interfaces.cluster }}"
@@ -35,9 +37,11 @@ def nic(*addresses: str, **options) -> dict:
 
 
 @pytest.fixture(scope="module", name="site")
-def fixture_site() -> Iterator[Site]:
-    with cluster("network-test", links(CLUSTER)) as site:
-        yield site
+def fixture_site(rack: Rack) -> Site:
+    site = Site(rack, skip="ceph")
+    site.converge(*extra(links(CLUSTER)), playbook="cluster.yml")
+    assert_links(site, "10.98")
+    return site
 
 
 def read(site: Site, path: str) -> list[str]:
@@ -117,7 +121,7 @@ def test_mtu_changes(site: Site, mtu):
     with quorum_log(site) as log:
         run = site.converge(*extra(variables), playbook="network.yml")
         assert re.findall(r"^changed: \[(\w+)", run.output, re.MULTILINE) == site.nodes
-        processes.wait_until(adopted, 180, f"corosync uses MTU {mtu}", "see corosync-cfgtool -n")
+        processes.wait_until(adopted, 180, f"corosync uses MTU {mtu}", "see corosync-cfgtool -n", interval=1)
         site.run("pve1", ["sh", "-ec", "head -c 100000 /dev/urandom > /etc/pve/large; rm /etc/pve/large"])
     log.assert_quorate(*site.nodes, members=3)
 

@@ -16,6 +16,8 @@ from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site
 
+pytestmark = pytest.mark.qemu
+
 SPEC = ROOT / "tests/rack/specs/disks.yml"
 NODE = "pve1"
 COLLECTION = "ansible_collections/baremetal/proxmox"

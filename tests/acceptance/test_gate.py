@@ -7,10 +7,13 @@ import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import builds
 import pytest
-from cluster_under_test import cluster, extra, quorum_log
+from cluster_under_test import extra, quorum_log
+from site_under_test import Site
 from test_upgrade import OUTDATE, guests
 
+BUILD = builds.CLUSTER
 RECORD = "/etc/pve/priv/baremetal-proxmox.json"
 CONFIRM = "Reconnect, test connectivity and confirm the change"
 # inventories/rack has more than this cluster
@@ -18,16 +21,16 @@ PLAIN = extra({"pve_verify_ha_guests": ["vm:110"], "pve_verify_checks": []})
 
 
 @pytest.fixture(scope="module")
-def site():
-    with cluster("gate-test") as made:
-        # as if the disks of the guests were on all nodes
-        made.run("pve1", ["pvesm", "set", "local", "--shared", "1"])
-        if "vm:110" not in made.run("pve1", ["pvesh", "get", "/cluster/ha/resources"]):
-            made.run("pve1", ["pvesh", "create", "/cluster/ha/resources", "--sid", "vm:110"])
-        if guests(made)[111][1] != "running":
-            made.run("pve1", ["pvesh", "create", "/nodes/pve1/qemu/111/status/start"])
-        until(lambda: guests(made)[110][1] == "running")
-        yield made
+def site(rack):
+    made = Site(rack, skip="ceph")
+    # as if the disks of the guests were on all nodes
+    made.run("pve1", ["pvesm", "set", "local", "--shared", "1"])
+    if "vm:110" not in made.run("pve1", ["pvesh", "get", "/cluster/ha/resources"]):
+        made.run("pve1", ["pvesh", "create", "/cluster/ha/resources", "--sid", "vm:110"])
+    if guests(made)[111][1] != "running":
+        made.run("pve1", ["pvesh", "create", "/nodes/pve1/qemu/111/status/start"])
+    until(lambda: guests(made)[110][1] == "running")
+    return made
 
 
 def until(condition, seconds=180):
@@ -50,9 +53,8 @@ def boots(site):
     return {site.run(node, ["cat", "/proc/sys/kernel/random/boot_id"]) for node in site.nodes}
 
 
-@pytest.mark.parametrize("attempt", range(5))
-def test_two_upgrades_in_the_same_second(site, attempt):
-    outdated = site.nodes[1:] if attempt else site.nodes
+@pytest.mark.parametrize("outdated", [("pve1", "pve2", "pve3"), ("pve2", "pve3")], ids=["all", "not the first"])
+def test_two_upgrades_in_the_same_second(site, outdated):
     for node in outdated:
         site.run(node, ["python3", "-c", OUTDATE])
     home, before = guests(site), boots(site)

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
-import os
-from collections.abc import Iterator
 from typing import Any
 
+import builds
 import pytest
-from site_under_test import Site, site
+from pve_rehearsal.rack.rack import Rack
+from site_under_test import Site
 
+BUILD = builds.PAIR
 KILLS = 10
 # A module outlives its controller, and would finish the guests. It came through standard input, so it has no arguments.
 KILL_MODULE = ["pkill", "-KILL", "--exact", "--full", "/usr/bin/python3"]
@@ -70,14 +71,13 @@ IMPORTED = [
 
 
 @pytest.fixture(scope="module", name="made")
-def fixture_made() -> Iterator[Site]:
-    with site("guest-test", nodes=2, release=os.environ.get("RACK_RELEASE", "trixie")) as fresh:
-        fresh.converge()
-        content = "backup,images,import,iso,rootdir,snippets,vztmpl"
-        fresh.run("pve1", ["pvesm", "set", "local", "--content", content])
-        for node in fresh.nodes:
-            fresh.rack.exec(node, ["sh", "-ec", EXPORT], input=OVF, text=True, check=True)
-        yield fresh
+def fixture_made(rack: Rack) -> Site:
+    fresh = Site(rack, skip="ceph")
+    content = "backup,images,import,iso,rootdir,snippets,vztmpl"
+    fresh.run("pve1", ["pvesm", "set", "local", "--content", content])
+    for node in fresh.nodes:
+        fresh.rack.exec(node, ["sh", "-ec", EXPORT], input=OVF, text=True, check=True)
+    return fresh
 
 
 def guests(number: int) -> list[dict[str, Any]]:

@@ -1,20 +1,20 @@
-"""site.yml on a demo that is ill. ILL_RACK names one that is deployed already."""
+"""site.yml on a demo that is ill."""
 
 from __future__ import annotations
 
-import contextlib
 import itertools
 import json
-import os
 import time
 
+import builds
 import pytest
 import yaml
 from pve_rehearsal.rack import processes
-from pve_rehearsal.rack.rack import Rack
-from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT, Site
 
+pytestmark = pytest.mark.usefixtures("impatient_ssh")
+
+BUILD = builds.DEMO
 # Ansible's default
 SSH_TIMEOUT = 10
 NUMBERS = itertools.count(int(time.time()))
@@ -22,14 +22,8 @@ GUESTS = yaml.safe_load((ROOT / "inventories/rack/group_vars/guests.yml").read_t
 
 
 @pytest.fixture(scope="module")
-def site():
-    with contextlib.ExitStack() as stack:
-        if name := os.environ.get("ILL_RACK"):
-            made = Site(Rack.find(name))
-        else:
-            made = Site(stack.enter_context(Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "ill-test"))))
-            made.converge()
-        yield made
+def site(rack):
+    return Site(rack)
 
 
 def get(site, path):
@@ -41,7 +35,7 @@ def checks(site):
 
 
 def until(condition, what):
-    processes.wait_until(condition, 240, what)
+    processes.wait_until(condition, 240, what, interval=1)
 
 
 def change(site, *arguments):
@@ -137,7 +131,7 @@ def test_an_osd_that_cannot_be_started(site, usual):
 def test_a_backup_server_that_is_off(site, usual):
     site.rack.cut("pbs1")
     try:
-        # the connection of the last run is still open, and takes a minute to notice
+        # the connection of the last run is still open, and takes a while to notice
         assert site.module("pbs1", "node_info")["unreachable"]
         assert_changes(site, usual, "pbs1 is off", waits=SSH_TIMEOUT)
     finally:

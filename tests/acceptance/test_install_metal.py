@@ -26,6 +26,8 @@ from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import PATIENCE, ROOT, Run
 
+pytestmark = pytest.mark.qemu
+
 NODES = ("pve1", "pve2", "pve3")
 SPEC = {
     "backend": "metal",

@@ -20,6 +20,8 @@ from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import ROOT, Run
 
+pytestmark = pytest.mark.qemu
+
 FIRMWARE = {"pve1": "bios", "pve2": "uefi", "pve3": "uefi", "stranger": "bios"}
 NODES = ("pve1", "pve2", "pve3")
 SPEC = {

@@ -22,6 +22,8 @@ from site_under_test import ROOT, Run, Running, Site, difference
 sys.path.insert(0, str(ROOT / "rehearsal/src/pve_rehearsal/standin"))
 from pvestandin.interfaces import reading as proxmox
 
+pytestmark = pytest.mark.qemu
+
 SPEC = ROOT / "tests/rack/specs/network.yml"
 N = "{{ rack_networks.management.split('.')[3] }}"
 # ifreload is no small program: it takes a second or two on a real machine, and a minute on an emulated one

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
 
+import builds
 import pytest
 from pve_rehearsal.rack.rack import Rack
-from pve_rehearsal.rack.spec import load_spec
-from site_under_test import ROOT, Site, difference
+from site_under_test import Site, difference
 
+BUILD = builds.DEMO
 LISTS = {
     "pve_sdn_zones": [{"zone": "lan", "type": "simple"}],
     "pve_sdn_vnets": [{"vnet": "office", "zone": "lan"}],
@@ -50,10 +50,8 @@ USED = {
 
 
 @pytest.fixture(scope="module", name="made")
-def fixture_made() -> Iterator[Site]:
-    name = "overridden"
-    with Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", name, "trixie")) as rack:
-        yield Site(rack)
+def fixture_made(rack: Rack) -> Site:
+    return Site(rack)
 
 
 def test_nothing_goes_that_is_needed(made: Site):

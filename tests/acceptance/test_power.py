@@ -1,20 +1,18 @@
-"""shutdown.yml and startup.yml on the demo. POWER_RACK names one that is deployed already."""
+"""shutdown.yml and startup.yml on the demo."""
 
 from __future__ import annotations
 
-import contextlib
 import json
-import os
 from concurrent.futures import ThreadPoolExecutor
 
+import builds
 import pytest
 import redfish
 from pve_rehearsal.rack import processes
-from pve_rehearsal.rack.rack import Rack
-from pve_rehearsal.rack.spec import load_spec
-from site_under_test import ROOT, Site
+from site_under_test import Site
 from watching import assert_unchanged, returned
 
+BUILD = builds.DEMO
 NODES = ("pve1", "pve2", "pve3")
 RECORD = "/etc/pve/priv/baremetal-proxmox-shutdown.json"
 HOLD = "/etc/systemd/system/pve-guests.service.d/baremetal-proxmox-shutdown.conf"
@@ -23,26 +21,20 @@ BOOTING = "Wait for the nodes to answer"
 
 
 @pytest.fixture(scope="module")
-def site():
-    with contextlib.ExitStack() as stack:
-        if name := os.environ.get("POWER_RACK"):
-            made = Site(Rack.find(name))
-        else:
-            rack = stack.enter_context(Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "power-test")))
-            made = Site(rack)
-            made.converge()
-        for vmid, onboot in ((901, "1"), (902, "0")):
-            if vmid not in guests(made):
-                made.run("pve2", ["pvesh", "create", "/nodes/pve2/qemu", "--vmid", str(vmid), "--onboot", onboot])
-        made.run("pve1", ["pvesh", "set", "/cluster/ha/resources/vm:110", "--state", "started"])
-        processes.wait_until(lambda: guests(made)[110][1] == "running", 60, "HA starts its guest")
-        # A rule keeps it apart from 111, and HA may enforce that when it takes both over again
-        if guests(made)[110][0] == guests(made)[111][0]:
-            made.run("pve1", ["pvesh", "create", "/nodes/pve1/qemu/110/migrate", "--target", "pve2", "--online", "1"])
-            processes.wait_until(lambda: guests(made).get(110) == ("pve2", "running"), 60, "HA moves its guest")
-        if guests(made)[902][1] == "stopped":
-            made.run("pve2", ["pvesh", "create", "/nodes/pve2/qemu/902/status/start"])
-        yield made
+def site(rack):
+    made = Site(rack)
+    for vmid, onboot in ((901, "1"), (902, "0")):
+        if vmid not in guests(made):
+            made.run("pve2", ["pvesh", "create", "/nodes/pve2/qemu", "--vmid", str(vmid), "--onboot", onboot])
+    made.run("pve1", ["pvesh", "set", "/cluster/ha/resources/vm:110", "--state", "started"])
+    processes.wait_until(lambda: guests(made)[110][1] == "running", 60, "HA starts its guest", interval=1)
+    # A rule keeps it apart from 111, and HA may enforce that when it takes both over again
+    if guests(made)[110][0] == guests(made)[111][0]:
+        made.run("pve1", ["pvesh", "create", "/nodes/pve1/qemu/110/migrate", "--target", "pve2", "--online", "1"])
+        processes.wait_until(lambda: guests(made).get(110) == ("pve2", "running"), 60, "HA moves its guest", interval=1)
+    if guests(made)[902][1] == "stopped":
+        made.run("pve2", ["pvesh", "create", "/nodes/pve2/qemu/902/status/start"])
+    return made
 
 
 class Powered(redfish.Machine):
@@ -144,7 +136,7 @@ def test_killed_shutdown_is_finished_and_started_by_buttons(site):
         run.assert_refused("startup.yml")
         assert_unchanged(run)
     site.converge(*confirmed, playbook="shutdown.yml")
-    processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the nodes are off")
+    processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the nodes are off", interval=1)
     with site.running(playbook="startup.yml") as running:
         running.until_task(BOOTING)
         assert on(site) == ["pbs1"]
@@ -163,9 +155,9 @@ def test_last_node_goes_off_without_quorum_and_a_bmc_fails(site, tmp_path):
     assert site.module("pve1", "cluster_power", state="stopped", confirm=confirmed[1].partition("=")[2])["changed"]
     for wanted, nodes in (("idle", NODES), ("off", NODES[1:])):
         assert all(site.module(node, "node_power", state=wanted)["changed"] for node in nodes)
-    processes.wait_until(lambda: on(site) == ["pve1", "pbs1"], 180, "two nodes are off")
+    processes.wait_until(lambda: on(site) == ["pve1", "pbs1"], 180, "two nodes are off", interval=1)
     site.converge(*confirmed, playbook="shutdown.yml")
-    processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the last node is off")
+    processes.wait_until(lambda: on(site) == ["pbs1"], 180, "the last node is off", interval=1)
     with redfish.serve(tmp_path, [Powered(site.rack, name) for name in NODES]) as bmc:
         password = f"{{{{ 'mistyped' if inventory_hostname == 'pve2' else '{redfish.PASSWORD}' }}}}"
         login = {"username": redfish.USER, "password": password, "ca_path": str(bmc.certificate)}

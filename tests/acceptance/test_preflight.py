@@ -14,6 +14,8 @@ from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import Site, site
 
+pytestmark = pytest.mark.usefixtures("impatient_ssh")
+
 CONTAINERS = {"kvm_usable": "containers", "cpu_virtualization": "containers"}
 
 
@@ -137,8 +139,3 @@ def test_a_wrong_word_of_the_inventory_is_an_error(containers: Preflight) -> Non
     run = containers.machines.play("-e", json.dumps(variables), playbook="preflight.yml")
     run.assert_refused("pve_preflight_overrides.memori", "pve_preflight_overrides.clock_offset")
     assert {one.role for one in run.failures} == {"pve_validate"}
-
-
-def test_nothing_is_invented_on_a_cluster(containers: Preflight) -> None:
-    containers.machines.converge()
-    assert containers.found(pve_networks=networks()) == set()

@@ -12,6 +12,8 @@ from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import PATIENCE, Run, Site
 
+pytestmark = pytest.mark.qemu
+
 COPY = "0123456789abcdef0123456789abcdef"
 NODES = [
     {

@@ -22,7 +22,7 @@ from pve_rehearsal.rack import kernel, processes
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rehearsal.model import Options
 from pve_rehearsal.rehearsal.stages import Rehearsal
-from rehearsal_under_test import EXAMPLES, ON_QEMU, PASSED, assert_example_passes, files, rehearse, results
+from rehearsal_under_test import EXAMPLES, ON_KVM, ON_QEMU, PASSED, assert_example_passes, files, rehearse, results
 from site_under_test import ROOT, SPEC
 
 INTERFACES = """
@@ -35,7 +35,7 @@ pve_network_interfaces:
 """
 
 
-@pytest.mark.parametrize("name", [name for name in EXAMPLES if name not in ON_QEMU])
+@pytest.mark.parametrize("name", [name for name in EXAMPLES if name not in ON_QEMU + ON_KVM])
 def test_an_example_passes_unchanged(tmp_path, name):
     assert_example_passes(tmp_path, name)
 

@@ -9,6 +9,8 @@ from __future__ import annotations
 import pytest
 from rehearsal_under_test import ON_QEMU, assert_example_passes
 
+pytestmark = pytest.mark.qemu
+
 
 @pytest.mark.parametrize("name", ON_QEMU)
 def test_an_example_passes_unchanged(tmp_path, name):

@@ -2,27 +2,25 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""docs/backup.md on the demo, word by word, and with failures and kills. RESTORE_RACK names a demo that is deployed already."""
+"""docs/backup.md on the demo, word by word, and with failures and kills."""
 
 from __future__ import annotations
 
-import contextlib
 import hashlib
 import html
 import json
-import os
 import random
 import re
 import ssl
 
+import builds
 import pytest
 import selfsigned
 from backups_under_test import NODES, Demo, drills
-from pve_rehearsal.rack.rack import Rack
-from pve_rehearsal.rack.spec import load_spec
 from site_under_test import ROOT
 from watching import assert_unchanged, returned
 
+BUILD = builds.DEMO
 JOURNAL = "/etc/pve/priv/baremetal-proxmox-restores.json"
 PLAN = "Check backups, keys, VMIDs and storages"
 REPORT = ROOT / "report.html"
@@ -44,18 +42,12 @@ def points_to_restore(run, guest):
 
 
 @pytest.fixture(scope="module", name="site")
-def fixture_site():
-    with contextlib.ExitStack() as stack:
-        if name := os.environ.get("RESTORE_RACK"):
-            site = Demo(Rack.find(name))
-        else:
-            rack = stack.enter_context(Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "restore-test")))
-            site = Demo(rack)
-            site.converge()
-        stack.callback(REPORT.unlink, missing_ok=True)
-        site.write_data()
-        site.back_up(*site.guests())
-        yield site
+def fixture_site(rack):
+    site = Demo(rack)
+    site.write_data()
+    site.back_up(*site.guests())
+    yield site
+    REPORT.unlink(missing_ok=True)
 
 
 def test_back_up_now(site):

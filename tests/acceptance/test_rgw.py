@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 import json
-import os
 import subprocess
 import sys
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+import builds
 import pytest
 import selfsigned
 from ceph_under_test import Ceph, wait_for
 from contracts_on_rack import assert_contracts
-from site_under_test import ROOT, Rack, Run, Site, load_spec
+from site_under_test import Rack, Run, Site
 
-NAME = "rgw"
+BUILD = builds.CLUSTER
 NODES = ["pve1", "pve2", "pve3"]
 OTHER = "s3"
 """A machine outside of the cluster."""
@@ -79,7 +79,7 @@ class Gateways:
 
 
 @pytest.fixture(name="made", scope="module")
-def fixture_made(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Gateways]:
+def fixture_made(rack: Rack, tmp_path_factory: pytest.TempPathFactory) -> Gateways:
     folder = tmp_path_factory.mktemp("rgw")
     certificate, key, variables = folder / "s3.pem", folder / "s3.key", folder / "rgw.json"
     selfsigned.make(certificate, key, subject="/CN=s3", address=ADDRESS)
@@ -94,12 +94,12 @@ def fixture_made(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Gateways]
         "pve_ceph_rgw_buckets": [{"name": "backup", "owner": "backup"}],
     }
     variables.write_text(json.dumps(given))
-    spec = load_spec(ROOT / "tests/rack/specs/s3.yml", NAME, os.environ.get("RACK_RELEASE", "trixie"))
-    with Rack.running(spec) as rack:
-        site = Site(rack)
-        site.nodes = NODES
-        site.converge("-e", f"@{variables}", "--tags", "network,host,cluster,ceph")
-        yield Gateways(Ceph(site), variables, certificate)
+    Rack.bring_up(replace(rack.spec, nodes=[*rack.spec.nodes, builds.spec("s3").node(OTHER)]))
+    site = Site(rack)
+    site.nodes = NODES
+    made = Gateways(Ceph(site), variables, certificate)
+    made.converge()
+    return made
 
 
 def test_the_fake_agrees_with_radosgw_admin(made: Gateways):

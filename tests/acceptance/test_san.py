@@ -11,6 +11,8 @@ from pve_rehearsal.rack.spec import parse_spec
 from site_under_test import Site
 from test_disks import archive, assert_refused, storage
 
+pytestmark = pytest.mark.qemu
+
 SPEC = {"backend": "metal", "networks": {"management": {"cidr": "10.99.0.0/24"}}, "nodes": [{"name": "pve1"}]}
 INITIATOR = "iqn.2026-01.org.example:pve1"
 TARGET = "iqn.2026-01.org.example:san"

@@ -178,8 +178,7 @@ def _plain(value: Any) -> Any:
 
 @pytest.fixture(name="made", scope="module")
 def fixture_made(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secrets]:
-    name = os.environ.get("RACK_NAME_OF_SECRETS", "secrets")
-    with Rack.running(load_spec(SPEC, name, os.environ.get("RACK_RELEASE", "trixie"))) as rack:
+    with Rack.running(load_spec(SPEC, "secrets", os.environ.get("RACK_RELEASE", "trixie"))) as rack:
         yield Secrets(rack, tmp_path_factory.mktemp("controller"))
 
 

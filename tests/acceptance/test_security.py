@@ -6,23 +6,21 @@ import json
 import os
 import subprocess
 
+import builds
 import pytest
 from pve_rehearsal.rack import inventory, processes
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
 from site_under_test import SPEC, Site
 
-NAME = "security-test"
+BUILD = builds.PAIR
 # Has never logged in with a key
 STRANGER = "10.99.0.200"
 
 
 @pytest.fixture(scope="module")
-def site():
-    with Rack.running(load_spec(SPEC, NAME, nodes=2)) as rack:
-        made = Site(rack, skip="ceph,guest,ha")
-        made.converge()
-        yield made
+def site(rack):
+    return Site(rack, skip="ceph,guest,ha")
 
 
 @pytest.fixture(scope="module")
@@ -90,7 +88,7 @@ def test_fail2ban_bans_a_stranger_and_spares_the_controller(site, tmp_path):
 
 
 def test_a_node_joins(site, admin, profile):
-    Rack.bring_up(load_spec(SPEC, NAME, nodes=3))
+    Rack.bring_up(load_spec(SPEC, site.rack.name, site.rack.spec.release, nodes=3))
     site.converge("-e", json.dumps(profile))
     assert "pve3" in site.run("pve1", ["pvecm", "nodes"])
     assert by_key(site, admin, "10.99.0.13")

@@ -7,11 +7,15 @@ import re
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from pathlib import Path
 
 import pytest
+from preflight_under_test import Preflight, networks
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
 from site_under_test import SPEC, Run, Site, difference, site
+
+pytestmark = pytest.mark.usefixtures("impatient_ssh")
 
 # Of all racks here: a new one takes the place of the last, and /etc/pve has the name in it
 NAME = "site"
@@ -22,8 +26,6 @@ RANDOM = re.compile(
     r"|rtime=\d+,uid=[a-z2-7]{20}",
     re.MULTILINE,
 )
-# A machine without power is noticed after 20 s
-SSH = "-o ControlMaster=auto -o ControlPersist=120s -o ServerAliveInterval=4 -o ServerAliveCountMax=5"
 
 
 @dataclass(frozen=True)
@@ -32,13 +34,6 @@ class Undisturbed:
 
     files: dict[str, str]
     plays: dict[str, float]
-
-
-@pytest.fixture(name="environment", scope="module", autouse=True)
-def fixture_environment() -> Iterator[None]:
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("ANSIBLE_SSH_ARGS", SSH)
-        yield
 
 
 @pytest.fixture(name="first", scope="module")
@@ -114,6 +109,11 @@ def test_the_second_run_changes_nothing(first: Site, arguments: tuple[str, ...])
     _assert_unchanged(first, first.converge(*arguments))
     assert difference(before, _snapshots(first, "/etc")) == {}
     assert [first.writes(node) for node in first.nodes] == writes
+
+
+@pytest.mark.usefixtures("undisturbed")
+def test_preflight_invents_nothing_on_a_cluster(first: Site, tmp_path: Path):
+    assert Preflight(first, tmp_path).found(pve_networks=networks()) == set()
 
 
 @pytest.mark.usefixtures("undisturbed")
@@ -205,6 +205,7 @@ def test_a_node_that_was_cut_in_its_join_is_joined_by_the_next_run(undisturbed: 
     there = ["sh", "-c", f'test -e {stage} && test -n "$(ls -A {stage})"']
     with site(NAME) as fresh:
         with fresh.running() as running:
+            running.until_task("Create the cluster or complete the membership")
             running.until(lambda: fresh.rack.exec("pve2", there).returncode == 0, stage, 600)
             fresh.rack.cut("pve2")
             run = running.result(900)

@@ -1,23 +1,22 @@
 """The demo at a site whose only way out is a proxy, with a mail relay, webhooks and a log server. The tests build on each other.
 
-SERVICES_RACK names a rack that is up already. SERVICES_SKIP: tags to leave out, as for Proxmox's own packages in containers.
+SERVICES_SKIP: tags to leave out, as for Proxmox's own packages in containers.
 """
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 
+import builds
 import pytest
 import site_services
 import yaml
 from pve_rehearsal.rack import processes
-from pve_rehearsal.rack.rack import Rack
-from pve_rehearsal.rack.spec import load_spec
 from site_services import PACKAGES, PASSWORD, RELAY, USER, Services
-from site_under_test import ROOT, Site
+from site_under_test import Site
 
+BUILD = builds.BARE_DEMO
 INTERVAL = 6
 LEDGER = "/etc/pve/priv/baremetal-proxmox-watch.json"
 MARKUP = '"quoted" \\ <b>bold</b> & {{ title }} $(id)'
@@ -91,18 +90,13 @@ class World:
 
 
 def until(condition, what):
-    processes.wait_until(condition, 400, what)
+    processes.wait_until(condition, 400, what, interval=0.5)
 
 
 @pytest.fixture(scope="module")
-def world(tmp_path_factory):
+def world(rack, tmp_path_factory):
     directory = tmp_path_factory.mktemp("site")
-    with contextlib.ExitStack() as stack:
-        if name := os.environ.get("SERVICES_RACK"):
-            rack = Rack.find(name)
-        else:
-            rack = stack.enter_context(Rack.running(load_spec(ROOT / "tests/rack/specs/demo.yml", "services-test")))
-        services = stack.enter_context(Services(rack, directory).running())
+    with Services(rack, directory).running() as services:
         made = World(Site(rack, skip=os.environ.get("SERVICES_SKIP", "")), services, directory)
         # no name resolves in a rack
         mirror = rack.inventory()["all"]["vars"]["rack_proxy_url"]

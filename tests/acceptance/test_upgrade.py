@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import random
 import subprocess
 import sys
@@ -13,13 +12,17 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
+import builds
 import pytest
 from pve_rehearsal.rack import processes
 from pve_rehearsal.rack.errors import RackError
-from site_under_test import ROOT, Rack, Site, load_spec
+from site_under_test import Rack, Site
 from watch_under_test import Watch, watched
 from watching import assert_unchanged
 
+pytestmark = pytest.mark.usefixtures("impatient_ssh")
+
+BUILD = builds.CEPH
 RULES = json.dumps({"pve_upgrade_guests": {"gpu": "keep", "build": "migrate", "*": "interrupt"}})
 MACHINES = (110, 130, 131, 132, 140)
 CONTAINERS = (120, 121, 122, 123, 124, 125)
@@ -77,13 +80,11 @@ while True:
 
 
 @pytest.fixture(scope="module", name="made")
-def fixture_made() -> Iterator[Site]:
-    spec = load_spec(ROOT / "tests/rack/specs/three.yml", "upgrade-test", os.environ.get("RACK_RELEASE", "trixie"), 3)
-    with Rack.running(spec) as rack:
-        made = Site(rack)
-        made.converge()
-        start_machines(made)
-        yield made
+def fixture_made(rack: Rack) -> Site:
+    made = Site(rack)
+    made.converge()
+    start_machines(made)
+    return made
 
 
 @pytest.fixture(scope="module", name="home")
@@ -215,7 +216,9 @@ def test_killed_runs_are_continued(made: Site, home: dict[int, tuple[str, str, s
     for moment in [random.uniform(8, 60) for _number in range(KILLS)]:
         task = made.kill_after(moment, "-e", RULES, playbook="upgrade.yml")
         print(f"killed after {moment:.1f} s at: {task}")
-        processes.wait_until(lambda: all(is_up(made, node) for node in made.nodes), 300, "a reboot has ended")
+        processes.wait_until(
+            lambda: all(is_up(made, node) for node in made.nodes), 300, "a reboot has ended", interval=1
+        )
         if task is None:
             # it was complete
             outdate(made)
@@ -272,7 +275,7 @@ def test_a_migration_is_refused(made: Site, home: dict[int, tuple[str, str, str]
     made.rack.fault(home[130][0], "task-fail", "qmigrate", message="no such CPU")
     run = made.play("-e", RULES, "--limit", home[130][0], playbook="upgrade.yml")
     run.assert_refused("no such CPU")
-    processes.wait_until(lambda: guests(made) == home, 120, "all guests are where they belong")
+    processes.wait_until(lambda: guests(made) == home, 120, "all guests are where they belong", interval=1)
 
 
 def revive(made: Site, node: str, home: dict[int, tuple[str, str, str]]) -> None:
@@ -318,8 +321,10 @@ def test_a_dead_node_with_ceph_is_replaced(made: Site, home: dict[int, tuple[str
     osds = json.loads(made.run("pve1", ["ceph", "osd", "ls", "--format", "json"]))
     lost = [vmid for vmid, (node, _state, _tags) in guests(made).items() if node == "pve3"]
     made.rack.cut("pve3")
-    processes.wait_until(lambda: "pve3" not in online(made), 120, "pve3 is offline")
-    processes.wait_until(lambda: osds_up(made) == len(osds) - 2, 180, "Ceph has noticed that its OSDs are down")
+    processes.wait_until(lambda: "pve3" not in online(made), 120, "pve3 is offline", interval=1)
+    processes.wait_until(
+        lambda: osds_up(made) == len(osds) - 2, 180, "Ceph has noticed that its OSDs are down", interval=1
+    )
     refused = made.module("pve1", "node_remove", name="pve3")
     assert refused["failed"] and "osd." in refused["msg"], refused
     refused = made.module("pve1", "node_remove", name="pve3", ceph=True, recover=lost)

@@ -1,5 +1,6 @@
 """The runner of `make acceptance`, on a repository of its own."""
 
+import json
 import subprocess
 
 import pytest
@@ -27,7 +28,8 @@ class Checkout:
 
     def run(self, *words):
         code = suite.main(["--state", str(self.directory / "state"), *words], self.directory)
-        return code, {line.split()[0]: line.split()[1:] for line in self.capsys.readouterr().out.splitlines()[1:-1]}
+        _heading, *lines, self.summary = self.capsys.readouterr().out.splitlines()
+        return code, {line.split()[0]: line.split()[1:] for line in lines}
 
     def runs(self, name):
         return len((self.directory / f"test_{name}.py.runs").read_text())
@@ -110,3 +112,67 @@ def test_the_log_has_a_failure_before_the_next_test_begins(checkout):
     reader = f"def test_next():\n    assert 'assert ' + '1 == 2' in open({str(log)!r}).read()\n"
     checkout.commit(two=COUNTED.format("1 == 2") + reader)
     assert checkout.run()[1]["two"][-4:] == ["1", "passed,", "1", "failed"]
+
+
+def test_a_page_outdates_no_result_and_other_code_does(checkout):
+    checkout.commit(one=COUNTED.format(True))
+    checkout.run()
+    (checkout.directory / "README.md").write_text("new")
+    assert (checkout.run()[0], checkout.runs("one")) == (0, 1)
+    (checkout.directory / "ansible.cfg").write_text("new")
+    assert checkout.run("--list")[1]["one"][0] == "outdated"
+
+
+def keep_old_record(checkout, name, **values):
+    """With the keys that 0.3.0 wrote."""
+    record = {
+        "result": "passed",
+        "seconds": 2400,
+        "tests": "1 passed",
+        "passed_commit": checkout.git("rev-parse", "HEAD"),
+        "passed_tree": checkout.git("rev-parse", "HEAD^{tree}"),
+        "passed_with_changes": False,
+    }
+    (checkout.directory / "state").mkdir(exist_ok=True)
+    (checkout.directory / f"state/{name}.json").write_text(json.dumps(record | values))
+
+
+def test_old_records_count_and_their_times_add_up(checkout):
+    checkout.commit(one=COUNTED.format(False), two=COUNTED.format(False))
+    keep_old_record(checkout, "one")
+    keep_old_record(checkout, "two")
+    assert checkout.run()[0] == 0
+    assert checkout.summary.startswith("2 of 2 files passed. Together, their last runs took 1 h 20 min.")
+
+
+@pytest.mark.parametrize("values", [{"passed_tree": "1" * 40}, {"passed_settings": {"RACK_REUSE": "other"}}])
+def test_a_result_of_unknown_code_or_other_settings_is_outdated(checkout, values):
+    checkout.commit(one=COUNTED.format(True))
+    keep_old_record(checkout, "one", **values)
+    assert checkout.run("--list")[1]["one"][0] == "outdated"
+
+
+@pytest.mark.parametrize(("other", "code", "result"), [(True, 0, "not"), (False, 1, "FAILED")])
+def test_a_file_that_lacks_kvm_never_passes_and_hides_no_failure(checkout, other, code, result):
+    checkout.commit(one=COUNTED.format(other) + "import pytest\ndef test_large():\n    pytest.skip('needs KVM')\n")
+    found, rows = checkout.run()
+    assert (found, rows["one"][0], "never" in rows["one"]) == (code, result, True)
+    assert checkout.summary.startswith("0 of 1 files passed.")
+    assert ("Not run without KVM: one." in checkout.summary) is other
+
+
+def test_files_are_selected_by_their_need_of_qemu(checkout):
+    checkout.commit(heavy="import pytest\npytestmark = pytest.mark.qemu\n", light=COUNTED.format(True))
+    assert list(checkout.run("--list", "--qemu=0")[1]) == ["light"]
+    assert list(checkout.run("--list", "--qemu=1")[1]) == ["heavy"]
+
+
+def test_files_with_a_metal_spec_have_the_marker():
+    signs = ['"backend": "metal"']
+    for spec in suite.HERE.parent.glob("rack/specs/*.yml"):
+        if "backend: metal" in spec.read_text():
+            signs.append(f"specs/{spec.name}")
+    for file in suite.HERE.glob("test_*.py"):
+        text = file.read_text()
+        if any(sign in text for sign in signs):
+            assert "pytest.mark.qemu" in text, file.name
