@@ -23,7 +23,7 @@ from . import connectivity, cutoff, guest_ports
 from .in_use import InUse
 from .interfaces.checks import check_interfaces
 from .interfaces.options import INTERFACE
-from .interfaces.plan import InterfacesPlan, dropped_options, gather_interfaces, items, plan_interfaces
+from .interfaces.plan import InterfacesPlan, dropped_options, gather_interfaces, items, lost_options, plan_interfaces
 from .nics import Device, devices, plan_link_files, resolve_matches
 from .node import INTERFACES, NodeNetwork
 from .transaction import Transaction, summary
@@ -158,7 +158,7 @@ class NetworkChange:
 
     def _warn_of_dropped(self, plan: InterfacesPlan, config: list[dict[str, Any]]) -> None:
         for entry in config:
-            if dropped := dropped_options(plan, entry):
+            if dropped := lost_options(plan, entry):
                 problem = f"given as a whole, so it loses {', '.join(dropped)}"
                 self._warn(entry["name"], problem, "List every option that should stay")
 

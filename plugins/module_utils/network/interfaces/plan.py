@@ -131,6 +131,20 @@ def dropped_options(plan: InterfacesPlan, entry: Mapping[str, Any]) -> Item:
     return {option: old[option] for option in sorted(omitted) if old[option] != new.get(option)}
 
 
+def lost_options(plan: InterfacesPlan, entry: Mapping[str, Any]) -> list[str]:
+    """Return the names of the dropped options, without addresses and gateways that move to another interface."""
+    remaining = [public_item(item) for item in plan.after.values()]
+    addresses = {address for item in remaining for address in item.get("addresses", ())}
+    lost = []
+    for option, value in dropped_options(plan, entry).items():
+        if option == "addresses" and addresses.issuperset(value):
+            continue
+        if option in ("gateway", "gateway6") and any(item.get(option) == value for item in remaining):
+            continue
+        lost.append(option)
+    return lost
+
+
 def _keep_unset(item: Item, entry: Item, old: Item) -> None:
     """The defaults would open an existing bridge to all VLANs, and end the ARP monitoring of a bond."""
     if old.get("type") != item["type"]:

@@ -111,6 +111,26 @@ def test_a_stopped_guest_and_a_dropped_option_are_warnings(tmp_path):
     ]
 
 
+@pytest.mark.parametrize(
+    ("moved", "lost"),
+    [
+        ({"addresses": ["192.0.2.11/24"], "gateway": "192.0.2.1"}, []),
+        ({"addresses": ["192.0.2.11/24"]}, ["gateway"]),
+        ({"addresses": ["192.0.2.12/24"], "gateway": "192.0.2.1"}, ["addresses"]),
+    ],
+)
+def test_an_address_that_moves_to_a_bridge_is_not_lost(tmp_path, moved, lost):
+    world = World(tmp_path)
+    static = "static\n  address 192.0.2.11/24\n  gateway 192.0.2.1"
+    world.write("etc/network/interfaces", FILE.replace("manual", static))
+    config = [{"name": "ens18", "type": "eth"}, {"name": "vmbr0", "bridge_ports": ["ens18"], **moved}]
+    params = {"config": config, "state": "merged", "confirm_timeout": 60, "variable": "config", "host": "pve1"}
+    change = NetworkChange(world.node, params, world.transaction)
+    change.run(check_mode=True)
+    warning = "pve1: config[ens18]: given as a whole, so it loses {}. List every option that should stay."
+    assert change.warnings == [warning.format(option) for option in lost]
+
+
 def test_without_pmxcfs_the_devices_tell_the_bridge(tmp_path, monkeypatch):
     def hang(_machine, path):
         raise Hangs(path, 10)
