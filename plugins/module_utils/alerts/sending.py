@@ -32,11 +32,13 @@ _LONGEST_TITLE = 160
 def message(place: str, node: str, troubles: Sequence[Trouble], *, ended: bool) -> dict[str, object]:
     """The end has the severity of the beginning, so that it reaches the same people."""
     lines = [_plain(one.text) for one in sorted(troubles, key=lambda one: (not one.severe, one.key))]
+    # the place of a backup server is its own name
+    first = lines[0].removeprefix(f"{place}: ")
     more = f" (and {len(lines) - 1} more)" if lines[1:] else ""
     heading = "These problems have ended" if ended else "New problems"
     return {
         "severity": "error" if any(one.severe for one in troubles) else "warning",
-        "title": f"{place}: {'Resolved: ' if ended else ''}{lines[0][:_LONGEST_TITLE]}{more}",
+        "title": f"{place}: {'Resolved: ' if ended else ''}{first[:_LONGEST_TITLE]}{more}",
         "text": "\n".join([f"{heading} on {place}, as {node} sees it:", "", *(f"- {line}" for line in lines)]),
         "fields": {"type": TEMPLATE, "hostname": node, "state": "ended" if ended else "began"},
     }

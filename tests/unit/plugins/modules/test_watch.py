@@ -253,6 +253,11 @@ def test_a_bond_without_a_file_in_proc(rack, link, words):
     assert rack.titles() == [f"rack: pve2: bond bond0 has 1 of 2 links: e2 {words}"]
 
 
+def test_a_title_names_a_backup_server_once():
+    trouble = Trouble("datastore/pbs1/", "pbs1: datastore a is full")
+    assert sending.message("pbs1", "pbs1", [trouble], ended=True)["title"] == "pbs1: Resolved: datastore a is full"
+
+
 def test_the_name_of_a_guest_stays_one_line_of_data(rack):
     trouble = Trouble("backup/1/", "No backup within 1d of 1 a\r\nBcc: b {{x}}")
     sending.send(rack.pve1, sending.message("rack", "pve1", [trouble], ended=False))
