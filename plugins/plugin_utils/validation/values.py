@@ -23,6 +23,7 @@ from ...module_utils.core.findings import Finding, Invalid
 from ...module_utils.core.masking import masked
 from ..common.findings import HIDDEN, Place, looks_secret
 from .answers import as_typed
+from .default_inputs import inputs
 from .forms import converted
 from .raw import Survey, plain, secrets, survey, without
 from .specs import NOTHING, Checker, load_specs, nullable, summary
@@ -65,6 +66,7 @@ class Shared:
 
     surveys: dict[int, tuple[object, Survey]] = field(default_factory=dict)
     readings: dict[tuple[object, ...], Reading] = field(default_factory=dict)
+    defaults: dict[tuple[str, str], list[object]] = field(default_factory=dict)
     searched: dict[object, object] = field(default_factory=dict)
 
 
@@ -172,6 +174,18 @@ class Values(Mapping[str, Any]):
         except Exception as error:  # before ansible-core 2.19, whatever a filter raises
             raise AnsibleError(str(error) or type(error).__name__) from None
 
+    def _templated_once(self, name: str, written: object) -> list[object]:
+        """Most templates are defaults of roles, and most of those have the same result on every host."""
+        if self._shared is None or written is not SPECS.defaults.get(name) or not isinstance(written, str):
+            return self._templated([written])
+        used = inputs(written, {**self._fallbacks, **self._written})
+        if used is None:
+            return self._templated([written])
+        key = (written, repr(used))
+        if key not in self._shared.defaults:
+            self._shared.defaults[key] = self._templated([written])
+        return list(plain(self._shared.defaults[key]))
+
     def _once(self, name: str, written: object) -> Reading:
         written = as_typed(name, SPECS.options.get(name, {}), written)
         if self._shared is None:
@@ -193,7 +207,7 @@ class Values(Mapping[str, Any]):
         """C(omit) as the whole value means the default, or C(NOTHING)."""
         if not (found.templates or found.vaulted):
             return plain(written)
-        values = self._templated([written]) or (
+        values = self._templated_once(name, written) or (
             self._templated([SPECS.defaults[name]]) if name in SPECS.defaults else []
         )
         value = values[0] if values else NOTHING
