@@ -11,7 +11,13 @@ from pathlib import Path
 
 def at(path: str) -> Path:
     """The file for an absolute path of the node, below PVE_STANDIN_ROOT (default: the machine itself)."""
-    return Path(os.environ.get("PVE_STANDIN_ROOT", "/")) / path.lstrip("/")
+    return _joined(os.environ.get("PVE_STANDIN_ROOT", "/"), path.lstrip("/"))
+
+
+@lru_cache(maxsize=4096)
+def _joined(directory: str, path: str) -> Path:
+    """Parsing the same few paths again would be a third of the work of a call."""
+    return Path(directory, path)
 
 
 def is_machine() -> bool:
@@ -21,7 +27,7 @@ def is_machine() -> bool:
 
 def pve(path: str = "") -> Path:
     """A file below /etc/pve."""
-    return at("/etc/pve") / path
+    return _joined(str(at("/etc/pve")), path)
 
 
 def node_name() -> str:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, lru_cache
 from importlib import import_module
 from importlib.util import find_spec
 from typing import Any
@@ -120,6 +120,7 @@ class Table:
         self._package = package
         self._modules = modules
         self._entries: dict[tuple[str, str], Endpoint] = {}
+        self._match = lru_cache(maxsize=1024)(self._search)
 
     def endpoint(self, method: str, path: str) -> Callable[[Handler], Handler]:
         """Register a handler."""
@@ -129,6 +130,7 @@ class Table:
             if key in self._entries:
                 raise ValueError(f"{method} {path} is declared twice")
             self._entries[key] = Endpoint(method, path, handler)
+            self._match.cache_clear()
             return handler
 
         return register
@@ -144,6 +146,13 @@ class Table:
 
     def find(self, method: str, path: str) -> tuple[Endpoint, dict[str, str]] | None:
         """The endpoint and the parameters in the path; a fixed name wins over a placeholder."""
+        found = self._match(method, path)
+        if not found:
+            return None
+        entry, parameters = found
+        return entry, dict(parameters)
+
+    def _search(self, method: str, path: str) -> tuple[Endpoint, dict[str, str]] | None:
         clean = "/" + "/".join(part for part in path.split("/") if part)
         exact = self._entries.get((method, clean))
         if exact and "{" not in exact.path:

@@ -7,6 +7,7 @@ import gzip
 import http.server
 import signal
 import socket
+import socketserver
 import ssl
 import sys
 import threading
@@ -152,7 +153,8 @@ class Server(http.server.ThreadingHTTPServer):
     def server_bind(self) -> None:
         if self.address_family == socket.AF_INET6:
             self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
-        super().server_bind()
+        # HTTPServer would wait for a DNS server to name the address
+        socketserver.TCPServer.server_bind(self)
 
     def reload(self) -> None:
         self.context = self._load()
