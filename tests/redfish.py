@@ -134,7 +134,7 @@ def serve(directory: Path, machines: Sequence[Machine], host: str = "127.0.0.1")
     """One BMC for all machines, with HTTPS and a password. The emulator is one object: only one at a time."""
     directory.mkdir(exist_ok=True)
     certificate, key, users = directory / "bmc.pem", directory / "bmc.key", directory / "users"
-    selfsigned.make(certificate, key)
+    selfsigned.make(certificate, key, rsa=False)
     users.write_text(f"{USER}:{bcrypt.hashpw(PASSWORD.encode(), bcrypt.gensalt(4)).decode()}\n")
     driver = Driver(machines)
     app = emulator.app

@@ -148,10 +148,23 @@ class Rig:
         headers: dict[str, str] | None = None,
     ) -> tuple[int, str, dict[str, Any]]:
         """(status, reason, body) of a call with the token, or with other headers."""
+        with contextlib.closing(self._connection(node)) as connection:
+            return self._ask(connection, method, path, params, headers)
+
+    def _connection(self, node: str = "") -> http.client.HTTPSConnection:
         context = ssl.create_default_context(cafile=str(self.pve / "local" / "pve-ssl.pem"))
         context.check_hostname = False
         address = self.nodes[node or next(iter(self.nodes))]
-        connection = http.client.HTTPSConnection(address, self.port, timeout=60, context=context)
+        return http.client.HTTPSConnection(address, self.port, timeout=60, context=context)
+
+    def _ask(
+        self,
+        connection: http.client.HTTPSConnection,
+        method: str,
+        path: str | bytes,
+        params: dict[str, Any] | None,
+        headers: dict[str, str] | None,
+    ) -> tuple[int, str, dict[str, Any]]:
         target, body = "/api2/json" + quote(path, safe="/@!:"), None
         headers = {"Authorization": f"PVEAPIToken={self.token}"} if headers is None else headers
         encoded = urlencode(params or {}, doseq=True)
@@ -159,23 +172,22 @@ class Rig:
             body, headers = encoded, {**headers, "Content-Type": "application/x-www-form-urlencoded"}
         elif encoded:
             target += f"?{encoded}"
-        try:
-            connection.request(method, target, body=body, headers=headers)
-            response = connection.getresponse()
-            raw = response.read()
-        finally:
-            connection.close()
+        connection.request(method, target, body=body, headers=headers)
+        response = connection.getresponse()
+        raw = response.read()
         return response.status, response.reason, json.loads(raw) if raw else {}
 
     def ended(self, path: str, headers: dict[str, str] | None = None) -> tuple[int, str, dict[str, Any]]:
         """The answer with a task's status, once it has ended."""
         deadline = time.monotonic() + 60
-        while True:
-            answer = self.call("GET", path, headers=headers)
-            if answer[2].get("data", {}).get("status") != "running":
-                return answer
-            assert time.monotonic() < deadline, f"{path} still runs"
-            time.sleep(0.04)
+        # A handshake for each question would take more CPU time than the task
+        with contextlib.closing(self._connection()) as connection:
+            while True:
+                answer = self._ask(connection, "GET", path, None, headers)
+                if answer[2].get("data", {}).get("status") != "running":
+                    return answer
+                assert time.monotonic() < deadline, f"{path} still runs"
+                time.sleep(0.04)
 
     def rename_backup(self, name: str) -> None:
         """Give the only backup in pve1's /srv/backup the name that it has in a record, without its extension."""

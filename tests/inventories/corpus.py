@@ -87,7 +87,7 @@ def _unset(inventory: dict[str, Any], path: str) -> None:
 def cases() -> list[Case]:
     base = yaml.safe_load((HERE / "base.yml").read_text())
     result = []
-    for row in yaml.safe_load((HERE / "bad.yml").read_text()):
+    for row in yaml.load((HERE / "bad.yml").read_text(), yaml.CSafeLoader):
         inventory = copy.deepcopy(row.get("inventory") or base)
         for path in row.get("unset", ()):
             _unset(inventory, path)

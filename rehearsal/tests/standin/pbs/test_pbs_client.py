@@ -6,6 +6,7 @@ import threading
 from collections.abc import Iterator
 from typing import Any
 
+import pbs_certificate
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api import backup_server, session
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import BACKUP_CONNECTION_SPEC, Client
@@ -17,7 +18,7 @@ from pbsstandin import certificate, server
 @pytest.fixture
 def port(pbs: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[int]:
     monkeypatch.setenv("PVE_STANDIN_UNAUTHORIZED_DELAY", "0")
-    monkeypatch.setattr(certificate, "_BITS", 2048)
+    pbs_certificate.provide(monkeypatch)
     running = server.create(0, "127.0.0.1")
     thread = threading.Thread(target=running.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
     thread.start()

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import pbs_certificate
 import pytest
 from pbsstandin import certificate, server
 from pvestandin.errors import Failure
@@ -17,7 +18,7 @@ from pvestandin.storage import pbs as storage
 def section(pbs: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[dict[str, Any]]:
     """A storage with a token that may only back up into a namespace."""
     monkeypatch.setenv("PVE_STANDIN_UNAUTHORIZED_DELAY", "0")
-    monkeypatch.setattr(certificate, "_BITS", 2048)
+    pbs_certificate.provide(monkeypatch)
     running = server.create(0, "127.0.0.1")
     thread = threading.Thread(target=running.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
     thread.start()

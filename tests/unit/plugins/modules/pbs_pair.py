@@ -10,6 +10,7 @@ import sys
 import threading
 from pathlib import Path
 
+import pbs_certificate
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import permission_cache
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands
@@ -29,7 +30,7 @@ class Pair:
     def __init__(self, root, monkeypatch):
         self.root, self.machine = root, Machine(root)
         self.pbs, self.node = BackupStandIn(root, monkeypatch, "4.2"), StandIn(root, monkeypatch, "9.2")
-        monkeypatch.setattr(certificate, "_BITS", 2048)
+        pbs_certificate.provide(monkeypatch)
         monkeypatch.setattr(acl, "CACHE", acl.Cache())
         monkeypatch.setattr(permission_cache, "SECONDS", 3)
         monkeypatch.setenv("PVE_STANDIN_UNAUTHORIZED_DELAY", "0")

@@ -13,6 +13,7 @@ import struct
 import subprocess
 import uuid
 import zlib
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -135,9 +136,15 @@ class Tree:
         return base
 
     def image(self, name: str, content: bytes, size: int) -> None:
-        path = self.root / "dev" / name
-        path.write_bytes(content)
-        os.truncate(path, size)
+        """Zeros become holes, which take no time to write or to hash."""
+        zeros = bytes(64 << 10)
+        with (self.root / "dev" / name).open("wb") as file:
+            for start in range(0, len(content), len(zeros)):
+                block = content[start : start + len(zeros)]
+                if block != zeros:
+                    file.seek(start)
+                    file.write(block)
+            file.truncate(size)
 
     def partition(self, base: str, index: int, number: str, content: bytes = b"", size: int = 16 * MIB) -> str:
         name = f"{os.path.basename(base)}{'p' if base[-1].isdigit() else ''}{index}"
@@ -187,6 +194,7 @@ def made(tool: str, *arguments: str, path: Path, size: int = 16 * MIB) -> bytes:
     return path.read_bytes()
 
 
+@cache
 def stored(name: str) -> bytes:
     """The beginning of a disk that the real tool has written: pvcreate with vgcreate and lvcreate, ceph-osd --mkfs, mke2fs."""
     return lzma.decompress((IMAGES / f"{name}.xz").read_bytes())
