@@ -5,11 +5,13 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import statistics
 import subprocess
 import sys
 import tempfile
 import time
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -189,6 +191,23 @@ def against_ping(bench: Site, what: str, drift: str = "") -> None:
     row(f"ratio run {what} / ping ({seconds:.1f} s / {ping:.2f} s)", f"{seconds / ping:.1f}")
 
 
+def first_run(bench: Site) -> dict[str, float]:
+    """Return the seconds of each play."""
+    seconds: dict[str, float] = defaultdict(float)
+    play, last = "Start", time.monotonic()
+    with bench.running() as running:
+        for line in running.lines():
+            now = time.monotonic()
+            seconds[play] += now - last
+            last = now
+            if heading := re.match(r"PLAY \[(.*)\]", line):
+                play = heading[1]
+        if running.result().code:
+            raise SystemExit(running.output)
+    seconds[play] += time.monotonic() - last
+    return seconds
+
+
 @contextlib.contextmanager
 def demo(name: str) -> Iterator[Site]:
     """The machines of `make demo`, still bare."""
@@ -211,8 +230,12 @@ def main() -> None:
         ansible(bench, "all", "-m", "ping")
         ping = min(timed(lambda: ansible(bench, "all", "-m", "ping")) for _time in range(3))
         row("ansible all -m ping on the bare machines (best of three)", f"{ping:.2f} s")
-        first = timed(bench.converge)
+        plays = first_run(bench)
+        first = sum(plays.values())
         row("first site.yml", f"{first:.1f} s")
+        for play, seconds in plays.items():
+            if seconds >= 1:
+                row(f"    {play}"[:62], f"{seconds:.1f} s")
         row("ratio first run / expert", f"{first / expert:.2f}")
         before = requests(bench)
         second = timed(bench.converge)
