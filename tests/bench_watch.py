@@ -20,7 +20,7 @@ sys.path.insert(0, str(ROOT / "tests/acceptance"))
 from site_under_test import Rack, Site  # noqa: E402
 
 RELEASE = "f0e9c5bc"
-NODE, INTERVAL, REPEATS = "pve1", 5, 5
+NODE, INTERVAL, REPEATS = "pve1", 5, 9
 UNIT = "baremetal-proxmox-watch"
 NOW, BEFORE = f"/usr/local/lib/{UNIT}", "/var/tmp/watch-of-the-release"
 MAIN = "from collection.alerts.watch import main; raise SystemExit(main())"

@@ -22,7 +22,7 @@ from urllib.parse import quote, unquote
 from ..core.errors import ApiError, AuthError, ConnectionLost, InputError, ProxmoxError, TaskError, Timeout
 from ..core.http_secrets import header_value
 from ..core.identifiers import has_dot_segment
-from ..core.kinds import Repeated
+from ..core.repeated import Repeated
 from ..node.certificates import TrustError
 from ..node.machine import Machine
 from . import backup_server, session

@@ -18,10 +18,8 @@ from ..node.apt_sources import Sources
 from ..node.machine import Machine, NotMounted, require_root
 from . import conf, connection
 from .connection import Ceph, CephError
+from .daemon_states import RUNNING, addresses_of, managers, metadata_servers
 from .health import checks
-from .mgr_mds import Manager, MetadataServer
-from .mon import addresses_of
-from .node import RUNNING
 
 if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -117,8 +115,8 @@ def cluster(ceph: Ceph) -> dict[str, Any]:
             }
             for one in quorum["monmap"]["mons"]
         ],
-        "mgrs": _daemons(Manager.states(mgr), ceph.command("mgr metadata")),
-        "mds": _daemons(MetadataServer.states(fs), ceph.command("mds metadata")),
+        "mgrs": _daemons(managers(mgr), ceph.command("mgr metadata")),
+        "mds": _daemons(metadata_servers(fs), ceph.command("mds metadata")),
         "rgw": [{"name": one["name"], "host": one["host"]} for one in gateways(status)],
         "filesystems": [_filesystem(one, osd["pools"]) for one in fs["filesystems"]],
         "osds": [_osd(one, tree, about.get(int(one["osd"]), {})) for one in osd["osds"]],

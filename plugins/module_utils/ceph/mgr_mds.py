@@ -18,8 +18,9 @@ from typing import Any
 
 from ..core.errors import InputError, ProxmoxError
 from . import conf
+from .daemon_states import RUNNING, managers, metadata_servers
 from .health import CephWait
-from .node import RUNNING, CephNode, Daemon, absent_is_none, maintenance_note
+from .node import CephNode, Daemon, absent_is_none, maintenance_note
 
 
 @dataclasses.dataclass(frozen=True)
@@ -204,8 +205,7 @@ class Manager(KeyDaemon):
 
     @staticmethod
     def states(dump: Mapping[str, Any]) -> dict[str, str]:
-        found = {one["name"]: "standby" for one in dump.get("standbys", [])}
-        return {**found, dump["active_name"]: "active"} if dump.get("active_name") else found
+        return managers(dump)
 
     @staticmethod
     def needed(dump: Mapping[str, Any]) -> int:
@@ -219,8 +219,7 @@ class MetadataServer(KeyDaemon):
 
     @staticmethod
     def states(dump: Mapping[str, Any]) -> dict[str, str]:
-        ranked = [one for filesystem in dump["filesystems"] for one in filesystem["mdsmap"]["info"].values()]
-        return {one["name"]: one["state"] for one in [*dump["standbys"], *ranked]}
+        return metadata_servers(dump)
 
     @staticmethod
     def needed(dump: Mapping[str, Any]) -> int:

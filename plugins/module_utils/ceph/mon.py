@@ -25,8 +25,9 @@ from ..node import commands
 from ..node.files import write
 from . import conf
 from .connection import CephError
+from .daemon_states import RUNNING, addresses_of
 from .health import CephWait, not_in_quorum
-from .node import RUNNING, CephNode, Daemon, maintenance_note
+from .node import CephNode, Daemon, maintenance_note
 
 MON_KEYRING = "/etc/pve/priv/ceph.mon.keyring"
 CRASH_KEYRING = "/etc/pve/ceph/ceph.client.crash.keyring"
@@ -333,9 +334,3 @@ class Monitor(Daemon):
             write(self.node.machine.path(CRASH_KEYRING), text, 0o640)
             crash = {"keyring": "/etc/pve/ceph/$cluster.$name.keyring"}
             self.node.edit(lambda sections: sections.setdefault("client.crash", {}).update(crash))
-
-
-def addresses_of(mon: Mapping[str, Any]) -> list[str]:
-    """Of a monitor in C(quorum_status), without ports."""
-    vector = mon.get("public_addrs", {}).get("addrvec") or [{"addr": mon.get("public_addr") or mon.get("addr", "")}]
-    return list(dict.fromkeys(one for entry in vector for one in conf.addresses(str(entry["addr"]))))

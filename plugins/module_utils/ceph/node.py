@@ -34,8 +34,6 @@ _BUSY = re.compile(r"got lock request timeout")
 _ASIDE = "/var/lib/ceph/set-aside"
 NO_MONITOR = f"Ceph has no monitor yet (none in {conf.PATH})."
 FIRST_MONITOR = "Create the first one with baremetal.proxmox.ceph_mon."
-# ActiveState of a unit whose daemon runs or is starting
-RUNNING = frozenset({"active", "activating", "reloading"})
 
 CHOWN = commands.Command(("chown", "-R", "ceph:ceph"), ("path",))
 

@@ -15,7 +15,8 @@ from .effects import Declared
 from .errors import Refused
 from .findings import Finding, Invalid, listed
 from .identifiers import has_dot_segment
-from .kinds import Repeated, option_name
+from .kinds import option_name
+from .repeated import Repeated
 from .resource import Field, Item, Resource
 
 HIDDEN = "(secret)"

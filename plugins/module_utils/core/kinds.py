@@ -21,6 +21,7 @@ from typing import Any
 from . import calendar
 from .findings import Invalid, did_you_mean, expected, listed
 from .parsers import read_bool, read_bytes, read_choice, read_int, read_mebibytes, size_text
+from .repeated import Repeated
 
 # What PVE::ParseUtils splits lists at.
 _SEPARATORS = re.compile(r"[,;\s\0]+")
@@ -28,10 +29,6 @@ _SEPARATORS = re.compile(r"[,;\s\0]+")
 # PVE::JSONSchema::parse_boolean; in forms, only 0 and 1 are taken everywhere.
 _TRUE = frozenset({"1", "on", "yes", "true"})
 _FALSE = frozenset({"0", "off", "no", "false"})
-
-
-class Repeated(tuple[str, ...]):
-    """The texts of an array: in a form, its parameter is there once for each of them."""
 
 
 @dataclass(frozen=True)

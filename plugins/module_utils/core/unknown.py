@@ -15,7 +15,8 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from .findings import Invalid
-from .kinds import STR, TEXT, Kind, Repeated, plain_text
+from .kinds import STR, TEXT, Kind, plain_text
+from .repeated import Repeated
 from .resource import Field, Variant
 
 # The backup server puts values with commas in quotes

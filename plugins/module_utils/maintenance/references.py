@@ -13,7 +13,8 @@ from typing import Any
 from ..api.connection import Api
 from ..core import wording
 from ..core.findings import Finding
-from ..core.kinds import Repeated, parse_property_string
+from ..core.kinds import parse_property_string
+from ..core.repeated import Repeated
 
 
 @dataclass(frozen=True)

@@ -18,8 +18,8 @@ from typing import Any
 from ..api.connection import Api
 from ..ceph import conf as ceph_conf
 from ..ceph.connection import Ceph
+from ..ceph.daemon_states import addresses_of
 from ..ceph.info import settled_health
-from ..ceph.mon import addresses_of
 from ..ceph.sparing import Daemons
 from ..ceph.verdicts import inactive
 from ..cluster.membership import Membership, await_quorum, corosync_status

@@ -17,7 +17,8 @@ from dataclasses import replace
 from typing import Any, ClassVar
 
 from ..core.findings import Finding, Invalid, expected, listed
-from ..core.kinds import BOOL, INT, TEXT, Kind, Repeated, parse_property_string, texts
+from ..core.kinds import BOOL, INT, TEXT, Kind, parse_property_string, texts
+from ..core.repeated import Repeated
 from ..core.resource import Field, Item, Resource, Variant
 from . import versions
 from .match_expression import EXPRESSION

@@ -10,7 +10,8 @@ from collections.abc import Callable, Sequence
 
 from ..api.connection import Api
 from ..core.errors import ApiError, CliError, ProxmoxError, Timeout
-from ..core.kinds import Repeated, parse_property_string
+from ..core.kinds import parse_property_string
+from ..core.repeated import Repeated
 from ..core.wait import Deadline
 from ..node.commands import Command
 from ..resources.backups.catalog import reason

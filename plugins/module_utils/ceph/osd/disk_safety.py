@@ -19,7 +19,7 @@ from typing import Any
 from ...node.files import write
 from ...node.hardware import sysfs
 from ...node.machine import MARKS, Machine
-from ..node import RUNNING
+from ..daemon_states import RUNNING
 from ..osd_map import Osd, OsdMap
 from .disks import GROUP, VOLUME, Disk, Disks, Label
 

@@ -14,8 +14,8 @@ from ...node import ceph_releases as releases
 from ...node.ceph_record import Record
 from ...node.machine import Machine
 from ..connection import Ceph
+from ..daemon_states import RUNNING
 from ..health import CephWait
-from ..node import RUNNING
 from ..verdicts import needed
 from .local import restart
 from .state import Running, running

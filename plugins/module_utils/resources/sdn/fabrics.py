@@ -19,7 +19,8 @@ from ...core import identifiers
 from ...core.changes import Change
 from ...core.effects import INTERRUPTS
 from ...core.findings import Finding
-from ...core.kinds import BOOL, INT, Repeated, parse_property_string
+from ...core.kinds import BOOL, INT, parse_property_string
+from ...core.repeated import Repeated
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from ..cluster import Node
 from . import fabric_values as values

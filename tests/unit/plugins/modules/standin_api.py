@@ -18,7 +18,7 @@ from typing import Any
 from urllib.parse import quote, unquote
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, AuthError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import Repeated
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import dns

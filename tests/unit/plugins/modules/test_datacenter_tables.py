@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change, Present, Wanted
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import Repeated
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.datacenter import (
     DatacenterOptions,

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import Repeated
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.access import User
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.pbs.common import BackupServerModule

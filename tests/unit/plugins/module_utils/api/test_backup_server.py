@@ -19,7 +19,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api import sessi
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import BACKUP_CONNECTION_SPEC, Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, AuthError, InputError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.kinds import Repeated
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import FakeTransport
 
 TICKET = "PBS:root@pam:6740AAAA::a+b/c"
