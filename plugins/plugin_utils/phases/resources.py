@@ -68,6 +68,8 @@ OF_CLUSTER: Parts = {
     "firewall": firewall.modules,
     "backup": backup.modules,
 }
+# If the plan has only accounts, pools and notifications, the comparison has just found the other parts in order
+_OF_RECORDS: Parts = {tag: OF_CLUSTER[tag] for tag in ("access", "datacenter")}
 OF_NODE: Parts = {"datacenter": _node_options, "firewall": firewall.node_modules}
 CLUSTER, NODE = Phase("resources", tags=tuple(OF_CLUSTER)), Phase("node_options", tags=tuple(OF_NODE))
 
@@ -107,7 +109,8 @@ def shows_secrets(host: Host, variable: str) -> bool:
 
 @CLUSTER.step("resources", once=True, leaf=True)
 def cluster(host: Host) -> Work:
-    config = dict(_selected(host, OF_CLUSTER))
+    only_records_differ = host.run.keeps_readings and not host.run.planning
+    config = dict(_selected(host, _OF_RECORDS if only_records_differ else OF_CLUSTER))
     if "token" in config and _owner(host) in host.run.postponed:
         del config["token"]
     elif host.run.planning and "token" in config and keeper(host) != host.name:

@@ -202,9 +202,13 @@ def test_nodes_are_read_again_unless_only_accounts_change(step, subject, reads):
         "__pve_seen": {"node": {"proxmox": {"installed": True}}},
         "__pve_compared": {"planned": [], "declared": lines},
         "ansible_run_tags": ["all"],
+        "pve_storage_definitions": [],
         **dict.fromkeys(("ansible_play_hosts", "ansible_play_hosts_all"), ("pve1",)),
     }
     [plan] = comparison.plan(run(**variables).own)
     assert bool(tasks.task(run(**variables, __pve_plan=plan.returns), "verify.read").calls) == reads
+    [call] = tasks.task(run(**variables, __pve_plan=plan.returns), "resources.cluster").calls
+    assert {"user", "group", "role", "acl", "token", "pool", "notification_target"} <= call.arguments["config"].keys()
+    assert ("storage" in call.arguments["config"]) == reads
     partial = {**plan.returns, "complete": False}
     assert tasks.task(run(**variables, __pve_plan=partial), "verify.read").calls
