@@ -8,13 +8,10 @@ from typing import Any
 
 from ansible.plugins.action.normal import ActionModule as Normal
 
-from ..plugin_utils.common.payloads import KeepsPayloads
-from ..plugin_utils.common.runs import PartOfRun
-from ..plugin_utils.common.untrusted_results import WithoutFacts
-from ..plugin_utils.shipping.action import SendsBundle
+from ..plugin_utils.shipping.action import RunsOwnModule
 
 
-class ActionModule(WithoutFacts, PartOfRun, SendsBundle, KeepsPayloads, Normal):
+class ActionModule(RunsOwnModule, Normal):
     """Runs the modules of this collection that have no action of their own (plugin_routing in meta/runtime.yml)."""
 
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:

@@ -13,6 +13,9 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
+from ..common.payloads import KeepsPayloads
+from ..common.runs import PartOfRun
+from ..common.untrusted_results import WithoutFacts
 from . import bundle
 
 
@@ -37,3 +40,7 @@ class SendsBundle(ActionBase):
             self._bundle = ""
             result = super()._execute_module(*args, **kwargs)
         return dict(result)
+
+
+class RunsOwnModule(WithoutFacts, PartOfRun, SendsBundle, KeepsPayloads):
+    """The base of the action C(node_module). C(step) imports it before Ansible forks, so that no worker compiles it."""

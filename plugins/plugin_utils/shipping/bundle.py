@@ -66,13 +66,13 @@ def text(module: str, files: Mapping[str, str]) -> str:
 
 def write(directory: Path, module: str, files: Mapping[str, str]) -> Path:
     """Return the file, whose name follows from its content. Several workers may write the same one."""
-    content = text(module, files).encode()
+    content = "\0".join([_TEMPLATE, *files, *files.values()]).encode()
     name = f"{module}_{hashlib.sha256(content).hexdigest()[:16]}"
     # a directory for each, because Ansible lists a library only once
     file = directory / name / _LIBRARY / f"{name}.py"
     if not file.exists():
         file.parent.mkdir(parents=True, exist_ok=True)
         partial = directory / f"{os.getpid()}.part"
-        partial.write_bytes(content)
+        partial.write_text(text(module, files), encoding="ascii")
         partial.replace(file)
     return file

@@ -19,7 +19,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import bundle, sources, subjects
 
 PLUGINS = Path(sources.__file__).parents[2]
-# What the hosts of the demo compare
+# Roughly what the hosts of the demo compare, apart from its first node
 NODE = "apt_repositories ceph_osd cluster node_network node_settings"
 SERVER = "apt_repositories pbs_acl pbs_datastore pbs_namespace pbs_prune_job pbs_token pbs_user pbs_verify_job"
 
@@ -95,6 +95,12 @@ def test_programs_that_modules_install_arrive_unchanged():
     for path in (*watch, "node/file_backup_runner.py", "network/guard.py"):
         name = path.removesuffix(".py").replace("/", ".")
         assert files[f"module_utils.{name}"] == (PLUGINS / "module_utils" / path).read_text()
+
+
+def test_changed_code_gets_another_name(tmp_path):
+    """Ansible and the cache of payloads know a module by its name."""
+    first, same, other = (bundle.write(tmp_path, "vm", {"modules.vm": text}) for text in ("a", "a", "b"))
+    assert first == same and first.name != other.name
 
 
 def run_bundle(tmp_path, **options):
