@@ -57,15 +57,20 @@ def _options(program: Any, words: list[str]) -> Any:
     return cli.parser.parse_args(words)
 
 
+@functools.cache
+def _entries(file: Path) -> list[dict[str, Any]]:
+    return yaml.load(file.read_text(), yaml.CSafeLoader)
+
+
 def _tags(playbook: Path) -> Iterator[str]:
-    for play in yaml.safe_load(playbook.read_text()):
+    for play in _entries(playbook):
         parts = [play, *play.get("tasks", [])]
         for part in parts:
             yield from part.get("tags", [])
             parts += part.get("block", [])
             if role := part.get("ansible.builtin.import_role"):
                 tasks = f"roles/{role['name'].removeprefix(OURS)}/tasks/{role.get('tasks_from', 'main')}.yml"
-                parts += yaml.safe_load((ROOT / tasks).read_text())
+                parts += _entries(ROOT / tasks)
         if imported := play.get("ansible.builtin.import_playbook"):
             yield from _tags(playbook.parent / imported)
 
