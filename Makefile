@@ -178,7 +178,8 @@ SCENARIOS := $(notdir $(patsubst %/,%,$(dir $(wildcard molecule/*/molecule.yml))
 PARTS := unit lint
 LONG_PARTS := metal-image unit-system sanity docs build $(SCENARIOS:%=molecule-%)
 JOBS ?= 3
-UNIT_WORKERS ?= 2
+# One more than two cores, because tests also wait for servers, timeouts and the disk
+UNIT_WORKERS ?= 3
 
 # $(call parts,NAMES)
 define parts
@@ -248,9 +249,6 @@ lint: tools
 	# the copy that it made of the collection the last time
 	rm -rf $(HOME)/.ansible/collections
 	ansible-lint --offline --profile production
-	for inventory in $(filter-out inventories/rack,$(wildcard inventories/*)); do
-	  ansible-playbook -i $$inventory playbooks/validate.yml
-	done
 
 # All sources but those in tools/untyped.txt, which is closed
 .PHONY: types

@@ -10,6 +10,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+import forked_playbook
 import rig
 import yaml
 
@@ -42,19 +43,22 @@ def write(path: Path, defaults: dict[str, Any], variables: dict[str, Any] | None
     path.write_text(yaml.safe_dump([play]))
 
 
-def run(directory: Path, *words: str, timeout: float = 300) -> subprocess.CompletedProcess[str]:
+def run(directory: Path, *words: str, timeout: int = 300, forked: bool = True) -> subprocess.CompletedProcess[str]:
     """ansible-playbook in a directory, where its temporary files stay."""
+    arguments = ["--diff", *words]
+    environment = {
+        **os.environ,
+        "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+        "ANSIBLE_REMOTE_TEMP": str(directory / "remote"),
+        "ANSIBLE_NOCOLOR": "1",
+        "ANSIBLE_STDOUT_CALLBACK": "default",
+    }
+    if forked:
+        return forked_playbook.run(arguments, cwd=directory, environment=environment, timeout=timeout)
     return subprocess.run(
-        ["ansible-playbook", "--diff", *words],
+        ["ansible-playbook", *arguments],
         cwd=directory,
-        env={
-            **os.environ,
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_LOCAL_TEMP": str(directory / "local"),
-            "ANSIBLE_REMOTE_TEMP": str(directory / "remote"),
-            "ANSIBLE_NOCOLOR": "1",
-            "ANSIBLE_STDOUT_CALLBACK": "default",
-        },
+        env={**environment, "ANSIBLE_LOCAL_TEMP": str(directory / "local")},
         capture_output=True,
         text=True,
         timeout=timeout,

@@ -24,6 +24,7 @@ PARTS = (
     "schemas",
     "tests/unit",
     "rehearsal/src",
+    "tests/forked_playbook.py",
     "tests/offline.py",
     "tests/remote_tmp.py",
     "tools",

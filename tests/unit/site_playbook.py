@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import os
-import subprocess
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
+import forked_playbook
 import pytest
 
 ROOT = Path(__file__).parents[2]
@@ -37,20 +37,17 @@ def runner(tmp_path_factory: pytest.TempPathFactory) -> Play:
         calls, ssh = directory / "calls", directory / "ssh"
         ssh.write_text(f'#!/bin/sh\necho "$@" >> {calls}\nexit 255\n')
         ssh.chmod(0o755)
-        process = subprocess.run(
-            ["ansible-playbook", "-i", str(inventory), f"playbooks/{playbook}", *arguments],
+        process = forked_playbook.run(
+            ["-i", str(inventory), f"playbooks/{playbook}", *arguments],
             cwd=ROOT,
-            env={
+            environment={
                 **os.environ,
                 "ANSIBLE_SSH_EXECUTABLE": str(ssh),
                 "ANSIBLE_NOCOLOR": "1",
                 "ANSIBLE_STDOUT_CALLBACK": "default",
                 **environment,
             },
-            capture_output=True,
-            text=True,
             timeout=120,
-            check=False,
         )
         return Run(process.returncode, process.stdout + process.stderr, calls.exists())
 

@@ -107,6 +107,12 @@ def test_a_worked_inventory(inventory: Path):
     assert (verdict.errors, verdict.warnings, len(lost)) == ([], lost, inventory.name == "homelab")
 
 
+@pytest.mark.parametrize("inventory", WORKED, ids=lambda path: path.name)
+def test_a_worked_inventory_passes_the_playbook(inventory: Path, play: Play):
+    run = play(inventory, playbook="validate.yml", ANSIBLE_STDOUT_CALLBACK="baremetal.proxmox.phases")
+    assert (run.code, "The inventory is valid" in run.output) == (0, True), run.output
+
+
 def test_the_worked_inventories_have_a_value_for_each_secret():
     """An omitted one is valid and keeps the present secret, which a new machine does not have."""
     used, given = set(), set()

@@ -8,12 +8,11 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 import yaml
-from site_playbook import Play, Run
+from site_playbook import Play
 from validate_in_process import judge
 
 from inventories import corpus
@@ -51,18 +50,9 @@ def test_nothing_is_wrong_with_what_the_cases_change():
     assert (verdict.errors, verdict.warnings) == ([], [])
 
 
-@pytest.fixture(scope="module")
-def sample(play: Play, tmp_path_factory: pytest.TempPathFactory) -> dict[str, Run]:
-    def one(case: corpus.Case) -> Run:
-        return play(case.write(tmp_path_factory.mktemp("inventory")), *_line(case))
-
-    with ThreadPoolExecutor(2) as pool:
-        return dict(zip([case.name for case in SAMPLE], pool.map(one, SAMPLE), strict=True))
-
-
 @pytest.mark.parametrize("case", SAMPLE, ids=[case.name for case in SAMPLE])
-def test_a_bad_inventory_stops_the_whole_run_before_any_connection(case: corpus.Case, sample: dict[str, Run]):
-    run = sample[case.name]
+def test_a_bad_inventory_stops_the_whole_run_before_any_connection(case: corpus.Case, tmp_path: Path, play: Play):
+    run = play(case.write(tmp_path), *_line(case))
     assert run.code != 0
     assert not run.connected
     assert "Traceback" not in run.output

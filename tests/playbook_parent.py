@@ -1,0 +1,63 @@
+"""Imports Ansible and the collection once, and forks ansible-playbook for each request. See forked_playbook.py.
+
+A request is a line of JSON on stdin. The answer is a line with the exit code.
+"""
+
+from __future__ import annotations
+
+import gc
+import importlib
+import json
+import os
+import pkgutil
+import signal
+import sys
+import warnings
+from typing import Any
+
+from ansible.cli import playbook
+
+# isort: split
+from ansible import constants
+from ansible.plugins.loader import init_plugin_loader
+
+
+def import_collection() -> None:
+    init_plugin_loader()
+    # Each run calls it again
+    warnings.filterwarnings("ignore", "AnsibleCollectionFinder has already been configured")
+    for kind in ("action", "filter"):
+        package = importlib.import_module(f"ansible_collections.baremetal.proxmox.plugins.{kind}")
+        for plugin in pkgutil.iter_modules(package.__path__, f"{package.__name__}."):
+            importlib.import_module(plugin.name)
+    # Or the collector would make each fork copy all that memory
+    gc.freeze()
+
+
+def become_playbook(request: dict[str, Any]) -> None:
+    """Ends this process as ansible-playbook ends."""
+    for number, path in enumerate((os.devnull, request["stdout"], request["stderr"])):
+        with open(path, "a+b") as file:
+            os.dup2(file.fileno(), number)
+    os.chdir(request["cwd"])
+    os.environ.clear()
+    os.environ.update(request["environment"])
+    sys.argv = request["command"]
+    signal.alarm(request["timeout"])
+    playbook.main()
+
+
+def main() -> None:
+    import_collection()
+    for line in sys.stdin:
+        # Ansible creates it at import, and each run removes it
+        os.makedirs(constants.DEFAULT_LOCAL_TMP, 0o700, exist_ok=True)
+        child = os.fork()
+        if child == 0:
+            become_playbook(json.loads(line))
+        _child, status = os.waitpid(child, 0)
+        print(os.waitstatus_to_exitcode(status), flush=True)
+
+
+if __name__ == "__main__":
+    main()
