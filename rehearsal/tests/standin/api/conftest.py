@@ -6,7 +6,9 @@ import json
 from pathlib import Path
 
 import pytest
-from pvestandin import paths, peers
+from pvestandin import auth, paths, peers, pvefiles
+
+_TICKET_KEY: dict[str, str] = {}
 
 
 class Node:
@@ -23,6 +25,15 @@ class Node:
         version = {"version": f"{release}.1", "release": release, "repoid": "0123456789abcdef"}
         (self.root / "usr/share/pve-standin/version.json").write_text(json.dumps(version))
         paths._read_version.cache_clear()
+
+    def provide_ticket_key(self) -> None:
+        """Write the pair that the first node of this process has made: finding an RSA key takes longer than most tests."""
+        if not _TICKET_KEY:
+            auth.create_key()
+            _TICKET_KEY["public"] = (self.pve / "authkey.pub").read_text()
+            _TICKET_KEY["private"] = (self.pve / "priv/authkey.key").read_text()
+        pvefiles.write("authkey.pub", _TICKET_KEY["public"])
+        pvefiles.write_private("priv/authkey.key", _TICKET_KEY["private"])
 
     def write(self, name: str, text: str) -> None:
         (self.pve / name).parent.mkdir(parents=True, exist_ok=True)

@@ -39,7 +39,7 @@ def users(node: Any) -> Any:
     node.write("user.cfg", USERS)
     node.write("priv/token.cfg", "ann@pve!full s-full\nann@pve!own s-own\nroot@pam!robot s-robot\n")
     node.write("pve-www.key", "some key\n")
-    auth.create_key()
+    node.provide_ticket_key()
     return node
 
 

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 from urllib.parse import quote, urlencode
 
+import pbs_certificate
 import pytest
 from pbsstandin import certificate, server
 
@@ -41,7 +42,7 @@ class Client:
 @pytest.fixture
 def api(pbs: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Client]:
     monkeypatch.setenv("PVE_STANDIN_UNAUTHORIZED_DELAY", "0")
-    monkeypatch.setattr(certificate, "_BITS", 2048)
+    pbs_certificate.provide(monkeypatch)
     running = server.create(0, "127.0.0.1")
     thread = threading.Thread(target=running.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
     thread.start()

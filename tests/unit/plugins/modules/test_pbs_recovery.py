@@ -10,6 +10,7 @@ import sys
 from contextlib import contextmanager
 from pathlib import Path
 
+import pbs_certificate
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
@@ -29,8 +30,7 @@ OWNERS = [
     {"store": "store1", "ns": "site/files/wiki-120", "owner": GUEST, "comment": "File backups"},
 ]
 _SERVE = """
-from pbsstandin import certificate, server
-certificate._BITS = 2048
+from pbsstandin import server
 running = server.create(0, "127.0.0.1")
 print(running.server_address[1], flush=True)
 running.serve_forever()
@@ -93,6 +93,7 @@ def fixture_lost(tmp_path, monkeypatch):
 @pytest.fixture(name="keeper")
 def fixture_keeper(tmp_path, monkeypatch):
     keeper = Server(tmp_path / "pbs2", monkeypatch, "far")
+    pbs_certificate.provide(monkeypatch)
     keeper.call("POST", "/config/remote", name="pbs1", host="127.0.0.1", auth_id="copy@pbs", password="secret")
     job = {"store": "far", "ns": "one", "remote": "pbs1", "remote_store": "store1"}
     keeper.call("POST", "/config/sync", id="pull", schedule="hourly", remove_vanished="1", **job)
