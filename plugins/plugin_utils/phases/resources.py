@@ -110,7 +110,10 @@ def shows_secrets(host: Host, variable: str) -> bool:
 @CLUSTER.step("resources", once=True, leaf=True)
 def cluster(host: Host) -> Work:
     only_records_differ = host.run.keeps_readings and not host.run.planning
-    config = dict(_selected(host, _OF_RECORDS if only_records_differ else OF_CLUSTER))
+    # a pool waits for a new guest only if the same call has postponed that guest
+    may_postpone = host.run.postponed or host.run.limited
+    parts = _OF_RECORDS if only_records_differ and not may_postpone else OF_CLUSTER
+    config = dict(_selected(host, parts))
     if "token" in config and _owner(host) in host.run.postponed:
         del config["token"]
     elif host.run.planning and "token" in config and keeper(host) != host.name:

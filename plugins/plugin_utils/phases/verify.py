@@ -58,7 +58,8 @@ def _answer(host: Host) -> Data:
     """The answer to the comparison, if the run has not outdated it. That has asked for more services."""
     if host.name in host.run.postponed:
         return host.result(SEEN)
-    if not host.run.keeps_readings:
+    # pve_verify_members may name a node outside --limit
+    if not host.run.keeps_readings or "node" not in host.result(SEEN):
         return dict(host.result("__pve_verify"))
     node, asked = host.result(SEEN)["node"], _questions(host)["services"]
     return {"node": {**node, "services": {name: node["services"][name] for name in asked}}}

@@ -212,3 +212,36 @@ def test_nodes_are_read_again_unless_only_accounts_change(step, subject, reads):
     assert ("storage" in call.arguments["config"]) == reads
     partial = {**plan.returns, "complete": False}
     assert tasks.task(run(**variables, __pve_plan=partial), "verify.read").calls
+
+
+def run_that_changes_a_user(**variables):
+    work = {"resources.cluster": ["pve1"], "resources.cluster user": ["pve1"]}
+    return run(
+        __pve_site=True,
+        __pve_plan={"complete": True, "approved": True, "work": work},
+        inventory_hostname_short="pve1",
+        ansible_run_tags=["all"],
+        ansible_play_hosts=["pve1"],
+        ansible_play_hosts_all=["pve1"],
+        **variables,
+    )
+
+
+@pytest.mark.parametrize("absence", [{"__pve_postponed": {"hosts": ["pve3"]}}, {"ansible_limit": "pve1"}])
+def test_change_of_accounts_keeps_the_guests_that_a_pool_may_wait_for(absence):
+    guests = [{"vmid": 131, "name": "new", "node": "pve3"}]
+    pools = [{"poolid": "later", "vms": [131]}]
+    partial = run_that_changes_a_user(pve_guest_vms=guests, pve_access_pools=pools, **absence)
+    [call] = tasks.task(partial, "resources.cluster").calls
+    options = call.arguments["config"]["vm"]
+    assert ([one["name"] for one in options["config"]], options["offline"]) == (["new"], "skip")
+
+
+def test_member_that_the_comparison_has_not_read_is_a_finding():
+    class HostVars(dict):
+        raw_get = dict.get
+
+    others = HostVars(pve2={"inventory_hostname": "pve2", "inventory_hostname_short": "pve2"})
+    limited = run_that_changes_a_user(ansible_limit="pve1", pve_verify_members=["pve2"], hostvars=others)
+    [verdict] = tasks.task(limited, "verify.verdict").calls
+    assert verdict.returns["ids"] == ["unreachable/pve2"]
