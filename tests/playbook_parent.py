@@ -5,7 +5,6 @@ A request is a line of JSON on stdin. The answer is a line with the exit code.
 
 from __future__ import annotations
 
-import gc
 import importlib
 import json
 import os
@@ -30,8 +29,6 @@ def import_collection() -> None:
         package = importlib.import_module(f"ansible_collections.baremetal.proxmox.plugins.{kind}")
         for plugin in pkgutil.iter_modules(package.__path__, f"{package.__name__}."):
             importlib.import_module(plugin.name)
-    # Or the collector would make each fork copy all that memory
-    gc.freeze()
 
 
 def become_playbook(request: dict[str, Any]) -> None:

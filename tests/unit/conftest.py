@@ -2,25 +2,10 @@
 
 from __future__ import annotations
 
-import gc
-from collections.abc import Generator
-
 import pytest
 import site_playbook
 from offline import no_dns  # noqa: F401
 from remote_tmp import own_remote_tmp  # noqa: F401
-
-
-@pytest.hookimpl(wrapper=True)
-def pytest_collection() -> Generator[None, object, object]:
-    """The tests and their imports stay to the end, so the garbage collector would search them in vain, again and again."""
-    gc.disable()
-    try:
-        return (yield)
-    finally:
-        gc.collect()
-        gc.freeze()
-        gc.enable()
 
 
 @pytest.fixture(scope="module")
