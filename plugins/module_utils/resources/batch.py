@@ -20,12 +20,14 @@ from ..core.findings import Finding, did_you_mean
 from . import postponing
 from .index import DEFINITIONS
 from .relations.state import Forecast
-from .run import ResourceModule, as_dict, version_of
+from .run import ResourceModule, as_dict
 
 if TYPE_CHECKING:
-    from . import shipped  # noqa: F401  # pylint: disable=unused-import
+    from . import shipped
 
 _ALL = frozenset(DEFINITIONS)
+# Like DEFINITIONS, so that only a host that configures HA gets this code
+HA_EXPANSION = "resources.ha.expansion.Expansion"
 HA = {
     "guests": {"type": "list", "elements": "dict"},
     "placement": {"type": "list", "elements": "dict"},
@@ -144,10 +146,11 @@ class Part:
 def is_idle(runner: ResourceModule, options: Mapping[str, Any]) -> bool:
     """Whether a module has nothing to do, because its items are not given or none is listed."""
     state = options.get("state", "merged")
-    lists = {"config", *(name for _option, _state, names, *_rest in runner.required_if() for name in names)}
-    if any(name in options for name in lists):
-        return options.get("config") == [] and state in ("merged", "deleted")
-    return state in [needing for _option, needing, *_rest in runner.required_if()]
+    if "config" in options:
+        return options["config"] == [] and state in ("merged", "deleted")
+    if any(name in options for name in runner.item_options):
+        return False
+    return state in runner.states_with_items()
 
 
 def _parts(connections: Connections, config: Mapping[str, Any], given: Mapping[str, Any]) -> list[Part]:
@@ -221,22 +224,17 @@ class Batch:
         return {"modules": self.results, "pending": pending}
 
     def _ha(self, options: Mapping[str, Any]) -> dict[str, Any]:
-        rule = _imported(DEFINITIONS["ha_rule"])
         given = checked("ha", options, HA)
-        client = self.connections.client(runners([rule.module])[rule.module])
-        version = version_of(client)
-        if version and not rule.known_in(version):
-            rules = None
-        else:
-            rules = {str(row["rule"]) for row in client.get(rule.path)} if client.installed else set()
-        found = _imported("resources.ha.placement.options")(given, rules=rules)
+        client = self.connections.client(runners(["ha_rule"])["ha_rule"])
+        expansion: type[shipped.Expansion] = _imported(HA_EXPANSION)
+        found = expansion.of(given, client)
         if given["missing"] == "skip" and client.installed:
             sids = [one["sid"] for one in given["guests"] or ()]
             api = Api(client)
             api.planned = self.planned
             self.connections.skipped |= postponing.missing_guests(api, sids)
-        self.notes = _imported("resources.ha.placement.notes")(given["placement"] or (), rules or ())
-        return found
+        self.notes = found.notes
+        return found.modules
 
     def _removes_later(self, part: Part) -> bool:
         """Whether another part may still refer to items that are not listed any more."""

@@ -83,6 +83,7 @@ class ResourceModule:
     fragments: Sequence[str] = ("connection", "resource")
     connection: Mapping[str, dict[str, Any]] = CONNECTION_SPEC
     access: type[Api] = Api
+    item_options: Sequence[str] = ("config",)
 
     def __init__(
         self, resource: type[Resource], connect: Callable[[AnsibleModule], Client] = Client.from_module
@@ -110,9 +111,12 @@ class ResourceModule:
         state = {"type": "str", "choices": list(STATES), "default": "merged"}
         return {"config": config, "state": state, **allow, **further}
 
-    def required_if(self) -> list[Any]:
+    def states_with_items(self) -> list[str]:
         without = {"gathered", "deleted"} if self.resource.single and not self.resource.listed else {"gathered"}
-        return [("state", state, ["config"]) for state in STATES if state not in without]
+        return [state for state in STATES if state not in without]
+
+    def required_if(self) -> list[Any]:
+        return [("state", state, ["config"]) for state in self.states_with_items()]
 
     def argument_spec(self) -> dict[str, Any]:
         return {**self.options(), **self.connection}

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from .access.syncing import RealmModule
 from .all import RESOURCES
-from .ha import placement
+from .ha.expansion import Expansion
 from .sdn.run import SdnModule
 
-__all__ = ["RESOURCES", "RealmModule", "SdnModule", "placement"]
+__all__ = ["RESOURCES", "Expansion", "RealmModule", "SdnModule"]

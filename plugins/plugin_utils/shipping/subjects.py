@@ -55,9 +55,13 @@ def _files(modules: Mapping[str, Any]) -> Iterator[str]:
     names = set(modules)
     if "ha" in names:
         names.update(_HA)
-        yield "module_utils.resources.ha.placement"
+        yield _file_of(batch.HA_EXPANSION)
     for name in names & planned.NAMES:
         yield f"module_utils.operations.{name}"
     for name, runner in batch.runners(names).items():
-        yield f"module_utils.{batch.DEFINITIONS[name].rpartition('.')[0]}"
+        yield _file_of(batch.DEFINITIONS[name])
         yield type(runner).__module__.partition(".plugins.")[2]
+
+
+def _file_of(definition: str) -> str:
+    return f"module_utils.{definition.rpartition('.')[0]}"

@@ -38,6 +38,7 @@ class SdnModule(ResourceModule):
     """The whole module: C(SdnModule().run())."""
 
     access = Patient
+    item_options = tuple(TABLES)
 
     def __init__(self, connect: Callable[[AnsibleModule], Client] = Client.from_module) -> None:
         super().__init__(Zone, connect)
@@ -57,7 +58,7 @@ class SdnModule(ResourceModule):
         }
 
     def required_if(self) -> list[Any]:
-        return [("state", state, list(TABLES), True) for state in STATES if state != "gathered"]
+        return [("state", state, list(TABLES), True) for state in self.states_with_items()]
 
     def wanted(self, module: Options, path: str = "") -> dict[str, list[Wanted] | None]:
         wanted: dict[str, list[Wanted] | None] = dict.fromkeys(TABLES)

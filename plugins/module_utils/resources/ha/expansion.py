@@ -1,0 +1,35 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Turns the option C(ha) of the module C(resources) into options of the HA modules that this cluster has."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from ...api.client import Client
+from ..run import version_of
+from . import placement
+from .objects import HaRule
+
+
+class Expansion(NamedTuple):
+    modules: dict[str, placement.Options]
+    notes: list[str]
+
+    @classmethod
+    def of(cls, given: Mapping[str, Any], client: Client) -> Expansion:
+        rules = _existing_rules(client)
+        return cls(placement.options(given, rules=rules), placement.notes(given["placement"] or (), rules or ()))
+
+
+def _existing_rules(client: Client) -> set[str] | None:
+    """Return None for a release that has groups instead."""
+    version = version_of(client)
+    if version and not HaRule.known_in(version):
+        return None
+    if not client.installed:
+        return set()
+    return {str(row["rule"]) for row in client.get(HaRule.path)}
