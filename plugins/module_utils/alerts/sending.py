@@ -31,17 +31,26 @@ _LONGEST_TITLE = 160
 
 def message(place: str, node: str, troubles: Sequence[Trouble], *, ended: bool) -> dict[str, object]:
     """The end has the severity of the beginning, so that it reaches the same people."""
-    lines = [_plain(one.text) for one in sorted(troubles, key=lambda one: (not one.severe, one.key))]
-    # the place of a backup server is its own name
-    first = lines[0].removeprefix(f"{place}: ")
-    more = f" (and {len(lines) - 1} more)" if lines[1:] else ""
+    severe_first = sorted(troubles, key=lambda one: (not one.severe, one.key))
+    lines = [_plain(one.text) for one in severe_first]
+    listing = "\n".join(f"- {line}" for line in lines)
     heading = "These problems have ended" if ended else "New problems"
     return {
         "severity": "error" if any(one.severe for one in troubles) else "warning",
-        "title": f"{place}: {'Resolved: ' if ended else ''}{first[:_LONGEST_TITLE]}{more}",
-        "text": "\n".join([f"{heading} on {place}, as {node} sees it:", "", *(f"- {line}" for line in lines)]),
+        "title": _title(place, lines, ended=ended),
+        "text": f"{heading} on {place}, as {node} sees it:\n\n{listing}",
         "fields": {"type": TEMPLATE, "hostname": node, "state": "ended" if ended else "began"},
     }
+
+
+def _title(place: str, lines: Sequence[str], *, ended: bool) -> str:
+    # the place of a backup server is its own name
+    title = lines[0].removeprefix(f"{place}: ")[:_LONGEST_TITLE]
+    if len(lines) > 1:
+        title += f" (and {len(lines) - 1} more)"
+    if ended:
+        title = f"Resolved: {title}"
+    return f"{place}: {title}"
 
 
 def _plain(text: str) -> str:
