@@ -68,8 +68,18 @@ OF_CLUSTER: Parts = {
     "firewall": firewall.modules,
     "backup": backup.modules,
 }
-# If the plan has only accounts, pools and notifications, the comparison has just found the other parts in order
-_OF_RECORDS: Parts = {tag: OF_CLUSTER[tag] for tag in ("access", "datacenter")}
+# What changes nothing that node_info reads: the first word of its subjects in a plan, and the part that configures it
+RECORDS = {
+    "user": "access",
+    "group": "access",
+    "role": "access",
+    "ACL": "access",
+    "token": "access",
+    "pool": "access",
+    "notification": "datacenter",
+}
+# If the plan has only those, the comparison has just found the other parts in order
+_OF_RECORDS: Parts = {tag: OF_CLUSTER[tag] for tag in RECORDS.values()}
 OF_NODE: Parts = {"datacenter": _node_options, "firewall": firewall.node_modules}
 CLUSTER, NODE = Phase("resources", tags=tuple(OF_CLUSTER)), Phase("node_options", tags=tuple(OF_NODE))
 

@@ -11,13 +11,13 @@ from collections.abc import Sequence
 from ..phases.context import Data, Run
 from ..phases.model import Phase, Step
 from ..phases.registry import POSITION, STEPS
+from ..phases.resources import RECORDS
 
 PLAN = "__pve_plan"
 # Set by site.yml for its plays. Elsewhere, a plan may be outdated, or made from other values.
 SITE = "__pve_site"
-# Work that changes nothing of what node_info reads: the step, and the first words of its subjects
-_RECORDS = ("user", "group", "role", "ACL", "token", "pool", "notification")
-_UNSEEN_WORK = {"resources.cluster", *(f"resources.cluster {kind}" for kind in _RECORDS)}
+# Work that changes nothing of what node_info reads
+_UNSEEN_WORK = {"resources.cluster", *(f"resources.cluster {kind}" for kind in RECORDS)}
 # node_info logs in as this one
 _READER = "user root@pam"
 

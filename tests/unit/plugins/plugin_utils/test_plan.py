@@ -10,7 +10,8 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import InputError
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import debian
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import debian, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, comparison, tasks
@@ -225,6 +226,14 @@ def run_that_changes_a_user(**variables):
         ansible_play_hosts_all=["pve1"],
         **variables,
     )
+
+
+@pytest.mark.parametrize("word", resources.RECORDS)
+def test_change_of_accounts_runs_every_module_whose_subjects_count_as_such(word):
+    modules = {one.module for one in RESOURCES if one.part == "cluster" and one.name.split()[0] == word}
+    [call] = tasks.task(run_that_changes_a_user(), "resources.cluster").calls
+    assert modules
+    assert modules <= call.arguments["config"].keys()
 
 
 @pytest.mark.parametrize("absence", [{"__pve_postponed": {"hosts": ["pve3"]}}, {"ansible_limit": "pve1"}])
