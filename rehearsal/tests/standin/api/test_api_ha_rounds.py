@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import time
 
 import pytest
 from pvestandin import dispatch, guests, ha, maintenance, paths, pvefiles, registry, tasks
@@ -126,3 +127,16 @@ def test_maintenance_outlasts_a_reboot(rounds):
 def test_proxmox_ve_8_runs_its_guests_without_rules(node, rounds):
     node.set_release("8.4")
     assert rounds("vm:310", 2)[-1] == ("started", "started", "pve1", "pve1", True)
+
+
+@pytest.mark.parametrize(("age", "changed", "written"), [(2, False, False), (2, True, True), (10, False, True)])
+def test_manager_writes_an_unchanged_status_once_in_its_round(rounds, node, age, changed, written):
+    rounds("vm:310", 3)
+    status = ha.manager_status()
+    status["timestamp"] = int(time.time()) - age
+    node.write(ha.STATUS, json.dumps(status))
+    if changed:
+        node.write("ha/resources.cfg", "vm: 310\n")
+    answered = ha.manager_status()
+    assert answered == json.loads(pvefiles.read(ha.STATUS))
+    assert (answered["timestamp"] > status["timestamp"]) == written

@@ -24,6 +24,8 @@ RESOURCES, GROUPS, RULES, STATUS = (
 )
 TYPES = {"qemu": "vm", "lxc": "ct"}
 _IDLE_ROUNDS = 60
+# A round of the manager (PVE/HA/CRM.pm)
+_MANAGER_SECONDS = 10
 # /etc/pve cannot be read at every moment, and .members may grow between two reads
 _UNREADABLE = (ApiError, OSError, json.JSONDecodeError)
 
@@ -251,6 +253,7 @@ def manager_status() -> dict[str, Any]:
     notes = maintenance.notes()
     has_work = read(RESOURCES).ids or notes["disarm"] or "disarm" in status or status.get("service_status")
     if has_work and manager_runs() and pvefiles.quorate():
+        stored = status
         was = status.get("disarm", {}).get("state")
         nodes = pvefiles.members().get("nodelist") or {paths.node_name(): {"online": 1}}
         online = sorted(name for name, entry in nodes.items() if entry.get("online"))
@@ -268,8 +271,16 @@ def manager_status() -> dict[str, Any]:
             moving = any("target" in one for one in status["service_status"].values())
             done = was == "disarmed" or (modes <= {"disarm"} and not moving)
             status["disarm"] = {"mode": notes["disarm"], "state": "disarmed" if done else "disarming"}
+        if _is_current(stored, status):
+            return stored
         pvefiles.write(STATUS, json.dumps(status))
     return status
+
+
+def _is_current(stored: dict[str, Any], status: dict[str, Any]) -> bool:
+    """Each write costs CPU time in corosync on all nodes."""
+    seconds = status["timestamp"] - stored.get("timestamp", 0)
+    return 0 <= seconds < _MANAGER_SECONDS and {**stored, "timestamp": status["timestamp"]} == status
 
 
 def _node_state(node: str, online: bool) -> str:
