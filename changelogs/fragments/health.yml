@@ -14,3 +14,4 @@ minor_changes:
 bugfixes:
   - The watch and ``verify.yml`` notice a bond member that has left its LACP group or has vanished.
   - The heartbeat stops while the watch of any node cannot read.
+  - A node in ``pve_verify_members`` that ``--limit`` leaves out is no longer said to be unreachable over SSH.

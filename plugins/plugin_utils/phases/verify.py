@@ -65,6 +65,13 @@ def _answer(host: Host) -> Data:
     return {"node": {**node, "services": {name: node["services"][name] for name in asked}}}
 
 
+def _without_answer(host: Host) -> Data:
+    """Stands for the result of a member that nobody has asked. One of the play has become unreachable earlier."""
+    if host.name in host.run.variables["ansible_play_hosts_all"]:
+        return {"unreachable": True}
+    return {"failed": True, "msg": "listed in pve_verify_members, but not a host of this run"}
+
+
 @cached
 def _nodes(host: Host) -> dict[str, Any]:
     return {one.name: _answer(one).get("node", {}) for one in _members(host)}
@@ -143,7 +150,7 @@ def _examine_nodes(host: Host, consumer: Consumer) -> Examination:
     """In check mode, HA and Ceph may still lack what this run would add."""
     values, nodes, early = host.values, _nodes(host), host.run.check_mode
     guests = [] if early or _skips(host, "ha") else values["pve_verify_ha_guests"]
-    results = {one.name: _answer(one) for one in _members(host)}
+    results = {one.name: _answer(one) or _without_answer(one) for one in _members(host)}
     names = {name: _node_name(host, name) for name in nodes}
     examination = Examination(consumer, _policy(host))
     examine_cluster(examination, nodes, values["pve_verify_cluster_name"], guests, results, names)

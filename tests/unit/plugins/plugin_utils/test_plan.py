@@ -254,3 +254,4 @@ def test_member_that_the_comparison_has_not_read_is_a_finding():
     limited = run_that_changes_a_user(ansible_limit="pve1", pve_verify_members=["pve2"], hostvars=others)
     [verdict] = tasks.task(limited, "verify.verdict").calls
     assert verdict.returns["ids"] == ["unreachable/pve2"]
+    assert verdict.returns["findings"] == ["pve2: listed in pve_verify_members, but not a host of this run"]
