@@ -236,6 +236,37 @@ def test_the_repository_is_signed_and_complete(tmp_path, monkeypatch):
 
 @pytest.mark.system
 @has_gpg
+@has_apt
+def test_apt_takes_a_repository_that_was_built_earlier_once_it_is_renewed(tmp_path, monkeypatch):
+    signer = repository.Signer(tmp_path / "key")
+    signer.ensure()
+    for name, date in (("earlier", "Mon, 01 Jan 2024 00:00:00 GMT"), ("later", "Tue, 02 Jan 2024 00:00:00 GMT")):
+        with monkeypatch.context() as patch:
+            patch.setattr(repository, "formatdate", lambda date=date, **_: date)
+            repository.assemble(tmp_path / name, "trixie", [make_deb(tmp_path, f"pve-{name}")], signer)
+
+    served, root = tmp_path / "served", tmp_path / "root"
+    for directory in ("etc/apt", "var/lib/apt/lists/partial", "var/cache/apt"):
+        (root / directory).mkdir(parents=True)
+    source = f"deb [arch=amd64 signed-by={signer.keyring}] copy:{served}/debian/pve trixie pve-test\n"
+    (root / "etc/apt/sources.list").write_text(source)
+    (root / "apt.conf").write_text(f'Dir "{root}";\nAPT::Sandbox::User "root";\n')
+    monkeypatch.setenv("APT_CONFIG", str(root / "apt.conf"))
+
+    def packages_after_update(name):
+        served.unlink(missing_ok=True)
+        served.symlink_to(tmp_path / name)
+        subprocess.run(["apt-get", "update", "--error-on=any"], check=True)
+        return subprocess.check_output(["apt-cache", "pkgnames", "pve-"], text=True).split()
+
+    assert packages_after_update("later") == ["pve-later"]
+    assert packages_after_update("earlier") == ["pve-later"]
+    repository.renew(tmp_path / "earlier", signer)
+    assert packages_after_update("earlier") == ["pve-earlier"]
+
+
+@pytest.mark.system
+@has_gpg
 def test_signing_leaves_no_agent(tmp_path, monkeypatch):
     monkeypatch.setenv("RACK_STATE", str(tmp_path / "state"))
     homes = []

@@ -230,6 +230,11 @@ class Rack:
         }
         path = self.directory / "proxy.json"
         changed = not path.exists() or json.loads(path.read_text()) != config
+        if changed and path.exists():
+            # The machines may know another repository, which was built later
+            signer = repository.Signer(state.cache_dir() / repository.KEY_DIRECTORY)
+            for directory in directories:
+                repository.renew(directory, signer)
         if changed:
             processes.kill_all(self.directory, {"proxy"})
             state.write_json(path, config)

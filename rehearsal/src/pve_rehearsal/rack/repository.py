@@ -5,6 +5,7 @@ from __future__ import annotations
 import gzip
 import hashlib
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -20,6 +21,7 @@ from pve_rehearsal.standin.packages import build, of_backup_client, of_backup_se
 COMPONENTS = ("pve-no-subscription", "pve-enterprise", "pve-test")
 BACKUP_COMPONENTS = ("pbs-no-subscription", "pbs-enterprise", "pbs-test")
 KEYRING = "proxmox-archive-keyring.gpg"
+KEY_DIRECTORY = "repository-key"
 CEPH_COMPONENTS = ("no-subscription", "enterprise", "test")
 CEPH_RELEASES = {"trixie": ("squid", "tentacle", "umbrella"), "bookworm": ("quincy", "reef", "squid")}
 """Proxmox has a repository for each. Here they are empty: a machine's Ceph is the one in Debian's archive."""
@@ -116,13 +118,17 @@ def packages_index(base: Path, debs: list[Path]) -> str:
     return "\n".join(stanzas)
 
 
+def _date_line() -> str:
+    return f"Date: {formatdate(usegmt=True).replace('GMT', 'UTC')}"
+
+
 def release_file(suite: Path, codename: str, components: tuple[str, ...] = COMPONENTS) -> str:
     lines = [
         "Origin: Proxmox",
         "Label: Proxmox Debian Repository",
         f"Suite: {codename}",
         f"Codename: {codename}",
-        f"Date: {formatdate(usegmt=True).replace('GMT', 'UTC')}",
+        _date_line(),
         "Architectures: amd64",
         f"Components: {' '.join(components)}",
         "Description: stand-in of the virtual rack",
@@ -163,6 +169,19 @@ def _suite(base: Path, codename: str, packages: str, components: tuple[str, ...]
     signer.sign(suite / "Release")
 
 
+def renew(directory: Path, signer: Signer) -> None:
+    """Date the repository now. apt silently ignores one that is older than the last one it has read at that address."""
+    for suite in sorted(directory.glob("debian/*/dists/*")):
+        text = re.sub(r"(?m)^Date: .*$", _date_line(), (suite / "Release").read_text())
+        # Other racks may be reading these files
+        with tempfile.TemporaryDirectory(dir=directory) as drafts:
+            release = Path(drafts, "Release")
+            release.write_text(text)
+            signer.sign(release)
+            for draft in sorted(Path(drafts).iterdir()):
+                draft.replace(suite / draft.name)
+
+
 def ensure(rack_dir: Path, release: str, cache: Path, say: Callable[[str], None]) -> Path | None:
     """Directory of the stand-in's repository for a release such as 9.3, built when its sources changed. None if it has none."""
     if not (STANDIN / "packages.py").exists():
@@ -187,7 +206,7 @@ def main(arguments: list[str]) -> int:
     kernel.mount("tmpfs", "/run", "tmpfs", 0, "mode=755")
     os.environ["TMPDIR"] = tempfile.tempdir = "/run"
 
-    signer = Signer(cache / "repository-key")
+    signer = Signer(cache / KEY_DIRECTORY)
     signer.ensure()
     partial = target.with_name(target.name + ".partial")
     for remains in target.parent.glob(f"{release}-*.partial"):
