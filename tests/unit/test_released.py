@@ -10,7 +10,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core import depr
 from validate_in_process import judge
 
 ROOT = Path(__file__).parents[2]
-RELEASES = ("add0aad", "cb563da", "0a91c72c")
+RELEASES = ("add0aad", "cb563da", "0a91c72c", "f0e9c5bc")
 RELEASED = set((ROOT / "tests/unit/public_names.txt").read_text().splitlines())
 public_names = runpy.run_path(str(ROOT / "tools/public_names.py"))["public_names"]
 
@@ -47,13 +47,14 @@ def test_released_inventories_validate(release, play):
         " Name each domain, or upload the certificate"
     )
     found = {one.name: errors for one in inventories if (errors := judge(one).errors)}
-    assert found == {one.name: [wildcard] for one in inventories if one.name == "certificate.yml"}
+    certificates = [one for one in inventories if one.name == "certificate.yml"]
+    assert found == {one.name: [wildcard] for one in certificates if "*.example.org" in one.read_text()}
 
 
 def test_released_defaults_can_be_referred_to(release, tmp_path):
     names = [name for file in release.glob("roles/*/defaults/main.yml") for name in yaml.safe_load(file.read_text())]
-    undefined = " + ".join(f"(['{name}'] if {name} is undefined or {name} is none else [])" for name in names)
-    verdict = with_variables(tmp_path, pve_host_swappiness=f"{{{{ ({undefined}) | join(' ') or 10 }}}}")
+    undefined = ", ".join(f"'{name}' if {name} is undefined or {name} is none else ''" for name in names)
+    verdict = with_variables(tmp_path, pve_host_swappiness=f"{{{{ [{undefined}] | select | join(' ') or 10 }}}}")
     assert verdict.errors == []
 
 
