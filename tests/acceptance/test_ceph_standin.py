@@ -46,6 +46,11 @@ def _lines(text: str) -> list[str]:
     return [re.sub(r"\s+", " ", line).strip() for line in text.strip().splitlines()]
 
 
+def _wait_for_standby(running: Ceph) -> None:
+    """The task that creates an MDS ends before Ceph lists it. Until then, Proxmox refuses a new file system."""
+    wait_for(lambda: bool(running.json("fs", "dump")["standbys"]), "a standby MDS", 60)
+
+
 def test_daemons(running: Ceph):
     status = running.json("status")
     assert sorted(status["quorum_names"]) == running.nodes
@@ -75,6 +80,8 @@ def test_recorded_commands(running: Ceph, shared: Path):
         if not re.match(r"pveceph |pvesh \S+ \S*ceph", run.words) or NOT_REPLAYED.match(run.words):
             continue
         output, code = running.command("pve1", run.words.split())
+        if run.words.startswith("pveceph mds create") and code == 0:
+            _wait_for_standby(running)
         expected, found = _lines(run.output), _lines(output)
         if code != run.code or (found != expected and not (expected and found[0].startswith(expected[0]))):
             wrong.append((run.words, (run.code, expected), (code, found)))
@@ -103,6 +110,8 @@ def test_recorded_calls(running: Ceph, shared: Path):
             result = running.finish("pve1", upid)
             # Where the record was made no CephFS could be mounted; here ceph-fuse mounts it.
             assert result == "OK", (call.name, result)
+            if ":cephcreatemds:" in upid:
+                _wait_for_standby(running)
         differing = status != call.status or (status >= 400 and body != call.answer)
         exact = call.path.endswith(("/fs", "/rules", "/flags", "/value"))
         recorded = _steady(call.answer.get("data"))
@@ -110,7 +119,7 @@ def test_recorded_calls(running: Ceph, shared: Path):
         if call.path.endswith("/ceph/osd") and call.method == "GET":
             found += compare.differences(_nodes(call.answer["data"]["root"]), _nodes(data["root"]), exact=False)
         if differing or (status < 400 and found):
-            wrong.append((call.name, status, found))
+            wrong.append((call.name, status, body.get("message"), found))
     assert wrong == []
 
 
@@ -137,6 +146,7 @@ def test_storages_are_used(running: Ceph):
     """RBD by its own tools, CephFS mounted: what one node writes the others read."""
     for node in running.nodes[1:]:
         running.run(node, "pveceph mds create")
+    _wait_for_standby(running)
     # The recorded calls create it, unless they are skipped
     if "cephfs" not in running.run("pve1", "pvesm status"):
         running.run("pve1", "pveceph fs create --add-storage 1 --pg_num 16")
@@ -154,13 +164,15 @@ def test_storages_are_used(running: Ceph):
 
 
 HASH = f"head -c 16M {SPARE} | sha256sum; tail -c 16M {SPARE} | sha256sum"
+# Without these options, the kernel itself changes the disk in the first seconds after the mount
+QUIET = "noinit_itable,no_prefetch_block_bitmaps"
 
 
 @pytest.mark.parametrize(
     "spoil",
     [
         f"mkfs.ext4 -q {SPARE}",
-        f"mkfs.ext4 -q {SPARE} && mkdir -p /mnt/spare && mount {SPARE} /mnt/spare",
+        f"mkfs.ext4 -q {SPARE} && mkdir -p /mnt/spare && mount -o {QUIET} {SPARE} /mnt/spare",
         f"sgdisk -n 1:0:0 {SPARE}",
         f"dd if={DISKS[0]} of={SPARE} bs=1M count=1 status=none",
     ],
