@@ -787,3 +787,352 @@ releases:
         name: pve_security
         namespace: null
     release_date: '2027-01-01'
+  0.4.0:
+    changes:
+      bugfixes:
+      - A move of volumes and a drain name the unused disks that keep a guest on its
+        node.
+      - A node in ``pve_verify_members`` that ``--limit`` leaves out is no longer
+        said to be unreachable over SSH.
+      - A proxy login with a line end is refused, and so is an impossible port of
+        the proxy, the heartbeat or a webhook for alerts. The limit of 50,000 items
+        also applies to a list that is written as text.
+      - A running virtual rack that goes from Proxmox VE 9.2 to 9.3 is offered the
+        new packages, whichever were built first.
+      - A workflow of AWX with hooks refuses a commit that was pushed after its plan.
+      - AWX shows the whole plan, beginning with the verdict and all that fails, destroys
+        or interrupts.
+      - Acceptance, preflight and the report show the label of a switch port whose
+        LLDP ID is an internal number.
+      - An inventory source of AWX finds the plugin ``baremetal.proxmox.guests`` in
+        a clone of this repository.
+      - Answers in a survey of AWX keep their text with ansible-core 2.19 and later.
+        ``0110`` was read as 72, and ``on`` as true.
+      - Hooks with relative paths are found in jobs of AWX.
+      - In AWX, ``plan.yml`` fails if ``site.yml`` would fail, so that a workflow
+        stops before its approval. Exit codes in a shell are the same as before.
+      - In AWX, the node that creates the cluster and keeps token files could differ
+        from job to job. It is now the first by name. If another node has such files
+        outside of ``/etc/pve/priv``, name it in ``pve_cluster_first_node``.
+      - Migrations, shutdowns, snapshots, backups and other tasks no longer fail with
+        ``can't lock file`` right after a VM was rolled back, or stopped and started.
+        They wait for the lock for about a minute.
+      - Namespaces of NVMe over Fabrics with native multipath counted as local disks.
+        ``accept.yml`` wrote to those that looked empty, and the checks against two
+        hosts on one LUN missed them. A backup server no longer takes over such a
+        disk.
+      - New guests, images and migrations avoid a node on which their storage is not
+        active.
+      - Of a prefix that is a pool in NetBox, a guest gets a usable address. A network
+        address that was reserved for it is released.
+      - Plans and runs name what happens, such as ``start the manager`` for a stopped
+        one, ``remove`` for a file, and the return of an HA guest after an upgrade.
+        Approved plans of 0.3.0 still match.
+      - The callback ``phases`` shows the value of ``debug`` with ``var``, and the
+        whole output of a crashed module.
+      - The heartbeat stops while the watch of any node cannot read.
+      - The playbooks ``new.yml`` and ``gather.yml`` keep a jump host from the command
+        line or from ``ansible_ssh_args``.
+      - The text of one PEM file is valid as ``pve_base_ca_certificates``. The URLs
+        of webhooks, the heartbeat and the proxy may have a line end.
+      - The watch and ``verify.yml`` notice a bond member that has left its LACP group
+        or has vanished.
+      - With ``playbook_dir`` in its path, a backup key was saved inside the installed
+        collection, which an update deletes. **Before you update, move your files
+        out of its directory** ``playbooks``, and use ``inventory_dir``. A deleted
+        key is saved again from the cluster once the path is corrected. No new key,
+        token secret, inventory or state of the installer is written there. The validation
+        warns of such paths, and of the lookup ``password`` with a relative one.
+      - With ``pve_guest_netbox.vrf``, a prefix that only exists globally can be used.
+        A reservation in another VRF is refused, because another device may have that
+        address. Move or delete it in NetBox.
+      - With ansible-core 2.19 and later, a workflow of AWX no longer refuses its
+        own approved plan. ``plan.yml`` returns the further artifact ``proxmox_plan_text``
+        for this.
+      - With ansible-core 2.22, a secret that is a plain word, such as the path of
+        a webhook, is no longer masked inside names in the plan.
+      - With our ``ansible.cfg``, certificates and keys in the directory of an inventory
+        no longer fail the run.
+      - accept.yml - A healthy network failed if the processor limited iperf3. The
+        stage is now incomplete instead. On Proxmox VE 8, links above 25 Gbit/s get
+        four processes, so a firewall has to allow the TCP ports 60047 to 60050, or
+        7297 to 7300 for Ceph.
+      - accept.yml - A node resets itself if its serial number is a factory default,
+        is that of another node, or is not the one in its BMC.
+      - accept.yml - Racks passed with lost frames, rising error counters, flapping
+        or half-duplex links, a PCIe link that is too slow, many retransmissions,
+        a high latency, or links far below the speed of their cards. If a slow link
+        is intended, declare the ``speed`` of its network.
+      - accept.yml - While a node is absent, disks that it might share are left out.
+        No disk is written that a guest of any node names.
+      - accept.yml - a timer arms HA again if the run is killed during the stage ``failure``.
+      - accept.yml - fails a rack that ``verify.yml`` fails, with any tags. That includes
+        a node that is off, even if ``pve_accept_known`` lists it. The page begins
+        with the verdict, and the JSON has ``accepted`` and ``problems``.
+      - accept.yml - fails racks whose disks, OSDs, pool or canary are all slow, disks
+        whose SMART attributes show damage or wear, and corosync links that share
+        one NIC. For slow or virtual hardware, raise the new keys of ``pve_accept_limits``.
+      - accept.yml - names a disk whose first write outlasts the test, and does not
+        blame a storage if the canary cannot start.
+      - accept.yml - the stage ``function`` no longer fails on a VM's lock in a healthy
+        cluster, or blames the network for it.
+      - awx.yml - an empty schedule variable removes the existing schedule, and a
+        second run no longer changes the workflow.
+      - backup_job - the two jobs of the example pruned each other's backups. If you
+        have copied them, give both one retention, or separate guests.
+      - backup_server_recovery.yml - it fails if the inventory or ``--limit`` leaves
+        no backup server. It used to report success.
+      - bmc - A missing virtual drive or boot device is reported before the first
+        change, also in check mode. Spaces around a serial number are ignored, and
+        a number that several machines of one BMC have is refused.
+      - bmc - Power and reset work if virtual media is missing, forbidden or broken,
+        and on machines that list their GPU board as a system.
+      - bmc - The module waits until the drive shows an insertion or an ejection,
+        and fails before it turns the machine on if that has failed.
+      - bmc - Virtual media works with iLO 4, with drives without media types, and
+        if the first drive is only for the console. An iDRAC without a brand boots
+        its virtual drive instead of the physical one.
+      - ceph_pool - a listed ``.mgr`` that does not exist yet is postponed, instead
+        of being created as a pool for guests.
+      - cluster_gate - no longer arms HA at the end of a network change while a node
+        with HA guests is cut off. That node has not fenced itself, so its guests
+        could have run twice.
+      - guest_backup - no longer fails if the guest already has as many backups as
+        the retention of the storage keeps.
+      - guest_drill - a VM without a guest agent is no longer said not to boot.
+      - guest_rollback - waits for the start of the guest, and warns if it fails.
+      - install.yml - A wrong BMC address could cut the power of another machine.
+        One that is on is now only turned off after its BMC has shown the serial number
+        or the MAC address, and has inserted the image. If a BMC shows neither, turn
+        the machine off yourself.
+      - install.yml - asks the other nodes whether they know a silent machine also
+        with ``--limit``, or if they have no BMC.
+      - install.yml - finds a NIC by a PCI address in capitals, and by an alternative
+        name.
+      - 'install.yml - refuses before a machine is turned on what the installer would
+        stop at: a NIC with a name of your own and without ``match``, a first-boot
+        program that the image lacks, and options that its release does not know.
+        It also refuses the image of another product, and a second image for the same
+        product in one run, which replaced the first.'
+      - install.yml - the answer server also listens on IPv6, and no longer serves
+        the answers that a killed run has left.
+      - node_maintenance - ``*`` in ``guests`` and ``pve_upgrade_guests`` only applies
+        to guests that no other entry names. AWX sorts it to the front, where it let
+        an upgrade interrupt guests with the rule ``migrate`` or ``keep``.
+      - 'node_network - adds ``bridge_vids: 2-4094`` to a VLAN-aware bridge that lacks
+        the line, and so passes no VLANs. Earlier releases have gathered this value
+        for such a bridge. Remove it from the inventory if the bridge should stay
+        as it is.'
+      - 'node_network - adds a listed ``bond_miimon: 100`` to a bond that lacks the
+        line, and so does not notice a failed link. Earlier releases have gathered
+        this value for such a bond. Remove it from the inventory if the bond uses
+        ARP monitoring.'
+      - node_network - refuses to take the uplink or a VLAN from a running guest because
+        an option is omitted. List the option, or set it to ``[]`` or ``false``. The
+        plan names the guests that a change disconnects, so approve such a plan again.
+      - node_storage, pbs_disk - the stopped mount unit of a listed file system is
+        started, unless the mount would hide files. It ended ``site.yml`` before users
+        and guests.
+      - pve_alerts_syslog - over TLS, each message begins with its length (RFC 5425),
+        without which syslog-ng's ``syslog()`` got nothing. The next run changes the
+        file and restarts rsyslog. For a receiver that expects plain lines, such as
+        syslog-ng's ``network()``, set the new option ``framing`` to ``newline``.
+      - pve_alerts_webhooks - templates in the URL and the headers are filled in.
+        They were refused, or sent as they were typed. ``title`` and ``message`` need
+        ``url-encode`` in a URL, and ``message`` needs ``escape`` in a header.
+      - pve_guest - the cloud-init drive of a new VM is ``scsi30``, where cloud kernels
+        find it on ``q35``, too. A plan of 0.3.0 that creates such a VM has to be
+        approved again.
+      - pve_security - Keys with options that sshd does not accept are refused. Tabs
+        and escaped quotes are accepted.
+      - replication_job - runs no longer fail after a replicated guest has migrated
+        or failed over. If the ``target`` of an existing job has neither the guest
+        nor a replica, the module warns instead of failing.
+      - restore.yml - the restore of a whole site no longer crashes with ``pve_base_proxy``
+        or ``pve_base_ca_certificates``.
+      - upgrade.yml - The upgrade to Proxmox VE 9 stops at every warning of ``pve8to9``
+        after which a guest may not start or have no network, such as settings in
+        ``/etc/sysctl.conf``. Repair it, or put a part of its text in ``pve_upgrade_accept``.
+      - vm - the sizes of TPM states and EFI disks are not compared, and a size that
+        a storage has rounded up is accepted.
+      - vm, container - a run during a backup no longer fails, or tries to shut down
+        a stopped VM. A change waits for the backup.
+      major_changes:
+      - With ``pve_gather_project``, ``new.yml`` and ``gather.yml`` write a whole
+        project that runs in a shell, with Molecule and in AWX. See ``docs/project.md``.
+      minor_changes:
+      - A gathered inventory has the pool ``.mgr`` and those of CephFS if they do
+        not use the default CRUSH rule.
+      - A job warns of what is lost when it ends. That is pages, the files of the
+        plan and of preflight, generated passwords, the host keys of new machines,
+        and the secrets of tokens without ``secret_file``.
+      - A network in ``pve_networks`` can declare the ``speed`` of its links in Mbit/s,
+        which ``accept.yml`` then expects.
+      - A warning, note or error that several hosts have in common is shown once,
+        with these hosts.
+      - AWX loses the order of hosts and keys. The validation warns where it matters.
+        State it with ``pve_cluster_first_node``, and by writing ``pve_guest_storages``
+        and ``pve_upgrade_guests`` as lists.
+      - Certificates get a warning in their last 14 days everywhere, where the report
+        had 30 and the watch 12. The report follows ``pve_alerts_full_percent`` and
+        ``pve_alerts_backup_max_age``.
+      - Hosts with arm64 and Debian 13 are accepted, and new ARM VMs get a CPU type
+        and firmware that suit them. This follows Proxmox's source, and has not run
+        on such a machine.
+      - In AWX, a job ends with its changes, messages and errors, in check mode too.
+        If the project has your own ``ansible.cfg``, add ``callbacks_enabled = baremetal.proxmox.summary``.
+        Do not set ``ANSIBLE_STDOUT_CALLBACK`` in AWX, because it breaks project syncs.
+      - Jobs of AWX return the artifacts ``proxmox_report`` and ``proxmox_drills``.
+        With ``pve_report_archive``, a host of the inventory keeps a copy of each
+        report and acceptance result.
+      - Molecule no longer needs a clone. The package ``pve-rehearsal`` installs it,
+        and the collection has the playbooks of the scenario.
+      - Preflight reports a slow or broken network once, not for each pair of hosts.
+        More than three names that a host cannot resolve are one finding.
+      - The playbooks and roles send each host only the code that it needs, which
+        makes runs faster.
+      - The validation warns before a backup key is saved in a temporary directory,
+        such as the home directory of Semaphore.
+      - The validation warns of ``group_vars`` and ``host_vars`` beside your playbook,
+        of unknown and invalid variables on ``import_playbook``, of a role that a
+        hook will not find, and of playbooks of another version than the installed
+        collection.
+      - The validation warns of a root or BMC password with a line end, of a mail
+        or syslog port that does not fit its encryption, and of ``pve_alerts_severities``
+        without ``error``.
+      - The validation, the plan and the modules warn of HA guests that cannot be
+        recovered, replication and backup jobs that would fail, VLANs that a bridge
+        does not carry, and CRUSH rules that stop the autoscaler. See ``docs/together.md``.
+      - The validation, the plan, ``backup_job`` and ``pbs_prune_job`` warn of jobs
+        that prune each other's backups, and say what is kept.
+      - The variable ``pve_verify_known`` accepts a problem by its ID, with a reason.
+      - The verification and the report tell a cause once, with its consequences.
+        ``verify.yml`` warns of worn disks, readings that hang, filling storages,
+        missing backups, and the disks of backup servers.
+      - Under Mitogen, the modules say to use the strategy ``linear``.
+      - With ``-v``, a step names its module.
+      - With the JSON Schemas in ``schemas``, an editor completes and explains the
+        variables, and marks typos. See ``docs/values.md``.
+      - With the state ``merged``, modules warn if a dict, such as ``migration``,
+        or a network interface loses a setting that it omits.
+      - '``verify.yml``, the watch and the report share one table of checks (``docs/health.md``).
+        The watch now also reports services, storages, file systems, disks, pools,
+        HA, and the datastores and the certificate of a backup server. Run ``alerts.yml``
+        on all hosts to update it. Open problems are not sent again.'
+      - awx.yml - it now writes the surveys of ``deploy``, ``start up``, ``restore
+        the whole site`` and the workflow, too. If you have added questions or extra
+        variables to these, copy the template in AWX before you run it.
+      - awx.yml - the template ``restore the whole site`` requires the name of the
+        cluster. If you launch it through the API, add ``pve_restore_confirm``. A
+        shell does not need it.
+      - awx.yml - there are templates for the report and for the upgrade of Ceph.
+        Upgrades offer check mode and a limit, and surveys ask for ``pve_power_force``,
+        ``pve_power_skip``, ``ceph_allow_wipe`` and others. Update the image, and
+        run the playbook again to get them.
+      - awx.yml - with ``awx_inventory_source``, it creates the inventory, which AWX
+        then takes from your repository before each job.
+      - bmc - With ``require_identity``, a machine that is on is left alone unless
+        its BMC shows ``serial`` or the new option ``mac``.
+      - bmc - ``protocol=ipmi`` controls power and boot device of machines without
+        Redfish, and ``boot_mode`` chooses UEFI or BIOS. Install ``pyghmi`` on the
+        controller. For the playbooks, set ``pve_install_bmc_protocol``, or ``protocol``
+        in ``pve_power_bmc``.
+      - guest_image - unpacks compressed disk images, and takes a cloud image named
+        ``.img``.
+      - install.yml - ``pve_install_method`` installs machines over the network or
+        from a stick, also without a BMC.
+      - install_answer - supports check mode, in which it checks the answer against
+        the image.
+      - pve_alerts - backup servers with recipients, webhooks or ``pve_alerts_watch``
+        run the watch, too. After the update, the plan installs its program, settings,
+        templates and timer on each such server, and updates its program, settings
+        and unit on each node. To keep a server as it is, set ``pve_alerts_watch``
+        to false for it.
+      - 'vm - new volumes on file storages are ``qcow2``, so that the VM has snapshots.
+        Set ``format: raw`` on the volume or the storage for raw files. An imported
+        VM gets the CPU type and SCSI controller of other new VMs if its source names
+        none.'
+      - vm, container - a template on a local storage can be cloned to any node.
+      release_summary: "Some fixes ask you to act. The sections below have the details.\n\n-
+        **Before you update**, move keys and other files of yours out of the directory
+        ``playbooks`` of the installed collection. An update\n  deletes it. This concerns
+        paths with ``playbook_dir``.\n- Give VMs that were created with ``cipassword``
+        a new password. It was stored in clear, and clones kept that of their source.\n-
+        Replace tokens and logins that a failed run has printed: those with a line
+        end, and those in the URL of NetBox or of a keyring.\n- If sshd has ``Match``
+        blocks, or you have revoked several keys on one line, check them and run ``security.yml``.\n-
+        If you have copied the two backup jobs of the example, give them one retention.
+        They prune each other's backups.\n- If your syslog server expects plain lines
+        over TLS, set ``framing: newline``.\n- In a gathered inventory, remove ``bridge_vids``
+        and ``bond_miimon`` from interfaces that should stay without them.\n- In AWX,
+        copy templates to which you have added questions or variables. Then update
+        the image, and run ``awx.yml`` again.\n\nRun ``validate.yml`` and ``plan.yml``
+        before ``site.yml``.\n\nThe collection now writes a whole project for a shell,
+        Molecule and AWX, installs machines over the network, and warns of settings\nthat
+        defeat each other. ``verify.yml``, the watch and the report share their checks,
+        and ``accept.yml`` fails more bad hardware.\n"
+      security_fixes:
+      - A token for NetBox or for Proxmox's API that had a line end was printed in
+        the error, as was a login in the URL of NetBox or of a keyring. The line end
+        is now dropped. Replace secrets that are in the logs of such failed runs.
+      - pve_security - Beside ``Match`` blocks of sshd, the profile left root's password
+        allowed, or opened root's login to all addresses, and the keys hid a block's
+        ``AuthorizedKeysFile``. Check that your blocks let the nodes reach each other,
+        and run ``security.yml``.
+      - pve_security - Of several revoked keys on one line, only the first was revoked.
+        Such a line is now refused. Give each key its own.
+      - pve_security - fail2ban bans on all ports of sshd, not only on 22.
+      - 'vm - a new clone gets its own ``cipassword`` if its source has one, too.
+        Existing clones still have that of their source, until a run with ``update_password:
+        always``.'
+      - 'vm - the ``cipassword`` of a new VM was stored in clear, in its configuration,
+        its cloud-init drive and its backups. It is now hashed, and a run on a node
+        warns of listed VMs that are affected. Give each a new password, run once
+        with ``update_password: always``, then stop and start it. Old backups and
+        snapshots keep the old password.'
+    fragments:
+    - accept-disks.yml
+    - accept-links.yml
+    - alerts-delivery.yml
+    - arm64.yml
+    - awx-setup.yml
+    - bmc.yml
+    - files-in-the-collection.yml
+    - files-of-jobs.yml
+    - guests.yml
+    - health.yml
+    - install.yml
+    - netbox.yml
+    - network-guests.yml
+    - output.yml
+    - plan-in-awx.yml
+    - project.yml
+    - rack-repository-date.yml
+    - replication.yml
+    - restore-site.yml
+    - retention.yml
+    - schema.yml
+    - secrets-in-errors.yml
+    - shared-luns.yml
+    - single-values.yml
+    - speed.yml
+    - ssh.yml
+    - stopped-mount.yml
+    - stranded-ha.yml
+    - summary.yml
+    - together.yml
+    - upgrade-warnings.yml
+    - vm-lock.yml
+    modules:
+    - description: Start a timer that arms HA if the acceptance tests are killed
+      name: accept_timer
+      namespace: ''
+    - description: Wait for installations, and say which are missing
+      name: install_wait
+      namespace: ''
+    plugins:
+      callback:
+      - description: End a job of AWX with its changes, messages and errors
+        name: summary
+        namespace: null
+    release_date: '2027-01-02'
