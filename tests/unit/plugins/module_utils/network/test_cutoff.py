@@ -84,6 +84,20 @@ def test_an_explicit_change_names_the_guest(tmp_path, network, entry, lost):
     assert warnings[0] == f"pve1: config: this change takes {lost} from container 205 git."
 
 
+@pytest.mark.parametrize("options", [{"autostart": False}, {"type": "OVSBridge"}])
+def test_a_bridge_that_stops_or_changes_its_type_is_lost(tmp_path, options):
+    entry = {"name": "vmbr3", "addresses": ["10.9.0.1/24"], **options}
+    lines, _warnings = check(node(tmp_path, "vmbr3"), entry)
+    assert lines[-1:] == ["disconnect container 205 git from the bridge vmbr3"]
+
+
+@pytest.mark.parametrize("autostart", [False, True])
+def test_a_bridge_that_was_started_by_hand_is_not_lost(tmp_path, autostart):
+    world = node(tmp_path, "vmbr3", stanzas=STANZAS.replace("auto vmbr3\n", ""))
+    entry = {"name": "vmbr3", "addresses": ["10.9.0.1/24"], "mtu": 1400, "autostart": autostart}
+    assert check(world, entry) == ([], [])
+
+
 def test_overridden_names_the_guests_of_a_removed_bridge(tmp_path):
     lines, _warnings = check(node(tmp_path, "vmbr2"), {"name": "ens18", "addresses": ["192.0.2.11/24"]}, "overridden")
     assert lines == ["disconnect container 205 git from the bridge vmbr2"]
