@@ -244,6 +244,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     node_remove:
       action_plugin: baremetal.proxmox.node_module
+    node_sdn:
+      action_plugin: baremetal.proxmox.node_module
     node_settings:
       action_plugin: baremetal.proxmox.node_module
     node_storage:

@@ -17,7 +17,7 @@
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
       when: >-
-        not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'resources',
+        not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'sdn', 'resources',
                    'release', 'node_options', 'firewall', 'file_backup', 'before_resources', 'after_resources')
       tags: [always]
 
@@ -118,6 +118,14 @@
       when: lookup('baremetal.proxmox.due', 'reservation.reserve')
       tags: [guest]
 
+    - name: Prepare the nodes for SDN
+      baremetal.proxmox.step: {name: sdn.prepare}
+      # A later run applies SDN to a node that is down
+      ignore_unreachable: true
+      any_errors_fatal: false
+      register: __pve_sdn_prepare
+      tags: [sdn]
+
     - name: Configure storages, users, networks and other resources
       baremetal.proxmox.step: {name: resources.cluster, only: "{{ __pve_phases }}"}
       delegate_to: >-
@@ -163,6 +171,10 @@
       baremetal.proxmox.step: {name: file_backup.jobs}
       when: __pve_before_guests is undefined and lookup('baremetal.proxmox.due', 'file_backup')
       tags: [backup]
+
+    - name: Remove outdated NAT rules and check SDN on the nodes
+      baremetal.proxmox.step: {name: sdn.finish}
+      tags: [sdn]
 
     - name: Run the hooks after the phase
       ansible.builtin.include_tasks:

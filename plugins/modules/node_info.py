@@ -394,6 +394,14 @@ node:
       description: SDN zones, each with C(zone), C(status) (V(available), V(pending) or V(error)), and C(error).
       type: list
       elements: dict
+    sdn_runtime:
+      description:
+        - What the node runs for SDN. Each entry has a C(kind) (V(bridge), V(tunnel), V(dhcp) or V(bgp)) and a C(state).
+        - An entry of the kind V(frr) has an C(error) instead, if the BGP sessions cannot be read.
+      returned: if the node has any of these
+      type: list
+      elements: dict
+      version_added: 0.5.0
     replication:
       description: Replication jobs of this node's guests, each with C(id), and C(error) if the last run failed.
       type: list
@@ -426,6 +434,7 @@ from ..module_utils.lease.record import Record
 from ..module_utils.node import ceph_keys, fstab, secure_boot, shutdown_record
 from ..module_utils.node.hardware import bonds, firmware, nics
 from ..module_utils.node.machine import SERVICES, Machine, require_root
+from ..module_utils.sdn import runtime as sdn_runtime
 
 PARTS = [
     "host",
@@ -504,6 +513,8 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
     if "ceph" in asked:
         node["ceph"] = _ceph(module, machine)
         node["ceph_key_rejected"] = bool(node["ceph"]["initialized"]) and ceph_keys.rejected(machine)
+    if "sdn" in asked and (parts := sdn_runtime.as_result(machine)):
+        node["sdn_runtime"] = parts
     if asked & CALLS:
         node |= _api(module, machine, asked & CALLS)
     return {"changed": False, "node": node}

@@ -22,6 +22,10 @@ extends_documentation_fragment:
 notes:
   - Proxmox always applies all pending changes. If some of them do not match the given lists, the module changes nothing
     and fails, unless O(apply_pending=true). The next run applies what an interrupted one has staged.
+  - Applying SDN reloads the network of every node. The module refuses to apply while a node has pending changes of its
+    host network, and applies again if the last reload of a node has failed.
+  - The module warns of each guest that loses its VNet, uplink, gateway, NAT or DHCP. It refuses the change if a running
+    guest would lose one of these only because an option is omitted.
   - 'If Proxmox refuses a change, the module rolls back what it has staged. Proxmox VE 8 has no rollback: there, the changes
     stay pending until the next run.'
   - Lists that are not given are not changed. With O(state=overridden), an empty list removes everything of its kind, except

@@ -12,7 +12,7 @@ CONTROLLER = (
 )
 NODE = (
     "operations accept gather alerts health security power maintenance restores recovery certificates resources disks"
-    " gate network cluster ceph lease bmc bmc_clients api node core"
+    " gate sdn network cluster ceph lease bmc bmc_clients api node core"
 )
 ORDER = [(top, name) for top, names in (("plugin_utils", CONTROLLER), ("module_utils", NODE)) for name in names.split()]
 

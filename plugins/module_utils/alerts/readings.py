@@ -30,6 +30,8 @@ from ..health.rows.storages import Capacity, Storage, inactive
 from ..node import hangs
 from ..node.hardware import bonds, nics
 from ..node.machine import SERVICES, Machine
+from ..sdn import readings as sdn_readings
+from ..sdn import runtime as sdn_runtime
 from .work import Work
 
 CALL_SECONDS = 30.0
@@ -122,6 +124,7 @@ class Reader:
                 Area("api", self._api, [Api], self.name),
                 Area("nics", self._nics, [MissingNic], self.name),
                 Area("sdn", self._zones, [Zone], self.name),
+                Area("vnets", self._vnets, list(sdn_readings.KINDS.values()), self.name),
                 Area("certificates", self._certificates, [Certificate], self.name),
                 Area("mounts", self._storages, [Storage], self.name),
                 Area("backups", self._backups, [Guests, DamagedBackup, FutureBackups]),
@@ -214,6 +217,9 @@ class Reader:
     def _zones(self) -> Readings:
         for one in self._ask("sdn")["sdn"]:
             yield typed(Zone, one)
+
+    def _vnets(self) -> Readings:
+        return sdn_runtime.read(self.machine)
 
     def _certificates(self) -> Readings:
         for name, days in self._ask("api")["certificates"].items():

@@ -141,6 +141,17 @@ def local_address() -> str:
     return f"[{values[-1]}]" if ":" in values[-1] else values[-1]
 
 
+class Unapplied(list[Any]):
+    """The interfaces of a node whose network has pending changes."""
+
+
+def data_of(answer: Mapping[str, Any]) -> Any:
+    """Return the data of an answer of Proxmox VE, which reports pending network changes beside it (PVE/API2/Network.pm)."""
+    if answer.get("changes") and isinstance(answer["data"], list):
+        return Unapplied(answer["data"])
+    return answer["data"]
+
+
 class HttpSession:
     """Sends single calls through proxmoxer. Raises ApiError, AuthError, ConnectionLost or TrustError.
 
@@ -221,7 +232,7 @@ class HttpSession:
             data = answer["data"]
         except (ValueError, KeyError, TypeError) as error:
             raise ApiError(status, method, path, "this is not a Proxmox API") from error
-        return _with_digest(data, answer.get("digest")) if self._product.digest_aside else data
+        return _with_digest(data, answer.get("digest")) if self._product.digest_aside else data_of(answer)
 
     def refusal(self, method: str, path: str, status: int, phrase: str, content: bytes) -> ProxmoxError:
         """C(phrase): the text in the status line."""

@@ -12,11 +12,12 @@ from contextlib import suppress
 
 from .check import Check, Consumer, Context, Fault, Policy, Unknown, key_from
 from .problem import Problem, reason_for
-from .rows import backups, ceph, cluster, disks, ha, machine, outlook, servers, storages
+from .rows import backups, ceph, cluster, disks, ha, machine, outlook, sdn, servers, storages
 
 TABLE: tuple[Check, ...] = (
     *cluster.ROWS,
     *machine.ROWS,
+    *sdn.ROWS,
     *disks.ROWS,
     *storages.ROWS,
     *ha.ROWS,

@@ -25,6 +25,7 @@ NAMES = {
     "node_alerts",
     "node_base",
     "node_network",
+    "node_sdn",
     "node_security",
     "node_settings",
     "node_storage",
@@ -95,6 +96,10 @@ def named(name: str) -> Operation:
         from .node_network import NodeNetwork
 
         return NodeNetwork()
+    if name == "node_sdn":
+        from .node_sdn import NodeSdn
+
+        return NodeSdn()
     if name == "node_security":
         from .node_security import NodeSecurity
 

@@ -124,6 +124,7 @@ REGISTERED = {
     "__pve_report_data",
     "__pve_resources_cluster",
     "__pve_restore_plan",
+    "__pve_sdn_prepare",
     "__pve_seen",
     "__pve_server_certificate_certificate",
     "__pve_server_guest_keys",

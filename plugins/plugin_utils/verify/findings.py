@@ -14,6 +14,7 @@ from ...module_utils.health.rows.cluster import Corosync, Installation, Members,
 from ...module_utils.health.rows.machine import Api, Bond, Certificate, MissingNic, Service, Unreachable, Unread, Zone
 from ...module_utils.health.rows.storages import Replication, Storage
 from ...module_utils.health.table import Examination
+from ...module_utils.sdn import readings as sdn
 
 
 def examine_cluster(
@@ -75,6 +76,8 @@ def _of_node(node: Data, cluster_name: str, expected: Sequence[str]) -> Iterator
         yield Members.of(cluster, expected)
         yield Corosync.of(cluster)
     yield from of_machine(node)
+    for one in node.get("sdn_runtime", ()):
+        yield typed(sdn.KINDS[one["kind"]], one)
     for name, days in node["api"]["certificates"].items():
         yield Certificate(name, days)
     yield typed(Api, node["api"])

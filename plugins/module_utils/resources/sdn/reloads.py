@@ -13,6 +13,7 @@ import re
 
 from ...api.connection import Api
 from ...core.errors import TaskError
+from . import hosts
 
 # Seconds by which the clocks of two nodes may differ
 _SKEW = 2
@@ -30,7 +31,7 @@ def failures(api: Api, upid: str) -> tuple[list[str], list[str]]:
             found[node] = f"{line} ({before})" if before else line
         else:
             before = line
-    online = {str(row["node"]) for row in api.get("/nodes") if row["status"] != "offline"}
+    online = set(hosts.online(api))
     for node in sorted(online - set(found)):
         if reason := last_failure(api, node, int(started, 16) - _SKEW):
             found[node] = reason
@@ -42,9 +43,26 @@ def last_failure(api: Api, node: str, since: int | None = None) -> str | None:
     """Why the newest reload of a node has failed. A token without Sys.Audit does not see these tasks."""
     rows = api.get(f"/nodes/{node}/tasks", typefilter="srvreload", source="all", since=since)
     reloads = [row for row in rows if row.get("id") == "networking"]
+    if not reloads:
+        return None
+    newest = max(reloads, key=lambda row: (int(row["starttime"]), int(row.get("pstart", 0))))
     try:
-        if reloads:
-            api.client.task(max(reloads, key=lambda row: int(row["starttime"]))["upid"], api.patience)
+        if newest.get("status") != "OK":
+            api.client.task(newest["upid"], api.patience)
     except TaskError as error:
         return error.reason
+    return _logged_failure(api, node, newest["upid"])
+
+
+def _logged_failure(api: Api, node: str, upid: str) -> str | None:
+    """Return a failure after which the task still ends with OK (PVE/Network/SDN/Dhcp.pm and Frr.pm)."""
+    for row in api.get(f"/nodes/{node}/tasks/{upid}/log", start=0, limit=5000):
+        line = str(row["t"]).strip()
+        if match := re.match(r"Could not run after_configure for DHCP server (\S+)", line):
+            return (
+                f"the DHCP server dnsmasq@{match[1]} did not start. Read its journal, and check that Debian's own"
+                " dnsmasq.service is disabled."
+            )
+        if line.startswith("restarting frr failed"):
+            return line
     return None

@@ -12,7 +12,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import Client
-from ...core import wording
+from ...core import effects, wording
 from ...core.changes import Change, Present, Wanted, declared, judge, read_wanted, refuse
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError, Refused
@@ -21,10 +21,11 @@ from ...core.options import Options
 from ...core.plan import Planner
 from ...core.resource import Reference, undocumented
 from ..run import STATES, ResourceModule, Run, kept, not_installed, written
-from . import checks, fabric_checks, wireguard
+from . import checks, cutoff, fabric_checks, hosts, ipam_checks, wireguard
 from .common import SdnObject
+from .layout import Layout
 from .objects import TABLES, Zone
-from .staging import Patient, Stage, View
+from .staging import Patient, Stage, View, layout_of
 
 Presents = Mapping[str, Mapping[str, Present]]
 Changes = Mapping[str, list[Change]]
@@ -112,8 +113,10 @@ class _SdnRun:
                     *self._in_use(present, after, changes),
                     *self._moved(present, changes),
                     *self._renumbered(present, after, changes),
+                    *ipam_checks.problems(self.api, layout_of(present), changes),
                 ]
             )
+        disconnections = self._guard(view.running(), layout_of(after), changes) if needed else []
         changed = needed or any(changes.values())
         if changed and not self.module.check_mode:
             self._write(present, changes, clean=not others, apply=needed)
@@ -127,7 +130,9 @@ class _SdnRun:
             "diff": self._diff(changes),
         }
         if needed and not result["changes"]:
-            return Declared(result, wording.whole(result, "the SDN configuration", action="apply"))
+            return Declared(result, wording.whole(result, "the SDN configuration", action="apply"), *disconnections)
+        if disconnections:
+            return Declared(result, *wording.changes_in(result), *disconnections)
         return result
 
     # -- reading
@@ -223,6 +228,19 @@ class _SdnRun:
             stay |= more
         stay |= {place for place in unlisted if place[0] == "fabric_nodes" and parents[place] & stay}
         return {option: [one for one in changes[option] if (option, one.key) not in stay] for option in TABLES}
+
+    def _guard(self, running: Layout, after: Layout, changes: Changes) -> list[effects.Change]:
+        """Refuse an apply with side effects that nobody has asked for, and return the guests that it disconnects."""
+        if not self.api.installed:
+            return []
+        hosts.refuse_pending(self.api)
+        disconnections = cutoff.disconnections(self.api, running, after, changes, self.module.warn)
+        if subnets := cutoff.ended_nat(running, after):
+            self.module.warn(
+                f"Proxmox does not remove the NAT rules of {listed(subnets)}. The pve_sdn role removes them from the nodes"
+                " in its play. On other nodes, they stay until the next reboot."
+            )
+        return disconnections
 
     def _new_problems(self, before: Presents, after: Presents) -> list[Finding]:
         """What Proxmox has accepted does not stop other changes."""

@@ -22,8 +22,9 @@ from ...core.changes import Present, Wanted, lenient, read_present
 from ...core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ...core.kinds import option_name
 from ...core.wait import Deadline
-from . import fabrics, reloads
+from . import fabrics, hosts, reloads
 from .common import PATH, Row, staged
+from .layout import Layout
 from .objects import TABLES
 
 WORKERS = ("reloadnetworkall",)
@@ -31,6 +32,8 @@ LOCKED = "invalid lock token"
 _UNLOCK = "pvesh delete /cluster/sdn/lock --force 1"
 # This module holds the lock for milliseconds, others perhaps for some seconds
 PATIENCE = 20.0
+# For a node that has just gone offline
+_NODE_SECONDS = 15.0
 _FIRST_WITH_LOCK = (9, 0)
 _LEFT = "The changes staged so far are not applied. The next run continues from there."
 
@@ -67,6 +70,13 @@ class View:
     def present(self, option: str) -> dict[str, Present]:
         return read_present(TABLES[option], [row for row in map(staged, self.rows[option]) if row])
 
+    def running(self) -> Layout:
+        """Return the configuration that was last applied."""
+        found = {}
+        for option, table in TABLES.items():
+            found[option] = read_present(table, [row for row in self.rows[option] if row.get("state") != "new"])
+        return layout_of(found)
+
     def leftovers(self) -> list[Leftover]:
         return [one for option in TABLES for one in self._of(option)]
 
@@ -83,6 +93,13 @@ class View:
                 scopes = [row[one.name] for one in table.scope]
                 key = table.identity(None, str(row[table.key.name]), scopes)
                 yield Leftover(option, key, state, frozenset(map(option_name, settings)))
+
+
+def layout_of(lists: Mapping[str, Mapping[str, Present]]) -> Layout:
+    found = {}
+    for option, items in lists.items():
+        found[option] = {key: one.config(TABLES[option]) for key, one in items.items()}
+    return Layout(found)
 
 
 def _differs(option: str, name: str, running: Any, pending: Any) -> bool:
@@ -144,6 +161,7 @@ class Stage:
 
     def apply(self) -> None:
         """Applies all pending changes, and waits for the nodes. Raises InputError if others have staged some."""
+        hosts.refuse_pending(self.api, _LEFT)
         with self._locked() as along:
             self.refuse(self.others(View.read(self.api).leftovers()), _LEFT)
             upid = self._put(along)
@@ -189,23 +207,24 @@ class Stage:
     def lagging(self) -> list[str]:
         """Nodes that have not loaded the running configuration, because they were offline or failed when it was applied.
 
-        The status in the cluster may be ten seconds old, so these nodes are asked themselves.
+        A zone counts as available once its file is written, so only the task of a node shows a failed reload.
         """
         rows = self.api.get("/cluster/resources", **({} if self.locks else {"type": "sdn"}))
-        nodes = {
+        suspects = {
             row["node"]
             for row in rows
             if row.get("type") in ("sdn", "network") and row.get("status") in ("pending", "error")
         }
-        return [node for node in sorted(nodes) if self._pending_on(node)]
+        late = []
+        for node in hosts.online(self.api):
+            with contextlib.suppress(ApiError, ConnectionLost), self.api.client.limited_to(_NODE_SECONDS):
+                if reloads.last_failure(self.api, node) or (node in suspects and self._pending_on(node)):
+                    late.append(node)
+        return late
 
     def _pending_on(self, node: str) -> bool:
-        try:
-            states = {row["status"] for row in self.api.get(f"/nodes/{node}/sdn/zones")}
-            return "pending" in states or ("error" in states and bool(reloads.last_failure(self.api, node)))
-        except ApiError:
-            # it has just gone offline
-            return False
+        """Ask the node itself, because the status in the cluster may be ten seconds old."""
+        return any(row["status"] == "pending" for row in self.api.get(f"/nodes/{node}/sdn/zones"))
 
     # -- when it fails
 

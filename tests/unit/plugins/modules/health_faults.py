@@ -59,6 +59,12 @@ CEPHFS = {"mdsmap": {"fs_name": "fs", "metadata_pool": 1, "data_pools": [], "max
 DRILL = {"format": 1, "restores": {}, "drills": {"100": {"name": "web", "time": 1, "error": "no boot"}}}
 SNAPSHOT = {"backup-type": "ct", "backup-id": "100", "backup-time": 0, **FAILED}
 LARGE = {"/etc/pve/.vmlist": '{"ids": {"100": {"node": "pve1"}}}', "/etc/pve/local/lxc/100.conf": "memory: 20000\n"}
+SDN = "/etc/network/interfaces.d/sdn"
+TUNNEL = "iface e1\n\tbridge_ports vxlan_e1\n\niface vxlan_e1\n\tvxlan-id 7\n"
+LINKS_UP = [{"ifname": name, "flags": ["UP"]} for name in ("e1", "e2", "bond0")]
+DHCP_ZONE = {SDN: "", "/etc/pve/sdn/.running-config": '{"zones": {"ids": {"lab": {"dhcp": "dnsmasq"}}}}'}
+EVPN_ZONE = sets("pve2.files", {SDN: "iface vrf_lab\n\tvrf-table auto\n"})
+NO_SESSION = {"l2VpnEvpn": {"peers": {"192.0.2.3": {"state": "Connect"}}}}
 
 FAULTS = {
     "shutdown": ("not been started", sets("files", {shutdown_record.PATH: "{}"})),
@@ -85,6 +91,24 @@ FAULTS = {
     "sdn/pve2/lab": (
         "lab is in state error",
         sets("pve2.api", {"sdn/zones": [{"zone": "lab", "status": "error"}], "sdn/zones/lab/content": []}),
+    ),
+    "vnet/pve2/shop": ("bridge shop is missing", sets("pve2.files", {SDN: "iface shop\n\tbridge_ports none\n"})),
+    "tunnel/pve2/e1": (
+        "vxlan_e1 of e1 is missing",
+        both(sets("pve2.files", {SDN: TUNNEL}), sets("pve2.programs", {"ip": LINKS_UP})),
+    ),
+    "dhcp/pve2/lab": (
+        "dnsmasq@lab is not running",
+        both(
+            sets("pve2.files", DHCP_ZONE),
+            lambda rack: rack.pve2.put("etc/dnsmasq.d/lab/10-shop.conf", ""),
+            sets("pve2.stopped", {"dnsmasq@lab"}),
+        ),
+    ),
+    "frr/pve2": ("FRR does not answer", both(EVPN_ZONE, sets("pve2.programs", {"vtysh": "bgpd is not running"}))),
+    "bgp/pve2/192.0.2.3": (
+        "192.0.2.3 is down (Connect)",
+        both(EVPN_ZONE, sets("pve2.programs", {"vtysh": NO_SESSION})),
     ),
     "filesystem/pve2/root": ("/ is read-only", sets("pve2.mount_flags", os.ST_RDONLY)),
     "smart/pve2/sda": ("failure of /dev/sda", sets("pve2.programs", {"smartctl": FAILING})),

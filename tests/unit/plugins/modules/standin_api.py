@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote, unquote
 
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api.session import data_of
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError, AuthError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated import Repeated
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
@@ -113,7 +114,7 @@ class StandIn:
         if answer.status >= 400:
             reason = str(body.get("message", "")).strip()
             raise ApiError(answer.status, method, path, reason, body.get("errors"))
-        return body["data"]
+        return data_of(body)
 
     def renew(self) -> bool:
         return False

@@ -106,4 +106,5 @@ def test_plugins_are_not_read_unless_named(api: StandIn, monkeypatch: pytest.Mon
 
     monkeypatch.setattr(api, "send", recorded)
     good(api, zones=[{"zone": "inner", "type": "simple", "ipam": "pve"}], state="overridden", check=True)
-    assert sorted(asked) == ["/controllers", "/fabrics/all", "/version", "/vnets", "/vnets", "/zones"]
+    of_nodes = ["/nodes", "/nodes/pve1/network"]
+    assert sorted(asked) == ["/controllers", "/fabrics/all", *of_nodes, "/version", "/vnets", "/vnets", "/zones"]

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 from urllib.parse import urlsplit
 
-from .. import sdn
+from .. import sdn, sdn_ipam
 from ..errors import Failure
 from ..registry import Context, endpoint
 from ..section import Section, Sections
@@ -106,3 +106,24 @@ def delete(ctx: Context, params: Params) -> None:
         sections = _read(kind)
         del sections.ids[_existing(sections, params[key])]
         sdn.write(kind, sections)
+
+
+@endpoint("GET", f"{_IPAMS}/{{ipam}}/status")
+def status(ctx: Context, params: Params) -> list[Section]:
+    if params["ipam"] != "pve":
+        raise Failure("Currently only PVE IPAM is supported!")
+    zones, rows = sdn.running("zones"), []
+    for name, subnet in sdn.running("subnets").items():
+        zone, network, mask = name.split("-")
+        is_listed = zones[zone].get("ipam") == "pve" and zones[zone].get("dhcp")
+        if not is_listed or not may_see(ctx, f"/sdn/zones/{zone}/{subnet['vnet']}"):
+            continue
+        entries = sdn_ipam.addresses(name)
+        if subnet.get("gateway"):
+            entries[subnet["gateway"]] = {"gateway": 1}
+        for address, entry in entries.items():
+            row = {**entry, "ip": address, "subnet": f"{network}/{mask}", "vnet": subnet["vnet"], "zone": zone}
+            if "vmid" in row:
+                row["vmid"] = int(row["vmid"])
+            rows.append(row)
+    return rows

@@ -8,7 +8,7 @@ from __future__ import annotations
 import ipaddress
 from typing import Any
 
-from .. import sdn
+from .. import sdn, sdn_ipam
 from ..errors import Failure, bad_parameters
 from ..registry import Context, endpoint
 from ..section import Section, Sections
@@ -119,6 +119,9 @@ def delete(ctx: Context, params: dict[str, Any]) -> None:
     check_access(ctx, params["vnet"], ["SDN.Allocate"])
     with sdn.changing("delete sdn subnet object failed", params.get("lock-token")):
         subnets = sdn.read("subnets")
+        if any(not entry.get("gateway") for entry in sdn_ipam.addresses(params["subnet"]).values()):
+            cidr = "/".join(params["subnet"].split("-")[1:])
+            raise Failure(f"cannot delete subnet '{cidr}', not empty")
         # of one that is not there, nothing is said
         subnets.ids.pop(params["subnet"], None)
         sdn.write("subnets", subnets)
