@@ -84,6 +84,11 @@ options:
       SSH.
     type: bool
     default: false
+  allow_disconnect:
+    description: 'Apply changes even if they drop traffic that running guests depend on: VXLAN, routing, DHCP and DNS of
+      SDN, or Ceph.'
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

@@ -19,18 +19,18 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - Once the firewall is enabled, incoming traffic is dropped by default. Proxmox itself accepts corosync, and TCP ports
-    22, 8006, 3128, 5900 to 5999 and 60000 to 60050 from the nodes' own network and the IP set V(management). Everything
-    else needs rules, such as Ceph and live migration over another network.
-  - If O(config.policy_out) is V(DROP) or V(REJECT), the nodes also need rules for their own connections, such as to storage,
-    Ceph, DNS and NTP. SSH, the API and corosync between the nodes still work.
-  - Changes that would lock out the run itself are refused. See O(allow_lockout). The module does not know who else needs
-    access.
+  - Once the firewall is enabled, incoming traffic is dropped by default. Proxmox itself accepts corosync, and TCP
+    ports 22, 8006, 3128, 5900 to 5999 and 60000 to 60050 from the nodes' own network and the IP set V(management).
+    Everything else needs rules, such as Ceph and live migration over another network.
+  - If O(config.policy_out) is V(DROP) or V(REJECT), the nodes also need rules for their own connections, such as
+    to storage, Ceph, DNS and NTP. SSH, the API and corosync between the nodes still work.
+  - Changes that would lock out the run itself, or cut running guests off, are refused. See O(allow_lockout) and
+    O(allow_disconnect). The module does not know who else needs access.
   - There is only one, so O(config) is a dict. O(state=deleted) unsets everything and needs no O(config).
 options:
   config:
-    description: The firewall options of the cluster. Use V(null) to unset a setting. O(state=merged) leaves omitted settings
-      alone.
+    description: The firewall options of the cluster. Use V(null) to unset a setting. O(state=merged) leaves omitted
+      settings alone.
     type: dict
     suboptions:
       ebtables:
@@ -68,14 +68,19 @@ options:
         choices: [ACCEPT, DROP, REJECT]
       trial:
         description:
-          - Enable the firewall for 60 seconds. Proxmox disables it again unless the module runs once more without O(config.trial)
-            in that time.
+          - Enable the firewall for 60 seconds. Proxmox disables it again unless the module runs once more without
+            O(config.trial) in that time.
           - This has no effect if the firewall is already enabled. It is refused if a node uses nftables.
           - Proxmox defaults to V(false).
         type: bool
   allow_lockout:
-    description: Apply changes even if they lock out the API client, or an address that is connected to this node through
-      SSH.
+    description: Apply changes even if they lock out the API client, or an address that is connected to this node
+      through SSH.
+    type: bool
+    default: false
+  allow_disconnect:
+    description: 'Apply changes even if they drop traffic that running guests depend on: VXLAN, routing, DHCP and
+      DNS of SDN, or Ceph.'
     type: bool
     default: false
 """

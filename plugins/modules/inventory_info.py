@@ -94,6 +94,7 @@ from ..module_utils.gather import backup_server as gather_backup_server
 from ..module_utils.gather import ceph as gather_ceph
 from ..module_utils.gather import datastore_places, resources
 from ..module_utils.gather import host as gather_host
+from ..module_utils.gather import sdn as gather_sdn
 from ..module_utils.gather import site as gather_site
 from ..module_utils.gather import storage as gather_storage
 from ..module_utils.gather.resources import Found
@@ -133,6 +134,7 @@ def own(machine: Machine, ceph: Ceph | None, found: Found) -> dict[str, Any]:
         gather_host.network(NodeNetwork(machine), found)
         gather_host.settings(machine, found)
         gather_host.leave_out_removed(machine, found)
+        gather_sdn.packages(machine, found)
         gather_host.repositories(machine, about, found)
         gather_host.membership(read_membership(machine), found)
         gather_host.certificate(machine, found)

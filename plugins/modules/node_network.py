@@ -276,8 +276,13 @@ EXAMPLES = r"""
       - name: vmbr1
         bridge_ports: []
         addresses: [10.10.10.1/24]
-        post_up: [iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE]
-        post_down: [iptables -t nat -D POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE]
+        post_up:
+          - iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
+          # for guests that have a firewall
+          - iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
+        post_down:
+          - iptables -t nat -D POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
+          - iptables -t raw -D PREROUTING -i fwbr+ -j CT --zone 1
 
 - name: Get the current configuration as variables
   baremetal.proxmox.node_network:

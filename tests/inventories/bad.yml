@@ -2449,8 +2449,8 @@
       rule, members of the IP set management or the alias local_network. If all clients are in the nodes' own network,
       set pve_firewall_local_network_suffices
     - >-
-      pve1, pve2, pve3: pve_firewall_options.enable: no rule accepts Ceph traffic, but pve_ceph_mons is set. Add a rule
-      with the macro Ceph for its networks
+      pve1, pve2, pve3: pve_firewall_options.enable: the firewall drops Ceph. Add {type: in, action: ACCEPT, macro: Ceph,
+      source: 203.0.113.0/24} to pve_firewall_rules, or set pve_firewall_feature_rules: true
 - name: a firewall that does not let Ansible in on its port
   set:
     pve.ansible_port: 2222

@@ -22,10 +22,15 @@ pve_network_interfaces:
     type: bridge
     addresses: [10.10.10.1/24]
     # Every reload runs the commands again, so -C looks for the rule first
-    post_up: ["{{ forwarding }}", "iptables -t nat -C {{ masquerade }} || iptables -t nat -A {{ masquerade }}"]
+    post_up:
+      - "{{ forwarding }}"
+      - iptables -t nat -C {{ masquerade }} || iptables -t nat -A {{ masquerade }}
+      - iptables -t raw -C {{ conntrack_zone }} || iptables -t raw -I {{ conntrack_zone }}
     post_down: ["iptables -t nat -D {{ masquerade }}"]
 forwarding: echo 1 > /proc/sys/net/ipv4/ip_forward
 masquerade: POSTROUTING -s {{ pve_networks.private.cidr }} -o {{ uplink }} -j MASQUERADE
+# Without this rule, NAT does not work for guests that have a firewall
+conntrack_zone: PREROUTING -i fwbr+ -j CT --zone 1
 
 pve_storage_definitions:
   - {storage: local, type: dir, path: /var/lib/vz, content: [iso, vztmpl, images, rootdir, backup]}

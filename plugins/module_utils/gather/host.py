@@ -274,6 +274,7 @@ def membership(local: Membership, found: Found) -> None:
     elif own.votes != 1:
         found.add("pve_cluster_votes", own.votes)
     if conf.qdevice:
+        found.add("pve_cluster_qdevice_address", resolve(conf.qdevice, conf.ip_version))
         found.notes.append(
             f"pve_cluster_qdevice: takes the inventory name of {conf.qdevice}. The QDevice stays as it is"
         )

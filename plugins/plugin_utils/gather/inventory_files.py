@@ -13,6 +13,7 @@ from typing import Any
 
 import yaml
 
+from ...module_utils.core.kinds import split_list
 from ...module_utils.gather import resources
 from ...module_utils.node.settings import OF_BACKUP_SERVER
 
@@ -41,6 +42,7 @@ _REPORTED = {
         r"|pbs_server_(?:repository(?:_url)?|interfaces|disks|mounts)|pve_storage_local|pve_ceph_health_accept"
         rf"|pbs_server_(?:{'|'.join(OF_BACKUP_SERVER)})|pve_base_(?:proxy(?:_exceptions)?|ca_certificates)"
         r"|pve_alerts_(?:relay|syslog|watch(?:_interval)?|full_percent|backup_max_age)|pve_security_[a-z_]+"
+        r"|pve_cluster_qdevice_address"
     ),
     "cluster": re.compile(
         rf"pve_ceph_(?:mons|mgrs|mds|rgw|mgr_modules|(?:cluster_)?network)|pve_ha_[a-z_]+|{_ANY}|pve_storage_shared"
@@ -133,6 +135,16 @@ class Machine:
     kept: Mapping[str, Any] = field(default_factory=dict)
 
 
+def _packages(machine: Machine) -> dict[str, list[str]]:
+    """The packages that a node has for SDN complete the list of the current inventory, instead of replacing it."""
+    kept, found = machine.kept.get("pve_host_packages"), machine.found["host"].get("pve_host_packages")
+    if not (kept and found):
+        return {}
+    listed = split_list(kept)
+    names = {re.split("[:=/]", name)[0] for name in listed}
+    return {"pve_host_packages": [*listed, *(name for name in found if name not in names)]}
+
+
 class Draft:
     """An inventory before it is written. C(groups): the hosts of each group. The first with a cluster provides its variables."""
 
@@ -188,7 +200,8 @@ def _group(name: str, machines: Sequence[Machine], names: _VaultNames, own: dict
     for machine in machines:
         if machine.name not in own:
             own[machine.name] = _Host(
-                {**_name(machine), **machine.kept, **machine.found["host"]}, notes(machine, "host")
+                {**_name(machine), **machine.kept, **machine.found["host"], **_packages(machine)},
+                notes(machine, "host"),
             )
             group.secrets += names.put(machine, "host", own[machine.name].values)
         if machine.found["cluster"] and not group.values:

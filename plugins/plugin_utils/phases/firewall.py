@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
+from ..validation import features, inventory
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -17,14 +19,33 @@ _OBJECTS = {"firewall_alias": "aliases", "firewall_ipset": "ipsets", "firewall_g
 
 def _options(host: Host, variable: str) -> dict[str, Any]:
     names = {"state": "pve_firewall_state", "allow_lockout": "pve_firewall_allow_lockout"}
+    if host.values["pve_firewall_allow_disconnect"]:
+        names["allow_disconnect"] = "pve_firewall_allow_disconnect"
     return dict(host.values.pick(config=f"pve_firewall_{variable}", **names))
+
+
+def _declared(host: Host, variables: Iterable[str]) -> inventory.Host:
+    return inventory.Host(host.name, {name: host.values.get(name) for name in variables})
+
+
+def _cluster_rules(host: Host) -> dict[str, Any]:
+    given = _options(host, "rules")
+    if not host.values[features.ADD_RULES]:
+        return given
+    if "config" not in given:
+        # the inventory does not manage the other rules
+        given["state"] = "merged"
+    cluster = _declared(host, features.OF_CLUSTER)
+    nodes = {name: _declared(host.run.host(name), features.OF_NODE) for name in host.run.nodes}
+    needed = features.needs(cluster, nodes, host.run.servers)
+    return {**given, "config": features.with_needed(cluster, needed, list(given.get("config", ())))}
 
 
 def modules(host: Host) -> Data:
     """Unlisted objects are removed after the rules of the nodes, which may use them."""
     kept = {"state": "replaced"} if host.values["pve_firewall_state"] == "overridden" else {}
     objects = {module: _options(host, variable) | kept for module, variable in _OBJECTS.items()}
-    return {**objects, "firewall_rule": _options(host, "rules")}
+    return {**objects, "firewall_rule": _cluster_rules(host)}
 
 
 def node_modules(host: Host) -> Data:

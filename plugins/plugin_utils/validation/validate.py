@@ -45,6 +45,7 @@ from .rules import (
     sdn,
     servers,
     site,
+    traffic,
     values,
 )
 from .specs import Specs
@@ -272,7 +273,7 @@ def preflight(inventory: Inventory) -> Iterator[Finding]:
 RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES, *passwords.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *relations.RULES, *controller_files.RULES,
-    *sdn.RULES, *firewall.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
+    *sdn.RULES, *firewall.RULES, *traffic.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
     *order.RULES,
 )  # fmt: skip

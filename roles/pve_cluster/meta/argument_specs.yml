@@ -65,7 +65,9 @@ argument_specs:
           quorum without the other. Any Debian machine outside the cluster, such as the backup server.
       pve_cluster_qdevice_address:
         type: str
-        description: IP address at which the nodes reach O(pve_cluster_qdevice). The default is its C(ansible_host).
+        description: >-
+          IP address at which the nodes reach O(pve_cluster_qdevice). The default is its C(ansible_host). Without
+          O(pve_cluster_qdevice), it declares an existing QDevice that the role leaves alone.
       pve_cluster_timeout:
         type: int
         default: 300

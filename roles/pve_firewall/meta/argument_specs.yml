@@ -53,3 +53,13 @@ argument_specs:
         type: bool
         default: false
         description: Apply changes that would lock out this Ansible run.
+      pve_firewall_allow_disconnect:
+        type: bool
+        default: false
+        description: Apply changes that would drop SDN or Ceph traffic that running guests depend on.
+      pve_firewall_feature_rules:
+        type: bool
+        default: false
+        description: >-
+          Add the cluster rules that the features of the inventory need, such as Ceph, SDN and a migration network. They come
+          before O(pve_firewall_rules).

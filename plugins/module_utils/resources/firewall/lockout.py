@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Refuses changes of the firewall that would lock out the run itself.
+"""Refuses changes of the firewall that would lock out the run itself, or cut running guests off (cutoff.py).
 
 Checked only if the firewall is enabled, or about to be. The addresses that need access are those with an SSH connection to this
 node, the run's own among them; with C(api_host), this machine's own address towards it.
@@ -23,6 +23,7 @@ from typing import Any
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...core.resource import Resource
+from .cutoff import Dependents
 from .members import usable
 from .reachability import API, SSH, Firewall, Node, newly_locked_out
 from .rules import Rule, read_row, tidy
@@ -46,7 +47,13 @@ class FirewallResource(Resource):
             " through SSH.",
             "type": "bool",
             "default": False,
-        }
+        },
+        "allow_disconnect": {
+            "description": "Apply changes even if they drop traffic that running guests depend on: VXLAN, routing, DHCP and DNS"
+            " of SDN, or Ceph.",
+            "type": "bool",
+            "default": False,
+        },
     }
 
     def after(self, api: Any, firewall: Firewall, changes: Sequence[Any]) -> Firewall:
@@ -55,16 +62,24 @@ class FirewallResource(Resource):
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
-        if api.options["allow_lockout"]:
-            return
         row = api.get(f"{CLUSTER}/options")
         on, policy = int(row.get("enable") or 0) > 0, str(row.get("policy_in") or "DROP")
+        earlier = list(api.forecast.firewall) if api.forecast else []
+        if api.forecast:
+            api.forecast.firewall.append(lambda firewall: self.after(api, firewall, changes))
         if not self.after(api, Firewall(on, policy), changes).on:
             return
-        addresses, ports = needed(api)
-        if addresses:
-            before = read(api, on, policy)
-            yield from newly_locked_out(before, self.after(api, before, changes), addresses, ports)
+        addresses, ports = (set(), set()) if api.options["allow_lockout"] else needed(api)
+        dependents = Dependents(api)
+        guards_guests = not api.options["allow_disconnect"] and dependents.needs
+        if not (addresses or guards_guests):
+            return
+        before = replace(read(api, on, policy), policy_out=str(row.get("policy_out") or "ACCEPT"))
+        yield from newly_locked_out(before, self.after(api, before, changes), addresses, ports)
+        if guards_guests:
+            for change in earlier:
+                before = change(before)
+            yield from dependents.findings(before, self.after(api, before, changes))
 
 
 def read(api: Any, on: bool, policy: str) -> Firewall:
@@ -87,11 +102,11 @@ def _nodes(api: Any) -> Iterable[Node]:
             interfaces = api.get(f"/nodes/{name}/network")
             options = api.get(f"/nodes/{name}/firewall/options")
             rules = rules_of(api.get(f"/nodes/{name}/firewall/rules"))
-            networks = [str(one[key]) for one in interfaces for key in ("cidr", "cidr6") if one.get(key)]
-            yield Node(name, address, _around(address, networks), rules, bool(int(options.get("enable", 1))))
+            networks = {str(one[key]): one["iface"] for one in interfaces for key in ("cidr", "cidr6") if one.get(key)}
+            yield Node(name, address, around(address, networks), rules, bool(int(options.get("enable", 1))), networks)
 
 
-def _around(address: Any, networks: Sequence[str]) -> list[str]:
+def around(address: Any, networks: Iterable[str]) -> list[str]:
     found = []
     for text in networks:
         with contextlib.suppress(ValueError):

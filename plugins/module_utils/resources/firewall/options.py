@@ -42,8 +42,8 @@ class FirewallOptions(FirewallResource, Settings):
         " needs rules, such as Ceph and live migration over another network.",
         "If O(config.policy_out) is V(DROP) or V(REJECT), the nodes also need rules for their own connections, such as to"
         " storage, Ceph, DNS and NTP. SSH, the API and corosync between the nodes still work.",
-        "Changes that would lock out the run itself are refused. See O(allow_lockout). The module does not know who else needs"
-        " access.",
+        "Changes that would lock out the run itself, or cut running guests off, are refused. See O(allow_lockout) and"
+        " O(allow_disconnect). The module does not know who else needs access.",
     )
     examples = """
 - name: Enable the firewall for a minute
@@ -130,7 +130,8 @@ class FirewallOptions(FirewallResource, Settings):
 
     def after(self, api: Any, firewall: Firewall, changes: Sequence[Any]) -> Firewall:
         values = outcome(self, changes[0])[1]
-        return replace(firewall, on=bool(values.get("enable")), policy=values.get("policy_in") or "DROP")
+        policies = {"policy": values.get("policy_in") or "DROP", "policy_out": values.get("policy_out") or "ACCEPT"}
+        return replace(firewall, on=bool(values.get("enable")), **policies)
 
 
 class FirewallNodeOptions(FirewallResource, Settings):

@@ -8,7 +8,8 @@ Incoming traffic passes what enable_host_firewall in PVE/Firewall.pm (pve-firewa
 the node, those of the cluster, then TCP 22 and 8006 (and others) for the IP set management, which always contains the node's own
 network (the alias local_network, or the network of the node's address), and the policy.
 
-In doubt, an address is locked out: a rule that accepts on one interface does not count, one that drops there does.
+In doubt, an administrator is locked out: a rule that accepts on one interface does not count, one that drops there does. For the
+traffic of features it is the other way round, so that only a certain loss is reported.
 """
 
 from __future__ import annotations
@@ -26,7 +27,9 @@ from .rules import MACROS, NAME, Rule, check, shown
 # What this collection connects to
 SSH, API = 22, 8006
 MANAGED = (API, 3128, SSH)
-_SERVICES = {"ssh": 22}
+MIGRATION = range(60000, 60051)
+_SERVICES = {"ssh": 22, "domain": 53, "bootps": 67, "bootpc": 68, "bgp": 179}
+_PROTOCOLS = {"6": "tcp", "17": "udp", "ospf": "89", "ospfigp": "89", "vrrp": "112"}
 Address = Any
 
 
@@ -39,6 +42,24 @@ class Node:
     networks: Sequence[str] = ()
     rules: Sequence[Rule] = ()
     on: bool = True
+    # interface names by address with prefix length
+    interfaces: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Packet:
+    """The first one of a connection. C(remote) and C(local): addresses or networks. What is None is unknown.
+
+    C(lenient): in doubt, it passes.
+    """
+
+    remote: Address
+    local: Address
+    port: int
+    proto: str = "tcp"
+    iface: str | None = None
+    direction: str = "in"
+    lenient: bool = False
 
 
 @dataclass(frozen=True)
@@ -52,33 +73,44 @@ class Firewall:
     ipsets: Mapping[str, Sequence[Mapping[str, Any]]] = field(default_factory=dict)
     aliases: Mapping[str, str] = field(default_factory=dict)
     nodes: Sequence[Node] = ()
+    policy_out: str = "ACCEPT"
 
     def locked_out(self, source: str, port: int) -> Iterator[tuple[str, str]]:
         """The nodes that an address cannot reach, and the reason."""
         for node in self.nodes if self.on else ():
-            if node.on and (reason := self._refused(node, ipaddress.ip_address(source), port)):
+            local = ipaddress.ip_address(node.address) if node.address else None
+            if node.on and (reason := self.refused(node, Packet(ipaddress.ip_address(source), local, port))):
                 yield node.name, reason
 
-    def _refused(self, node: Node, source: Address, port: int) -> str | None:
-        if any(self._member(entry, source) for entry in self.ipsets.get("blacklist", ())):
+    def refused(self, node: Node, packet: Packet) -> str | None:
+        """Return why the enabled firewall of a node drops a packet, or None if it passes."""
+        blacklist = self.ipsets.get("blacklist", ()) if packet.direction == "in" else ()
+        if any(self._member(entry, packet.remote) for entry in blacklist):
             return "it is in the IP set blacklist"
         for where, rules in ((f"of node {node.name}", node.rules), ("of the cluster", self.rules)):
             for number, rule in enumerate(rules):
-                action = self._action(rule, node, source, port)
+                action = self._action(rule, node, packet)
                 if action == "ACCEPT":
                     return None
                 if action:
                     return f"rule {number} {where} ({shown(rule)}) blocks it"
-        if port in MANAGED and self._managed(node, source):
+        port = packet.port if packet.proto == "tcp" else 0
+        if packet.direction == "out":
+            passes = self.policy_out == "ACCEPT" or (port in MANAGED and self._is_local(node, packet.remote))
+            return None if passes else f"no rule accepts it, and policy_out is {self.policy_out}"
+        if (port in MANAGED or port in MIGRATION) and self._managed(node, packet.remote):
             return None
         if self.policy == "ACCEPT":
             return None
         managed = "it is not in the IP set management" if port in MANAGED else "the IP set management does not apply"
         return f"no rule accepts it, {managed}, and policy_in is {self.policy}"
 
-    def _managed(self, node: Node, source: Address) -> bool:
+    def _is_local(self, node: Node, source: Address) -> bool:
         local = [self.aliases["local_network"]] if "local_network" in self.aliases else node.networks
-        if any(inside(source, text) for text in local):
+        return any(inside(source, text) for text in local)
+
+    def _managed(self, node: Node, source: Address) -> bool:
+        if self._is_local(node, source):
             return True
         members = self.ipsets.get("management", ())
         if any(entry.get("nomatch") and self._member(entry, source) for entry in members):
@@ -89,35 +121,47 @@ class Firewall:
         text = re.sub(r"^dc/", "", str(entry["cidr"]))
         return inside(source, self.aliases.get(text.lower(), text))
 
-    def _action(self, rule: Rule, node: Node, source: Address, port: int) -> str | None:
+    def _action(self, rule: Rule, node: Node, packet: Packet) -> str | None:
         """The action of a rule for a new connection; None if it does not match."""
+        is_about_it = rule.get("type") == packet.direction and means(rule, packet.port, packet.proto)
+        if not is_about_it and rule.get("type") != "group":
+            return None
         # Proxmox ignores a rule that is not valid
         if not rule.get("enable", True) or any(check(rule)):
             return None
         if rule["type"] == "group":
             for one in self.groups.get(rule["action"], ()):
                 inner = {**one, "iface": rule["iface"]} if rule.get("iface") else one
-                if action := self._action(inner, node, source, port):
+                if action := self._action(inner, node, packet):
                     return action
             return None
-        accepts = rule["action"] == "ACCEPT"
-        if rule["type"] != "in" or (rule.get("iface") and accepts) or rule.get("sport"):
+        in_doubt = (rule["action"] == "ACCEPT") == packet.lenient
+        if rule.get("sport") and not (packet.lenient and in_doubt):
             return None
-        if not means(rule, port) or not self._matches(str(rule.get("source") or ""), source, unknown=not accepts):
+        if rule.get("iface") and not (rule["iface"] == packet.iface if packet.iface else in_doubt):
             return None
-        if dest := str(rule.get("dest") or ""):
-            here = ipaddress.ip_address(node.address) if node.address else None
-            if here is None or not self._matches(dest, here, unknown=not accepts):
+        ends = ("source", "dest") if packet.direction == "in" else ("dest", "source")
+        for end, address in zip(ends, (packet.remote, packet.local), strict=True):
+            if packet.lenient and self._has_local_network(str(rule.get(end)), node, address):
+                continue
+            if not self._matches(str(rule.get(end) or ""), address, unknown=in_doubt):
                 return None
         return str(rule["action"])
+
+    def _has_local_network(self, text: str, node: Node, address: Address) -> bool:
+        """Proxmox adds the node's own network to this IP set and alias."""
+        return text.replace("dc/", "") in ("+management", "local_network") and self._is_local(node, address)
 
     def _matches(self, text: str, address: Address, *, unknown: bool) -> bool:
         if not text:
             return True
+        if address is None:
+            return unknown
         if text.startswith("+"):
             name = re.sub(r"^\+(?:dc/)?", "", text)
             if name not in self.ipsets and name != "management":
-                return unknown and "/" in name
+                # that of a VNet, which may be named without sdn/
+                return unknown and ("/" in name or name.endswith(("-all", "-gateway", "-dhcp")))
             members = self.ipsets.get(name, ())
             if any(entry.get("nomatch") and self._member(entry, address) for entry in members):
                 return False
@@ -156,12 +200,13 @@ def _excluded(member: Mapping[str, Any]) -> bool:
     return tidied({"type": "bool"}, str(member.get("nomatch"))) is True
 
 
-def means(rule: Rule, port: int) -> bool:
-    """Whether a rule is about TCP connections to a port."""
+def means(rule: Rule, port: int, proto: str = "tcp") -> bool:
+    """Whether a rule is about connections to a port. That is 0 for a protocol without ports."""
     if macro := rule.get("macro"):
         parts = [part.partition("/")[::2] for part in MACROS.get(str(macro), "").split()]
-        return any(proto == "tcp" and _has(ports, port) for proto, ports in parts)
-    if rule.get("proto") not in (None, "tcp", "6"):
+        return any(one == proto and (not ports or _has(ports, port)) for one, ports in parts)
+    named = rule.get("proto") or proto
+    if _PROTOCOLS.get(named, named) != proto:
         return False
     return not rule.get("dport") or _has(str(rule["dport"]), port)
 
@@ -169,7 +214,7 @@ def means(rule: Rule, port: int) -> bool:
 def _has(ports: str, port: int) -> bool:
     for item in ports.split(","):
         first, _colon, last = item.partition(":")
-        if first.isdigit() and int(first) <= port <= int(last or first):
+        if first.isdigit() and (last or first).isdigit() and int(first) <= port <= int(last or first):
             return True
         if _SERVICES.get(item) == port:
             return True
@@ -177,11 +222,13 @@ def _has(ports: str, port: int) -> bool:
 
 
 def inside(address: Address, text: str) -> bool:
+    """For a network as C(address), any of its addresses is enough."""
     try:
+        own = ipaddress.ip_network(address)
         if "-" in text:
             first, last = (ipaddress.ip_address(part) for part in text.split("-", 1))
-            return first.version == address.version and first <= address <= last
-        return address in ipaddress.ip_network(text, strict=False)
+            return first.version == own.version and first <= own[-1] and own[0] <= last
+        return own.overlaps(ipaddress.ip_network(text, strict=False))
     except ValueError:
         return False
 

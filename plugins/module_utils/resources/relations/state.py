@@ -51,6 +51,8 @@ class Forecast:
         self.guests: dict[str, Item] = {}
         # An earlier step of the plan may change them on any node, so only the validation can judge them
         self.declared_interfaces: set[str] = set()
+        # Each applies the changes of one module to a Firewall. In check mode, the API does not show them.
+        self.firewall: list[Callable[[Any], Any]] = []
         self._due: dict[Resource, tuple[Api, dict[str, str]]] = {}
 
     def record(self, resource: Resource, api: Api, wanted: Sequence[Wanted], items: dict[str, Item]) -> None:

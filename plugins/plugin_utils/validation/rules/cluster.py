@@ -37,6 +37,8 @@ COMMON = (
     "pve_certificate_allow_remove",
     "pve_firewall_local_network_suffices",
     "pve_firewall_allow_lockout",
+    "pve_firewall_allow_disconnect",
+    "pve_firewall_feature_rules",
     "pve_ha_placement",
     "pve_ha_shutdown_policy",
     "pve_sdn_apply_pending",
@@ -277,9 +279,11 @@ def votes(inventory: Inventory) -> Iterator[Finding]:
     first, *_others = inventory
     variable = first.place("pve_cluster_votes")
     device = first.get("pve_cluster_qdevice")
+    # an address alone stands for a QDevice that the inventory does not manage
+    has_device = device or ("pve_cluster_qdevice_address" in first.given and first.get("pve_cluster_qdevice_address"))
     if device in {host.name for host in inventory}:
         yield first.place("pve_cluster_qdevice").finding(f"{device} is a node of the cluster itself")
-    elif total % 2 == 0 and not device:
+    elif total % 2 == 0 and not has_device:
         split = f"without {total // 2} of them, the cluster has no quorum"
         problem = "if one node fails, the other loses quorum" if len(inventory) == 2 and total == 2 else split
         hint = "Add a node, or set pve_cluster_qdevice"

@@ -21,7 +21,6 @@ STATE = "pve_firewall_state"
 OPTIONS, NODE_OPTIONS = "pve_firewall_options", "pve_firewall_node_options"
 RULES_OF_CLUSTER, RULES_OF_NODE = "pve_firewall_rules", "pve_firewall_node_rules"
 LOCAL, LOCKOUT = "pve_firewall_local_network_suffices", "pve_firewall_allow_lockout"
-_MONITOR = 3300
 
 
 def macros(inventory: Inventory) -> Iterator[Finding]:
@@ -65,7 +64,7 @@ def _everywhere(host: Host) -> Iterator[tuple[Place, Rule]]:
 
 
 def lockout(inventory: Inventory) -> Iterator[Finding]:
-    """An enabled firewall accepts SSH, the API and Ceph."""
+    """An enabled firewall accepts SSH and the API."""
     for host in inventory:
         given = host.get(OPTIONS)
         if not isinstance(given, Mapping) or not read_switch(given.get("enable")) or OPTIONS in host.broken:
@@ -83,13 +82,6 @@ def lockout(inventory: Inventory) -> Iterator[Finding]:
             )
         elif SSH in missing and not host.get(LOCKOUT):
             yield from _another_port(host, place, accepting)
-        monitors = host.get("pve_ceph_mons")
-        if monitors and not any(means(rule, _MONITOR) for rule in accepting):
-            yield place.finding(
-                "no rule accepts Ceph traffic, but pve_ceph_mons is set",
-                "Add a rule with the macro Ceph for its networks",
-                warning=host.get(STATE) == "merged",
-            )
 
 
 def _another_port(host: Host, place: Place, accepting: Sequence[Rule]) -> Iterator[Finding]:
