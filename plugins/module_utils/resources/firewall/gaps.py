@@ -64,7 +64,8 @@ def _remotes(firewall: Firewall, need: Need) -> list[Network | None]:
     of_nodes = {address for node in firewall.nodes for address in _addresses(node)}
     found: list[Network | None] = []
     for peer in map(ip_network, need.peers):
-        found += sorted(filter(peer.overlaps, of_nodes), key=str) or [peer]
+        inside = [address for address in of_nodes if peer.overlaps(address)]
+        found += sorted(inside, key=str) or [peer]
     return found
 
 
