@@ -33,6 +33,9 @@ DEACTIVATE = commands.Command(("vgchange", "--activate", "n"), ("group",))
 LVREMOVE = commands.Command(("lvremove", "--yes"), ("volume",))
 # Closes encrypted volumes, unmounts, and removes volumes, group and physical volume (ceph-volume, devices/lvm/zap.py)
 ZAP = commands.Command(("ceph-volume", "lvm", "zap", "--destroy", "--osd-fsid"), ("uuid",))
+ZAP_LABELS = commands.Command(
+    ("ceph-bluestore-tool", "zap-device", "--yes-i-really-really-mean-it", "--dev"), ("device",)
+)
 ACTIVATE = commands.Command(("ceph-volume", "lvm", "activate"), ("number", "uuid"))
 # Creates the OSDs that an interrupted run did not get to (ceph-volume, devices/lvm/batch.py)
 BATCH = commands.Command(
@@ -208,14 +211,17 @@ class Applier:
             if group and any(one["what"] == "held" for one in disk.contents):
                 self.machine.cli.run(DEACTIVATE, group=group)
         self._task(self.client.put(f"/nodes/{self.client.node}/disks/wipedisk", disk=disk.path))
-        self._empty(disk)
+        self._empty(disk, but="ceph_remains")
+        # Proxmox only wipes the beginning of a disk. Another cluster's label may be too new for the installed tool.
+        if any(label.fsid in (None, self.safety.osd_map.fsid) for label in self.disks.all[disk.path].labels):
+            self.machine.cli.run(ZAP_LABELS, timeout=self.timeout, device=disk.path)
+            self._empty(disk)
 
-    def _empty(self, disk: Disk) -> None:
+    def _empty(self, disk: Disk, but: str = "") -> None:
         def probe() -> tuple[bool, Any]:
             self.disks.read()
             now = self.disks.all.get(disk.path)
-            # copies of our label further back on the disk do no harm
-            rest = [one for one in now.contents if one["what"] != "ceph_remains"] if now else []
+            rest = [one for one in now.contents if one["what"] != but] if now else []
             return bool(now and not rest and now.empty is not None), now.description() if now else "no such disk"
 
         Deadline(self.timeout).until(f"{disk.name} to be empty", probe)

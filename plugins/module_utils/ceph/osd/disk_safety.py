@@ -25,6 +25,7 @@ from .disks import GROUP, VOLUME, Disk, Disks, Label
 
 STORAGES = "/etc/pve/storage.cfg"
 STATE = f"{MARKS}/ceph-osd.json"
+_LABELS = ("ceph_osd", "ceph_remains")
 
 
 class Marks:
@@ -186,14 +187,20 @@ class DiskSafety:
     def data_disks(self, osd: Osd) -> list[Disk]:
         return [disk for disk in self.disks.holding(osd.uuid) if osd in self.osds(disk)]
 
-    def freeable(self, osd: Osd) -> list[Disk]:
-        """The disks that the parts of an OSD can be removed from without harm: those with volumes, and those of its own."""
-        return [
-            disk
-            for disk in self.disks.holding(osd.uuid)
-            if disk.groups
-            or (all(label.uuid == osd.uuid for label in disk.labels) and only_osd_parts(disk.path, disk.contents))
-        ]
+    def freeable(self, osd: Osd, *, once_stopped: bool = False) -> list[Disk]:
+        """The disks that the parts of an OSD can be removed from without harm: those with volumes, and those of its own.
+
+        C(once_stopped) predicts them for an OSD that still keeps its disks busy.
+        """
+        found = []
+        for disk in self.disks.holding(osd.uuid):
+            contents = disk.contents
+            if once_stopped:
+                contents = [one for one in contents if one["what"] != "busy"]
+            is_own = all(label.uuid == osd.uuid for label in disk.labels) and only_osd_parts(disk.path, contents)
+            if disk.groups or is_own:
+                found.append(disk)
+        return found
 
     def copies(self, disk: Disk) -> list[str]:
         """A sentence for each OSD of a disk that is on another one, too."""
@@ -246,7 +253,7 @@ class DiskSafety:
 def only_osd_parts(device: str, contents: Sequence[Mapping[str, Any]]) -> bool:
     """Whether a disk has nothing but volumes and labels of OSDs. C(contents): see M(node_facts)."""
     return all(
-        one["what"] == "held" or (one["what"] in ("lvm", "ceph_osd") and one["device"] == device) for one in contents
+        one["what"] == "held" or (one["what"] in ("lvm", *_LABELS) and one["device"] == device) for one in contents
     ) and all(VOLUME.fullmatch(name) for one in contents if one["what"] == "lvm" for name in one["logical_volumes"])
 
 
@@ -256,5 +263,5 @@ def possible_leftovers(device: str, contents: Sequence[Mapping[str, Any]]) -> bo
     return (
         only_osd_parts(device, contents)
         and all(group is None or GROUP.fullmatch(group) for group in groups)
-        and not any(one.get("cluster_fsid") for one in contents if one["what"] == "ceph_osd")
+        and not any(one.get("cluster_fsid") for one in contents if one["what"] in _LABELS)
     )

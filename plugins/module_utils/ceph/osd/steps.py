@@ -268,11 +268,14 @@ class OsdPlan:
         self.steps.append(Destroy(where, osd, known, forced=osd.number in self.force, **details))
 
     def warn_of_shared_disks(self, osd: Osd) -> None:
-        self.warnings += [
-            f"The DB or WAL of {osd.name} stays on {disk.name}, which has other contents, too. Delete its partition by hand."
-            for disk in self.disks.holding(osd.uuid)
-            if disk not in self.safety.freeable(osd)
-        ]
+        freeable = self.safety.freeable(osd, once_stopped=osd.up or self.safety.running(osd))
+        for disk in self.disks.holding(osd.uuid):
+            if disk not in freeable:
+                part = "data" if osd in self.safety.osds(disk) else "DB or WAL"
+                self.warnings.append(
+                    f"The {part} of {osd.name} stays on {disk.name}, which has other contents, too."
+                    " Delete its partition by hand."
+                )
 
     def freed(self, disk: Disk) -> list[Osd]:
         """The dead OSDs whose DB or WAL is removed from a disk."""

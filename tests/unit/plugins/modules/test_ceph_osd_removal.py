@@ -63,6 +63,30 @@ def test_its_disk_is_emptied_when_told(world: OsdWorld) -> None:
     assert absent(world, A, cleanup=True)["changed"] is False
 
 
+@pytest.mark.parametrize("removed_before", [False, True])
+def test_cleanup_removes_the_copies_of_the_label(world: OsdWorld, removed_before: bool) -> None:
+    content = label(world.osd(7), number=7, fsid=FSID)
+    device = world.disk("sdd", b"" if removed_before else content, size=8 << 30)
+    world.copy_label(device, content)
+    if removed_before:
+        del world.osds[7]
+    assert not absent(world, device, cleanup=True)["failed"]
+    assert world.writes[-1] == "ceph-bluestore-tool zap-device --yes-i-really-really-mean-it --dev /dev/sdd"
+    assert [one["action"] for one in world.run({"device": device})["changes"]] == ["create"]
+
+
+def test_a_label_copy_of_another_cluster_is_not_removed(world: OsdWorld) -> None:
+    device = world.disk("sdd", size=8 << 30)
+    world.copy_label(device, label(str(uuid.uuid4()), number=7, fsid=OTHER))
+    assert (absent(world, device, cleanup=True)["failed"], world.writes) == (True, [])
+
+
+def test_the_disk_of_a_running_osd_does_not_count_as_shared(world: OsdWorld) -> None:
+    world.tree.devices.busy.add("/dev/sda")
+    result = absent(world, A, cleanup=True, check=True)
+    assert result["changed"] and not result.get("warnings")
+
+
 def test_it_waits_until_it_is_safe(world: OsdWorld) -> None:
     world.unsafe[0] = "active"
     result = absent(world, A)

@@ -29,6 +29,7 @@ from .fake_ceph import FakeCeph
 FSID = "99999999-8888-4777-8666-555555555555"
 OTHER = "12121212-3434-4565-8787-909090909090"
 BUS = "pci0000:00/0000:00:17.0/ata{0}/host{0}/target{0}:0:0/{0}:0:0:0"
+LABEL_COPY = 1 << 30
 UPID = "UPID:pve1:00000001:00000001:00000001:{}:x:root@pam:"
 # wipefs of the build machine may know these or not; the collection reads both by itself
 TASKS = "/nodes/pve1/tasks"
@@ -106,7 +107,7 @@ class NodeTools(Tools):
             return commands.Output(argv, 0, json.dumps({"report": [{argv[0][:2]: rows}]}))
         if argv[:2] == ["ip", "-json"]:
             return commands.Output(argv, 0, json.dumps([{"addr_info": [{"local": "10.99.0.11"}]}]))
-        if argv[0] in ("ceph-volume", "vgchange", "lvremove", "systemctl", "umount"):
+        if argv[0] in ("ceph-volume", "ceph-bluestore-tool", "vgchange", "lvremove", "systemctl", "umount"):
             self.world.write(" ".join(argv))
             self.world.command(argv)
             return commands.Output(argv, 0, "")
@@ -301,8 +302,16 @@ class OsdWorld:
     def _zero(self, device: str) -> None:
         path = self._file(device)
         size = path.stat().st_size
-        os.truncate(path, 0)
-        os.truncate(path, size)
+        with path.open("r+b") as file:
+            # wiping does not reach the copy of a label
+            copy = os.pread(file.fileno(), 4096, LABEL_COPY)
+            file.truncate(0)
+            file.truncate(size)
+            os.pwrite(file.fileno(), copy, LABEL_COPY)
+
+    def copy_label(self, device: str, content: bytes) -> None:
+        with self._file(device).open("r+b") as file:
+            os.pwrite(file.fileno(), content, LABEL_COPY)
 
     def _label(self, device: str, content: bytes) -> None:
         with self._file(device).open("r+b") as file:
@@ -393,6 +402,8 @@ class OsdWorld:
             number = int(argv[3]) if argv[2] == "activate" else max(self.osds)
             self.units[number] = "active"
             self.osds[number].update({"up": True})
+        elif argv[:2] == ["ceph-bluestore-tool", "zap-device"]:
+            self.copy_label(argv[-1], bytes(4096))
         elif argv[0] == "lvremove":
             (row,) = self._closed(argv, lambda row: f"{row['vg_name']}/{row['lv_name']}" == argv[-1])
             self.lvm["lvs"].remove(row)

@@ -26,6 +26,7 @@ DATA = "/var/lib/ceph/osd/ceph-{}"
 _DROP_IN = "/etc/systemd/system/ceph-osd@{}.service.d/devices.conf"
 _PREPARE = "/usr/share/pve-standin/osd-device"
 _LINKS = ("block", "block.db", "block.wal")
+_ZAP_LABELS = ("ceph-bluestore-tool", "zap-device", "--yes-i-really-really-mean-it", "--dev")
 
 
 @dataclass(frozen=True)
@@ -202,7 +203,7 @@ class Raw:
         return found
 
     def remove(self, ident: str, *, cleanup: bool) -> None:
-        """Zapped as `ceph-volume lvm zap` does it: the signatures and the first blocks go, with cleanup or without.
+        """Zapped as `ceph-volume lvm zap` does it: labels, signatures and the first blocks go, with cleanup or without.
 
         It goes by the tags of volumes: what is on another disk under the old name is left alone.
         """
@@ -210,6 +211,8 @@ class Raw:
         for volume in self.volumes().get(ident, []):
             if not any(os.readlink(link) == volume["path"] and is_osds(link) for link in data.glob("block*")):
                 continue
+            # a Ceph without this command writes no copies of the label
+            programs.run([*_ZAP_LABELS, volume["path"]], capture_output=True, check=False)
             try:
                 run("wipefs", "--all", volume["path"])
                 run("dd", "if=/dev/zero", f"of={volume['path']}", "bs=1M", "count=10", "conv=fsync")
