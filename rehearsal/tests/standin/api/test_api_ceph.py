@@ -426,7 +426,17 @@ def test_how_a_storage_reaches_its_cluster(world: Any) -> None:
     world.write("priv/ceph/own.keyring", "x")
     found = images.command("own", {"type": "rbd", "pool": "p"}, "ls")
     assert found == [
-        *("/usr/bin/rbd", "-p", "p", "-c", "/etc/pve/ceph.conf", "--auth_supported", "cephx", "-n", "client.admin"),
+        *(
+            "/usr/bin/rbd",
+            "-p",
+            "p",
+            "-c",
+            "/etc/pve/ceph.conf",
+            "--auth_client_required",
+            "cephx",
+            "-n",
+            "client.admin",
+        ),
         *("--keyring", "/etc/pve/priv/ceph/own.keyring", "ls"),
     ]
     outside = images.options("far", {"type": "rbd", "monhost": "10.0.0.1;10.0.0.2", "username": "vm"})

@@ -43,7 +43,7 @@ def command(storage: str, section: Section, *words: str) -> list[str]:
     reach = options(storage, section)
     call = ["/usr/bin/rbd", "-p", str(section.get("pool") or "rbd")]
     call += ["--namespace", str(section["namespace"])] if section.get("namespace") else []
-    for option, key in (("-c", "conf"), ("-m", "monhost"), ("--auth_supported", "auth")):
+    for option, key in (("-c", "conf"), ("-m", "monhost"), ("--auth_client_required", "auth")):
         call += [option, reach[key]] if reach.get(key) else []
     call += ["-n", f"client.{reach['id']}"]
     return [*call, *(["--keyring", reach["keyring"]] if "keyring" in reach else []), *words]
@@ -74,7 +74,7 @@ def _image(storage: str, entry: dict[str, Any]) -> dict[str, Any] | None:
 def usage(storage: str, section: Section) -> tuple[int, int]:
     """(bytes free, bytes used) of the pool that has the data. Raises when the cluster or the pool cannot be had."""
     reach = options(storage, section)
-    given = {"auth_supported": reach["auth"]}
+    given = {"auth_client_required": reach["auth"]}
     given |= {"keyring": reach["keyring"]} if "keyring" in reach else {}
     given |= {"mon_host": reach["monhost"]} if "monhost" in reach else {}
     with rados.connect(name=f"client.{reach['id']}", conf=reach.get("conf"), **given) as mon:
