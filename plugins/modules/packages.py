@@ -69,7 +69,9 @@ options:
     description:
       - O(name) lists the packages of Ceph. Fail if the storage library of Proxmox VE rejects the keys of this Ceph
         version. Check mode only warns.
-      - On a node without Ceph, also fail if that library has a pending update, and upgrade the installed packages
+      - Warn if the running or the pinned kernel is too old for those keys. From Proxmox VE 9 on, fail if Ceph has
+        no monitor yet.
+      - On a node without Ceph, also fail if the library has a pending update, and upgrade the installed packages
         in O(name).
     type: bool
     default: false

@@ -3040,6 +3040,12 @@
   warnings:
     - >-
       pve1, pve2, pve3: pve_verify_known[bond/elsewhere]: no host `elsewhere` in the inventory
+- name: a pinned kernel that is too old for the keys of a new Ceph
+  set: {pve2.pve_host_kernel: 6.14.11-4-pve, pve3.pve_host_kernel: 7.0.14-2-pve}
+  warnings:
+    - >-
+      pve2: pve_host_kernel: 6.14.11-4-pve cannot use Ceph keys of the type aes256k for CephFS, or for containers on RBD.
+      Pin 7.0 or later, unless Ceph was created before 19.2.6 or 20.2.4 and keeps its old keys
 - name: a wrong proxy, key and kernel
   set:
     pve.pve_base_proxy: proxy.example.org

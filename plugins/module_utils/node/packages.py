@@ -14,7 +14,7 @@ from ..core import identifiers, wording
 from ..core.effects import Change, Declared
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
-from . import ceph_keys, ifupdown, nic_pins, secure_boot
+from . import ceph_kernel, ceph_keys, ifupdown, nic_pins, secure_boot
 from .ceph_record import in_cluster, require_same_release
 from .commands import SYSTEMCTL, Command, Output
 from .files import write
@@ -147,7 +147,11 @@ def converge(module: Options) -> dict[str, Any]:
     # no error, because the same run may upgrade the node first
     if module.check_mode and module.params["ceph"] and (problem := ceph_keys.obstacle(machine, _ceph(machine))):
         module.warn(f"{problem} If the node is in service, run the playbook upgrade.yml first.")
-    return ensure(machine, module.params, check=module.check_mode)
+    result = ensure(machine, module.params, check=module.check_mode)
+    is_limited = module.params["ceph"] and ceph_kernel.limitation(machine)
+    if is_limited and (problem := ceph_keys.kernel_problem(machine, _ceph(machine))):
+        module.warn(f"{problem} {ceph_kernel.HINT}")
+    return result
 
 
 def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[str, Any]:
@@ -180,10 +184,12 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
     due = missing
     if params["ceph"]:
         ceph = _ceph(machine)
-        if problem := ceph_keys.obstacle(machine, ceph):
+        try:
+            ceph_keys.require_usable(machine, ceph)
+        except ProxmoxError:
             if record and not recorded:
                 record.unlink(missing_ok=True)
-            raise ProxmoxError(problem, hint=ceph_keys.HINT)
+            raise
         # Proxmox VE comes with Ceph's clients, which are too old for its keys as well
         due = missing if ceph.installed else names
     if missing:

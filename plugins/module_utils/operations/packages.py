@@ -57,7 +57,8 @@ options:
     description:
       - O(name) lists the packages of Ceph. Fail if the storage library of Proxmox VE rejects the keys of this Ceph version.
         Check mode only warns.
-      - On a node without Ceph, also fail if that library has a pending update, and upgrade the installed packages in O(name).
+      - Warn if the running or the pinned kernel is too old for those keys. From Proxmox VE 9 on, fail if Ceph has no monitor yet.
+      - On a node without Ceph, also fail if the library has a pending update, and upgrade the installed packages in O(name).
   bootable:
     description:
       - Prepare the host for a reboot. Pin the names of the NICs, even if no package is missing.

@@ -75,7 +75,7 @@ argument_specs:
         type: str
         version_added: 0.3.0
         description: >-
-          The kernel to boot, such as V(6.17.13-2-pve), even after newer ones are installed. V(latest) removes the pin.
+          The kernel to boot, such as V(7.0.14-2-pve), even after newer ones are installed. V(latest) removes the pin.
       pve_host_cmdline:
         type: list
         elements: str

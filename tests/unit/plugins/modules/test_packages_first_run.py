@@ -60,6 +60,31 @@ def test_running_ceph_with_short_keys_is_neither_refused_nor_upgraded(machine, m
     assert run(machine, monkeypatch, *calls, **CEPH)["installed"] == ["ceph-fuse"]
 
 
+RUNNING, PINNED = "/proc/sys/kernel/osrelease", "/etc/kernel/proxmox-boot-pin"
+CURRENT = ("9.1.10", "9.1.10")
+
+
+@pytest.mark.parametrize(("ceph", "path"), [("19.2.7-pve1", RUNNING), ("21.2.0-pve1", PINNED)])
+def test_no_new_ceph_on_a_kernel_that_cannot_use_its_keys(machine, monkeypatch, ceph, path):
+    write(machine, path, "6.14.11-4-pve\n")
+    result = run(machine, monkeypatch, *before_ceph(ceph, CURRENT), **CEPH)
+    assert "kernel 6.14.11-4-pve cannot use Ceph keys" in result["msg"]
+    assert not machine.path("/var/lib/baremetal-proxmox/ceph").exists()
+
+
+@pytest.mark.parametrize(
+    ("ceph", "proxmox", "conf", "warnings"),
+    [("20.2.5", "9.2.1", "mon_host = 192.0.2.1", 1), ("19.2.6", "8.4.21", "", 1), ("20.2.3", "9.2.1", "", 0)],
+)
+def test_an_old_kernel_stops_no_other_installation(machine, monkeypatch, ceph, proxmox, conf, warnings):
+    write(machine, RUNNING, "6.8.12-9-pve\n")
+    write(machine, "/etc/pve/ceph.conf", f"[global]\n\t{conf}\n")
+    monkeypatch.setattr(machine, "proxmox", lambda: {"version": proxmox})
+    calls = [*before_ceph(ceph, CURRENT), Call(f"{APT} install ceph ceph-fuse"), policies((ceph, ceph), CURRENT)[0]]
+    result = run(machine, monkeypatch, *calls, **CEPH)
+    assert (result["installed"], len(result.get("warnings", ()))) == (["ceph"], warnings)
+
+
 def test_check_mode_warns_of_an_outdated_node(machine, monkeypatch):
     calls = [*policies((NONE, "19.2.6-pve1"), ("9.1.7", "9.1.10")), query("ceph ceph-fuse")]
     assert "upgrade.yml" in run(machine, monkeypatch, *calls, **CEPH, _ansible_check_mode=True)["warnings"][0]

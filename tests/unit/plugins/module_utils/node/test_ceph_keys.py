@@ -41,3 +41,19 @@ def test_existing_cluster_and_inactive_storages(monkeypatch, key, library, rejec
     monkeypatch.setattr(status, "Client", lambda *_, **__: {"/storage": [], "/nodes/pve1/storage": rows})
     found = status.read_status(machine, {"storage": status.READERS["storage"]})["storage"]
     assert ["upgrade.yml" in one["error"] for one in found] == [rejected, rejected, False]
+
+
+@pytest.mark.parametrize(
+    ("key", "kernel", "container", "blamed"),
+    [
+        ("AgA=", "6.17.2-1-pve", False, True),
+        ("AQ==", "6.17.2-1-pve", False, False),
+        ("AgA=", "6.1.0-9-amd64", True, False),
+        ("AgA=", "7.0.2-1-pve", False, False),
+        ("AgA=", "10.1.0-1-pve", False, False),
+    ],
+)
+def test_an_old_kernel_explains_an_inactive_cephfs(key, kernel, container, blamed):
+    files = {"/etc/pve/priv/ceph/a.secret": f"{key}\n", "/proc/sys/kernel/osrelease": f"{kernel}\n"}
+    machine = SimpleNamespace(read=files.get, container=lambda: container, packages=dict.fromkeys)
+    assert (kernel in str(ceph_keys.storage_error(machine, "a", "cephfs"))) is blamed
