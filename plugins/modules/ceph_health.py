@@ -12,7 +12,8 @@ version_added: 0.1.0
 description:
   - Waits until Ceph reports C(HEALTH_OK), or only the health checks in O(accept). Use it before and after restarts.
   - As for Ceph itself, muted health checks do not count.
-  - The checks C(AUTH_INSECURE_*) only cause a warning.
+  - The checks C(AUTH_INSECURE_*) only cause a warning. So do those that say nothing about redundancy, such as
+    C(BLUESTORE_SLOW_OP_ALERT), C(RECENT_CRASH) and overdue scrubs.
   - In check mode, it does not wait, and warns about what it would wait for.
 extends_documentation_fragment:
   - ansible.builtin.action_common_attributes
@@ -88,7 +89,7 @@ def wait(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
     try:
         for name in params["require"]:
             waits.require(name)
-        waits.health(params["accept"])
+        waits.health(params["accept"], module.warn)
     except Timeout as error:
         if not module.check_mode:
             raise

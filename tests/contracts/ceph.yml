@@ -52,7 +52,8 @@ fs dump:
           data_pools: [int]
           info: {"*": {name: str, rank: int, state: str}}
 fs fail:
-  arguments: {fs_name: str}
+  arguments: {fs_name: str, yes_i_really_mean_it: bool}
+  refusals: {EPERM: null}
 fs ls:
   answer: [{name: str, metadata_pool: str, metadata_pool_id: int, data_pools: [str], data_pool_ids: [int]}]
 fs new:
@@ -61,7 +62,8 @@ fs new:
 fs rm:
   arguments: {fs_name: str, yes_i_really_mean_it: bool}
 fs set:
-  arguments: {fs_name: str, var: str, val: str}
+  arguments: {fs_name: str, var: str, val: str, yes_i_really_mean_it: bool}
+  refusals: {EPERM: null}
 fs status:
   arguments: {fs: str}
   answer: {clients: [{clients: int, fs: str}]}

@@ -189,6 +189,9 @@ def test_commands_of_the_table_exist(real):
     enabled = real.command("mgr module ls")["enabled_modules"][0]
     assert real.command("mgr module enable", module=enabled, force="--force") is None
     signatures["mgr module enable"]["force"] = "str"
+    # Debian 12 has Ceph 16, which never asks for this confirmation
+    if real.command("mon dump")["min_mon_release"] < 18:
+        signatures["fs fail"]["yes_i_really_mean_it"] = "bool"
     listed = {prefix: entry.get("arguments", {}) for prefix, entry in TABLE.items()}
     assert listed == {
         prefix: {name: signatures[prefix].get(name) for name in names} for prefix, names in listed.items()

@@ -34,6 +34,7 @@ _INSTALLING = "/run/pve-ceph-install-flag"
 
 # No answer for the moment: elections, restarts, a monitor that is about to start.
 TRANSIENT = frozenset({errno.ETIMEDOUT, errno.EAGAIN, errno.EINTR, errno.ENOTCONN})
+_WRONG_KEY = "Does /etc/pve/priv/ceph.client.admin.keyring hold the cluster's key of client.admin?"
 
 
 class CephError(ProxmoxError):
@@ -203,7 +204,9 @@ def _failure(prefix: str, error: Exception) -> CephError:
     number = getattr(error, "errno", None)
     if not isinstance(number, int):
         raise error
-    return CephError(prefix, number, str(getattr(error, "strerror", None) or error))
+    # as the answer to a command, EPERM only means that Ceph objects to it
+    hint = _WRONG_KEY if abs(number) == errno.EPERM else None
+    return CephError(prefix, number, str(getattr(error, "strerror", None) or error), hint=hint)
 
 
 def _advice(number: int) -> str | None:
@@ -212,8 +215,8 @@ def _advice(number: int) -> str | None:
             "Do the monitors have quorum, is a manager active, and can this node reach them? See 'systemctl status"
             " ceph-mon.target' and 'ceph -s'."
         )
-    if number in (errno.EACCES, errno.EPERM):
-        return "Does /etc/pve/priv/ceph.client.admin.keyring hold the cluster's key of client.admin?"
+    if number == errno.EACCES:
+        return _WRONG_KEY
     return None
 
 

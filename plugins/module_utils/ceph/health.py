@@ -19,6 +19,20 @@ from .connection import Ceph, CephError
 INTERVAL = 0.25
 # Since 19.2.6 and 20.2.4, every cluster with older keys has such checks, two of them errors. Its data is still available.
 _INSECURE = "AUTH_INSECURE_"
+# Warnings that last for days, and say nothing about redundancy. Proxmox's rolling restart (PVE/Ceph/Services.pm) also
+# passes over MON_CLOCK_SKEW, which can cost the quorum, and BLUESTORE_DISK_SIZE_MISMATCH, with which an OSD may crash.
+_ADVISORY = frozenset(
+    {
+        "BLUESTORE_BLUEFS_OVERSIZED",
+        "BLUESTORE_SLOW_OP_ALERT",
+        "LARGE_OMAP_OBJECTS",
+        "PG_NOT_DEEP_SCRUBBED",
+        "PG_NOT_SCRUBBED",
+        "RECENT_CRASH",
+        "RECENT_MGR_MODULE_CRASH",
+        "TELEMETRY_CHANGED",
+    }
+)
 
 # choices of the option require of ceph_health
 REQUIREMENTS = ("mons_quorum", "mgr_active", "osds_up", "pgs_clean", "mds_active")
@@ -75,10 +89,20 @@ class CephWait:
         what = f"the file system {filesystem}" if filesystem else "each file system"
         self.until(f"{what} to have its active MDS", lambda: no_mds(self.ceph.command("fs dump"), filesystem))
 
-    def health(self, accept: Collection[str] = ()) -> None:
-        """HEALTH_OK, or only checks of these names."""
+    def health(self, accept: Collection[str] = (), warn: Callable[[str], None] | None = None) -> None:
+        """HEALTH_OK, or only checks of these names. C(warn) is told of each advisory check that is passed over."""
         what = "HEALTH_OK" + (f", or only {', '.join(sorted(accept))}" if accept else "")
-        self.until(what, lambda: unhealthy(self.ceph.command("health", detail="detail"), accept))
+        health: Mapping[str, Any] = {}
+
+        def unmet() -> str | None:
+            nonlocal health
+            health = self.ceph.command("health", detail="detail")
+            return unhealthy(health, accept)
+
+        self.until(what, unmet)
+        for one in checks(health):
+            if warn and counts(one, accept):
+                warn(f"Ceph reports {one['check']}: {one['summary']}. The run continues. See 'ceph health detail'.")
 
     def require(self, name: str) -> None:
         """One of REQUIREMENTS."""
@@ -170,13 +194,18 @@ def no_mds(dump: Mapping[str, Any], filesystem: str | None = None) -> str | None
 
 
 def unhealthy(health: Mapping[str, Any], accept: Collection[str] = ()) -> str | None:
-    """Of C(health detail). As for Ceph itself, muted checks do not count."""
-    bad = [one for one in checks(health) if counts(one, accept)]
+    """Of C(health detail). As for Ceph itself, muted checks do not count. Neither do advisory ones."""
+    bad = [one for one in checks(health) if counts(one, accept) and not is_advisory(one["check"], one["severity"])]
     return "; ".join(f"{one['check']}: {one['summary']}" for one in bad) or None
 
 
+def is_advisory(name: str, severity: str) -> bool:
+    """Whether a health check deserves a warning, but is no reason to wait or to fail."""
+    return name in _ADVISORY and severity == "HEALTH_WARN"
+
+
 def counts(check: Mapping[str, Any], accept: Collection[str]) -> bool:
-    """Whether one of C(checks) makes the cluster unhealthy."""
+    """Whether one of C(checks) has to be reported."""
     return not (check["muted"] or check["check"] in accept or check["check"].startswith(_INSECURE))
 
 

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 
 from ..core.wait import Deadline
 from .connection import Ceph
@@ -20,8 +20,8 @@ _OWN_CHECK = "OSD_FLAGS"
 class Daemons:
     """Those of one node. C(buckets): the hosts in the CRUSH tree with its OSDs, which need not have its name."""
 
-    def __init__(self, ceph: Ceph, node: str) -> None:
-        self.ceph, self.node = ceph, node
+    def __init__(self, ceph: Ceph, node: str, warn: Callable[[str], None] | None = None) -> None:
+        self.ceph, self.node, self.warn = ceph, node, warn
         hosts = {one["name"]: one["children"] for one in ceph.command("osd tree")["nodes"] if one["type"] == "host"}
         here = {int(row["id"]) for row in ceph.command("osd metadata") if row.get("hostname") == node}
         self.osds = sorted(here.union(hosts.get(node, ())))
@@ -36,7 +36,7 @@ class Daemons:
     def can_stop(self, accept: Collection[str], deadline: Deadline, away: Collection[str] = ()) -> None:
         """Waits until the cluster is healthy, and needs neither these daemons nor those of the nodes that are C(away)."""
         waits = CephWait(self.ceph, deadline)
-        waits.health({*accept, _OWN_CHECK})
+        waits.health({*accept, _OWN_CHECK}, self.warn)
         nodes = [self, *(Daemons(self.ceph, name) for name in sorted(away) if name != self.node)]
         title = self.node + "".join(f" and {one.node} (in maintenance)" for one in nodes[1:])
         osds, monitors = [osd for one in nodes for osd in one.osds], [one.node for one in nodes if one.monitor]
@@ -67,4 +67,4 @@ class Daemons:
             flagged.difference_update(self.buckets)
         waits.pgs(manager=manager)
         accept = accept if manager else {*accept, "MGR_DOWN"}
-        waits.health({*accept, _OWN_CHECK} if flagged else accept)
+        waits.health({*accept, _OWN_CHECK} if flagged else accept, self.warn)

@@ -179,7 +179,7 @@ class Gate:
             ceph_record.require_finished(self.machine)
             checks.patiently(self.module, lambda deadline: checks.until_idle(self.api, self.node, deadline))
         if self.ceph:
-            daemons = Daemons(self.ceph, self.node)
+            daemons = Daemons(self.ceph, self.node, self.module.warn)
             if away or (kind == "reboot" and len(read_membership(self.machine).members) > 2):
                 checks.patiently(self.module, lambda deadline: daemons.can_stop(accept, deadline, away))
             else:
@@ -194,7 +194,8 @@ class Gate:
                 checks.until_back(self.machine, self.record.read().steps.get(self.node), self._patience())
             if self.ceph:
                 accept, manager = self.params["accept"], self.params["require_manager"]
-                Daemons(self.ceph, self.node).until_healthy(accept, self._patience(), manager=manager)
+                daemons = Daemons(self.ceph, self.node, self.module.warn)
+                daemons.until_healthy(accept, self._patience(), manager=manager)
             with self._edit() as state:
                 state.steps.pop(self.node, None)
                 _drop(state, _STEP)

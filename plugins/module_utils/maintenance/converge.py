@@ -55,7 +55,7 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
         # after a boot, Proxmox VE starts guests itself
         checks.patiently(module, lambda deadline: checks.until_idle(api, machine.hostname, deadline))
         work = _enter if module.params["state"] == "present" else _leave
-        result = work(module, api, record, Daemons(ceph, machine.hostname) if ceph else None)
+        result = work(module, api, record, Daemons(ceph, machine.hostname, module.warn) if ceph else None)
     noted = record.read().nodes.get(machine.hostname)
     result["maintenance"] = noted and {"owner": noted.owner, "reason": noted.reason, "since": moment(noted.since)}
     return result

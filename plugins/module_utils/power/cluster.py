@@ -72,7 +72,7 @@ class Cluster:
         if self.ceph:
             waits = CephWait(self.ceph, deadline)
             waits.manager()
-            waits.health({*self.params["accept"], *_FLAGS})
+            waits.health({*self.params["accept"], *_FLAGS}, self.module.warn)
 
     def save(self, record: Shutdown) -> None:
         if self.real:

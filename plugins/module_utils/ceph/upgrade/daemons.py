@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import errno
 from collections.abc import Callable, Collection, Sequence
 
 from ...core.findings import listed
@@ -13,9 +14,9 @@ from ...core.wait import Deadline
 from ...node import ceph_releases as releases
 from ...node.ceph_record import Record
 from ...node.machine import Machine
-from ..connection import Ceph
+from ..connection import Ceph, CephError
 from ..daemon_states import RUNNING
-from ..health import CephWait
+from ..health import CephWait, checks, counts
 from ..verdicts import needed
 from .local import restart
 from .state import Running, running
@@ -97,7 +98,7 @@ class Restarts:
         settings, maps = self._settings(), [one["mdsmap"] for one in self.ceph.command("fs dump")["filesystems"]]
         return [one["fs_name"] for one in maps if len(one["info"]) > 1 or settings.get(one["fs_name"])]
 
-    def reduce_filesystems(self, record: Record) -> None:
+    def reduce_filesystems(self, record: Record, accept: Collection[str] = ()) -> None:
         """Leave each file system one metadata server, because those of different releases cannot work together."""
         found = self._settings()
         for name, settings in found.items():
@@ -105,19 +106,35 @@ class Restarts:
         record.save(self.machine)
         for name, settings in found.items():
             for key in settings:
-                self.ceph.command("fs set", fs_name=name, var=key, val=_SINGLE[key])
+                self._set(name, key, _SINGLE[key], accept)
         self.waits.until(
             "the file systems to have one metadata server each", lambda: listed(self.unreduced()) or None, interval=1
         )
 
-    def restore_filesystems(self, record: Record) -> None:
+    def restore_filesystems(self, record: Record, accept: Collection[str] = ()) -> None:
         for name in self._settings():
             # ranks first, or a standby that a rank needs would follow another one
             for key, value in sorted(record.filesystems.get(name, {}).items(), reverse=True):
-                self.ceph.command("fs set", fs_name=name, var=key, val=value)
+                self._set(name, key, value, accept)
                 self.waits.mds(name)
         record.filesystems = {}
         record.save(self.machine)
+
+    def _set(self, name: str, key: str, value: str, accept: Collection[str]) -> None:
+        """While any metadata server has a warning, even a muted one, max_mds needs a confirmation (FSCommands.cc)."""
+        try:
+            self.ceph.command("fs set", fs_name=name, var=key, val=value)
+        except CephError as error:
+            if error.errno != errno.EPERM or key != "max_mds":
+                raise
+            self.waits.until("healthy metadata servers", lambda: self._mds_warning(accept), interval=1)
+            self.ceph.command("fs set", fs_name=name, var=key, val=value, yes_i_really_mean_it=True)
+
+    def _mds_warning(self, accept: Collection[str]) -> str | None:
+        for one in checks(self.ceph.command("health", detail="detail")):
+            if one["check"].startswith("MDS_") and counts(one, accept):
+                return f"{one['check']}: {one['summary']}"
+        return None
 
     def _settings(self) -> dict[str, dict[str, str]]:
         """Return for each file system the settings that give it more than one metadata server."""

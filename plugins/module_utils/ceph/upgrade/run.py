@@ -211,7 +211,7 @@ class Upgrade:
         # without a manager, Ceph cannot tell whether it can spare an OSD
         if self.params["step"] not in ("osd", "mds") and self._dropped():
             accept.append("MGR_DOWN")
-        self.cluster.waits.health(accept)
+        self.cluster.waits.health(accept, self.module.warn)
 
     # Steps
 
@@ -244,7 +244,7 @@ class Upgrade:
         # Before the packages: from then on, a metadata server that changes its role comes back with the new release
         names = self.cluster.unreduced() if self._old("mds") else []
         if names and self._does(f"reduce {listed(names)} to one metadata server"):
-            self.cluster.reduce_filesystems(self._begun())
+            self.cluster.reduce_filesystems(self._begun(), self.accept)
 
     def _install(self) -> None:
         unfinished = self.packages.installed and self.machine.dpkg_unfinished()
@@ -271,7 +271,7 @@ class Upgrade:
         self._healthy()
         if kind == "mds":
             # in case a file system has changed since the beginning
-            self.cluster.reduce_filesystems(record)
+            self.cluster.reduce_filesystems(record, self.accept)
             self.cluster.settle(kind)
         self.cluster.restart(own, self.target)
 
@@ -290,7 +290,7 @@ class Upgrade:
             self._require_turn(*ORDER[:-1])
             cluster.waits.manager()
             if self.record:
-                cluster.restore_filesystems(self.record)
+                cluster.restore_filesystems(self.record, self.accept)
             # Ceph lists a gateway for a while after it has stopped
             cluster.waits.until(
                 f"all gateways to run {self.release}",
@@ -302,7 +302,7 @@ class Upgrade:
             if self.record and not self.record.noout:
                 cluster.ceph.command("osd unset", key="noout")
             self.machine.path(ceph_record.PATH).unlink(missing_ok=True)
-            cluster.waits.health([*self.accept, "OSDMAP_FLAGS"])
+            cluster.waits.health([*self.accept, "OSDMAP_FLAGS"], self.module.warn)
         for one in self._old("rgw"):
             if not self._reached(one):
                 self.module.warn(f"{one.host}: {one} is not in the inventory. Upgrade it to {self.release} yourself.")

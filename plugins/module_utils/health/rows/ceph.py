@@ -10,7 +10,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ...ceph.health import counts
+from ...ceph.health import counts, is_advisory
 from ..check import NEEDS_INVENTORY, Consumer, Context, Data, Fault, Faults, Quiet, Rows, Severity, typed
 
 ROWS = Rows()
@@ -219,7 +219,8 @@ def cephfs(reading: CephFs, _context: Context) -> Faults:
 @ROWS.add(
     "ceph/{check}",
     HealthCheck,
-    title="A health check of Ceph. Errors and inaccessible data are critical, and never explained or held back",
+    title="A health check of Ceph. [Some](ceph.md#health-warnings) are only warnings. Errors and inaccessible data are"
+    " critical, and never explained or held back",
     advice="Check 'ceph health detail'",
     quiet=Quiet.RUN,
     explained_by=["node", "osd", "mon"],
@@ -230,6 +231,8 @@ def health_check(reading: HealthCheck, context: Context) -> Faults:
     if reading.severity == "HEALTH_ERR" or reading.blocks_data:
         # with a key of its own, a warning that gets worse is sent again
         yield Fault(text, {"check": f"{name}/severe"}, host="Ceph", severity=Severity.CRITICAL, independent=True)
+    elif is_advisory(name, reading.severity):
+        yield Fault(text, {"check": name}, host="Ceph", severity=Severity.WARNING, causes=())
     else:
         causes = _causes(name, context.policy.known)
         yield Fault(text, {"check": name}, host="Ceph", brief=f"Ceph reports {name}", causes=causes)

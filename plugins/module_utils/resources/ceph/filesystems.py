@@ -13,6 +13,7 @@
 
 from __future__ import annotations
 
+import errno
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -223,7 +224,13 @@ class CephFs(CephResource):
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         name, row = change.key, change.present.raw
-        api.tell("fs fail", fs_name=name)
+        try:
+            api.tell("fs fail", fs_name=name)
+        except CephError as error:
+            if error.errno != errno.EPERM:
+                raise
+            # with MDS_TRIM or MDS_CACHE_OVERSIZED, Ceph warns of a slow recovery, which a removed file system never needs
+            api.tell("fs fail", fs_name=name, yes_i_really_mean_it=True)
         try:
             api.tell("fs rm", fs_name=name, yes_i_really_mean_it=True)
         except CephError as error:

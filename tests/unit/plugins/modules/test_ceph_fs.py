@@ -257,3 +257,17 @@ def test_the_answer_to_its_removal_is_lost(monkeypatch: Any, gone: bool) -> None
     result = remove(here, monkeypatch)
     assert result["failed"] is not gone
     assert result["changed"] is True
+
+
+def test_removal_is_confirmed_if_a_metadata_server_has_a_warning(monkeypatch: Any) -> None:
+    calls = [
+        NONE,
+        *started("DELETE", f"{POOLS}/cephfs_metadata", {}, task("cephdestroypool", "1")),
+        *started("DELETE", f"{POOLS}/cephfs_data", {}, task("cephdestroypool", "2")),
+        NONE,
+    ]
+    fail, delete = REMOVE
+    answers = {fail: CephError("fs fail", 1, "MDS_TRIM"), f"{fail} yes_i_really_mean_it=true": None, delete: None}
+    here = world(calls, [FS], [], **answers)
+    assert remove(here, monkeypatch)["changed"] is True
+    assert here.writes == list(answers)

@@ -88,6 +88,9 @@ class Cluster:
         self.wrote(f"osd require-osd-release {self.required}")
 
     def fs_set(self, given):
+        has_warning = any(name.startswith("MDS_") for name in self.checks)
+        if given["var"] == "max_mds" and has_warning and not given.get("yes_i_really_mean_it"):
+            raise CephError("fs set", 1, "One or more file system health warnings are present.")
         self.fs[given["var"]] = given["val"]
         self.wrote(f"fs set {given['var']} {given['val']}")
 
@@ -204,6 +207,22 @@ def test_stale_placement_groups_do_not_count_as_clean(cluster):
     with pytest.raises(ProxmoxError, match="reports from before the restart"):
         cluster.upgrade()
     assert cluster.writes == WRITES[:13]
+
+
+def test_max_mds_is_confirmed_for_an_accepted_warning(cluster):
+    cluster.checks = ["MDS_CLIENT_RECALL"]
+    cluster.upgrade(accept=["MDS_CLIENT_RECALL"])
+    assert cluster.writes == WRITES
+
+
+def test_max_mds_is_not_confirmed_for_a_new_warning(cluster):
+    cluster.kill_at = WRITES.index("fs set max_mds 2")
+    with pytest.raises(Killed):
+        cluster.upgrade()
+    cluster.checks = ["MDS_TRIM"]
+    with pytest.raises(ProxmoxError, match="MDS_TRIM"):
+        cluster.step("finish")
+    assert cluster.fs["max_mds"] == "1"
 
 
 def test_insecure_keys_are_reported_after_the_upgrade(cluster):

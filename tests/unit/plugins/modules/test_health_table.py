@@ -147,3 +147,11 @@ def test_an_accepted_outage_hides_no_other_trouble_of_ceph(rack, known, check):
     rack.variables["pve_verify_known"] = rack.config["known"] = {known: "in repair"}
     assert verdict(rack.host())["ids"] == [f"ceph/{check}"]
     assert rack.titles() == [f"rack: Ceph: {check}: so"]
+
+
+@pytest.mark.parametrize(("severity", "failures"), [("HEALTH_WARN", 0), ("HEALTH_ERR", 1)])
+def test_an_advisory_check_of_ceph_is_reported_and_only_fails_as_an_error(rack, severity, failures):
+    rack.checks = {"PG_NOT_DEEP_SCRUBBED": severity}
+    host = rack.host()
+    assert len(verdict(host)["findings"]) == failures
+    assert all(lines_with("PG_NOT_DEEP_SCRUBBED", host).values())

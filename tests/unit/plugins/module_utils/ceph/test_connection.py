@@ -109,6 +109,14 @@ def test_a_key_that_is_not_there(rados: FakeRados) -> None:
         Ceph().command("status")
 
 
+@pytest.mark.parametrize(("number", "blames_key"), [(errno.EPERM, False), (errno.EACCES, True)])
+def test_only_denied_access_is_blamed_on_the_key(rados: FakeRados, number: int, blames_key: bool) -> None:
+    rados.answers = [(-number, b"", "no")]
+    with pytest.raises(CephError) as caught:
+        Ceph().command("osd pool delete")
+    assert ("keyring" in str(caught.value)) is blames_key
+
+
 def test_a_connection_that_breaks(rados: FakeRados) -> None:
     rados.answers = [Refusal(errno.EPERM), ValueError("a bug")]
     ceph = Ceph()
