@@ -18,7 +18,7 @@ from ..commands import value as option
 from ..machine import Machine, Unreadable
 from . import contents, sysfs
 from .devices import DISK, Devices
-from .smart import alarms, counters
+from .smart import alarms, counters, mirrored_wear
 
 SECTOR = 512  # unit of /sys/block/*/size
 # prefixes of by-id names that depend on the content of the disk
@@ -259,6 +259,7 @@ def _worn_percent(answer: Mapping[str, Any]) -> int | None:
     for value in (
         answer.get("nvme_smart_health_information_log", {}).get("percentage_used"),
         answer.get("scsi_percentage_used_endurance_indicator"),
+        mirrored_wear(answer),
         answer.get("endurance_used", {}).get("current_percent"),
     ):
         if value is not None:

@@ -32,6 +32,7 @@ _ATA = {
     198: ("offline_uncorrectable", "Uncor|UNC"),
     199: ("crc_errors", "CRC"),
 }
+_A400_COUNTING_DOWN = "03070009"
 # The bits of an NVMe disk's critical warning, from the lowest
 _NVME_WARNINGS = (
     "its spare blocks are running out",
@@ -83,6 +84,25 @@ def counters(answer: Json) -> dict[str, int]:
         if "name" not in entry or re.search(names, entry["name"]):
             found[counter] = _count(entry.get("raw", {}))
     return {name: int(count) for name, count in found.items() if count is not None}
+
+
+def mirrored_wear(answer: Json) -> int | None:
+    """Return the wear in percent if the value and the raw value of SSD_Life_Left add up to 100.
+
+    One of them is then the wear, and the firmware decides which. Most of Kingston's A400 count the value up.
+    """
+    for entry in _attributes(answer):
+        value, raw = entry.get("value", 0), entry.get("raw", {}).get("value")
+        # many SSDs leave the raw value at 0
+        if entry.get("name") != "SSD_Life_Left" or not raw or value + raw != 100:
+            continue
+        if answer.get("firmware_version") == _A400_COUNTING_DOWN:
+            return int(raw)
+        if "SA400" in answer.get("model_name", ""):
+            return int(value)
+        # for an unknown model, only this much is certain
+        return int(min(value, raw))
+    return None
 
 
 def alarms(answer: Json) -> list[str]:
