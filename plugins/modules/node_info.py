@@ -258,6 +258,10 @@ node:
     services:
       description: State of each service, such as V(active), V(inactive), V(failed) or V(missing).
       type: dict
+    notify_worker:
+      description: State of the service C(pve-notify-worker), on a node that has it. With V(services).
+      type: str
+      version_added: 0.5.0
     disabled:
       description: Disabled and masked services. With V(services).
       type: list
@@ -354,6 +358,7 @@ node:
       description:
         - ZFS pools, each with C(pool), C(state) such as V(DEGRADED), C(scan) (the last scrub or resilver), C(errors) in the data,
           and C(disks), each with C(disk), C(state), the number of C(errors), and the C(reason) of a failure. With V(disks).
+        - A pool with hot spares also has C(spares), with the same keys as C(disks).
       type: list
       elements: dict
     thin_pools:
@@ -431,7 +436,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
 from ..module_utils.lease.record import Record
-from ..module_utils.node import ceph_keys, fstab, secure_boot, shutdown_record
+from ..module_utils.node import ceph_keys, fstab, notify_worker, secure_boot, shutdown_record
 from ..module_utils.node.hardware import bonds, firmware, nics
 from ..module_utils.node.machine import SERVICES, Machine, require_root
 from ..module_utils.sdn import runtime as sdn_runtime
@@ -510,6 +515,8 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         units = machine.units(module.params["services"])
         node["services"] = {name: state for name, (state, _disabled) in units.items()}
         node["disabled"] = [name for name, (_state, disabled) in units.items() if disabled]
+        if worker := notify_worker.state(machine):
+            node["notify_worker"] = worker
     if "ceph" in asked:
         node["ceph"] = _ceph(module, machine)
         node["ceph_key_rejected"] = bool(node["ceph"]["initialized"]) and ceph_keys.rejected(machine)

@@ -82,6 +82,8 @@ health:
       description:
         - Each with C(name), C(used) and C(free) in bytes, the server's estimate C(full_at) or null, the C(damaged) backups,
           and the C(error) if it cannot be read.
+        - C(maintenance) is true in any maintenance mode, and C(unplugged) for a removable datastore that is not mounted.
+        - C(full_at) is null until the datastore has held data for a week.
       type: list
       elements: dict
     jobs:
@@ -93,7 +95,7 @@ health:
     machine:
       description:
         - C(hostname), C(services), C(filesystems), C(bonds) and the keys about disks, as in
-          RV(baremetal.proxmox.node_info#module:node). ZFS pools only have their state. Not with O(api_host).
+          RV(baremetal.proxmox.node_info#module:node). Not with O(api_host).
       type: dict
       version_added: 0.4.0
     certificate_expires:

@@ -18,7 +18,7 @@ from ..api.product import BACKUP_SERVER
 from ..ceph import connection
 from ..ceph.conf import PATH as CEPH_CONF
 from ..core.errors import ProxmoxError
-from ..health import backup_server, backups, capacity, table
+from ..health import backup_server, backups, capacity, server_pools, table
 from ..health import ceph as ceph_health
 from ..health.check import Check, Consumer, Data, Severity, key_from, typed
 from ..health.problem import reason_for
@@ -27,7 +27,7 @@ from ..health.rows.backups import DamagedBackup, FutureBackups, Guest, Guests
 from ..health.rows.cluster import Corosync, Members
 from ..health.rows.machine import Api, Bond, Certificate, MissingNic, Service, Unread, Watch, Zone
 from ..health.rows.storages import Capacity, Storage, inactive
-from ..node import hangs
+from ..node import hangs, notify_worker
 from ..node.hardware import bonds, nics
 from ..node.machine import SERVICES, Machine
 from ..sdn import readings as sdn_readings
@@ -154,6 +154,8 @@ class Reader:
             listed = self.config.get("services")
             # without corosync, a member has no quorum, and says so
             units.update(SERVICES.keys() - {"corosync"} if listed is None else listed)
+            if notify_worker.state(self.machine):
+                units.add(notify_worker.UNIT)
         if self.work.disarmed:
             # before Proxmox VE 9.2, that is done by stopping them
             units -= set(ha.UNITS.values())
@@ -171,7 +173,10 @@ class Reader:
 
     def _zfs(self) -> Readings:
         if not self.cluster:
-            yield from disks.readings({"zfs": disk_health.zfs_states(self.machine)})
+            found = server_pools.read(self.machine, self._ask_server)
+            yield from disks.readings({"zfs": found.pools})
+            if found.errors:
+                raise Blocked(found.errors[0])
         elif disk_health.has_zfs(self.machine):
             # a hanging zpool would cost pvedaemon one of its few workers in each round
             disk_health.zfs_states(self.machine)
@@ -317,6 +322,12 @@ class Reader:
         except ProxmoxError as error:
             raise Blocked(str(error), server=self.name) from error
         return client
+
+    def _ask_server(self, path: str) -> Data:
+        try:
+            return dict(self._server.get(path))
+        except Blocked as error:
+            raise ProxmoxError(str(error)) from error
 
     def _datastores(self) -> Readings:
         resting = backup_server.in_maintenance(self.machine)

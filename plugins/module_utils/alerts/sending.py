@@ -9,11 +9,13 @@ from __future__ import annotations
 import http.client
 import json
 import re
+import time
 import urllib.request
 from collections.abc import Sequence
 
 from ..core.errors import ProxmoxError
 from ..health.trouble import Trouble
+from ..node import notify_worker
 from ..node.commands import Command
 from ..node.machine import Machine
 from . import server_spool
@@ -64,14 +66,32 @@ def _is_only_server(machine: Machine) -> bool:
 
 def send(machine: Machine, data: dict[str, object]) -> None:
     """Raises ProxmoxError if every target has failed. Proxmox only logs that (proxmox-notify, Bus::send)."""
-    if _is_only_server(machine):
-        log = server_spool.submit(machine, TEMPLATE, data)
-    else:
-        output = machine.cli.run(_NOTIFY, secret=json.dumps(data), timeout=50)
-        log = output.stdout + output.stderr
+    log = _submit(machine, data)
     failures = re.findall(r"could not notify via target.*", log)
     if failures and server_spool.DELIVERED not in log:
         raise ProxmoxError("; ".join(failures))
+
+
+def _submit(machine: Machine, data: dict[str, object]) -> str:
+    """Hand a message to the notification system, and return the log of its delivery."""
+    if _is_only_server(machine):
+        return server_spool.submit(machine, TEMPLATE, data)
+    # first, or each round would add a copy to the queue of a stopped worker
+    is_queued = _has_worker(machine)
+    began = time.time()
+    output = machine.cli.run(_NOTIFY, secret=json.dumps(data), timeout=50)
+    log = output.stdout + output.stderr
+    if is_queued and server_spool.DELIVERED not in log:
+        log += server_spool.await_log(machine, notify_worker.UNIT, began)
+    return log
+
+
+def _has_worker(machine: Machine) -> bool:
+    """Raises ProxmoxError if the node has a worker that does not run."""
+    state = notify_worker.state(machine)
+    if state not in (None, "active", "reloading"):
+        raise ProxmoxError(f"cannot send messages: service {notify_worker.UNIT} is not running ({state}).")
+    return state is not None
 
 
 def heartbeat(machine: Machine, url: str) -> None:

@@ -32,9 +32,7 @@ DELIVERED = "notified via target"
 PICKUP_SECONDS = 30
 # Targets are tried one after the other, and a webhook for 10 seconds
 DELIVERY_SECONDS = 25
-_LOG = Command(
-    ("journalctl", "--quiet", "--output=cat", f"--unit={DAEMON}.service"), options={"since": value("--since")}
-)
+_LOG = ("journalctl", "--quiet", "--output=cat")
 
 
 def submit(machine: Machine, template: str, data: Mapping[str, Any]) -> str:
@@ -42,7 +40,7 @@ def submit(machine: Machine, template: str, data: Mapping[str, Any]) -> str:
     began = time.time()
     has_daemon = machine.services([DAEMON])[DAEMON] == "active"
     if has_daemon and _spool(machine, template, data):
-        return _await_log(machine, began)
+        return await_log(machine, DAEMON, began)
     _forward(machine, data)
     return ""
 
@@ -69,13 +67,14 @@ def _spool(machine: Machine, template: str, data: Mapping[str, Any]) -> bool:
     return True
 
 
-def _await_log(machine: Machine, since: float) -> str:
-    """The daemon logs a line for each target, and none if no matcher selects the message."""
+def await_log(machine: Machine, daemon: str, since: float) -> str:
+    """Return the journal of a daemon that delivers. It logs a line for each target that a matcher selects."""
+    command = Command((*_LOG, f"--unit={daemon}.service"), options={"since": value("--since")})
     log = ""
 
     def delivered() -> tuple[bool, None]:
         nonlocal log
-        log = machine.cli.run(_LOG, since=f"@{since:.6f}").stdout
+        log = machine.cli.run(command, since=f"@{since:.6f}").stdout
         return DELIVERED in log, None
 
     # without a journal, the message must not be repeated in each round

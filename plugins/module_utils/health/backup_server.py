@@ -18,23 +18,32 @@ from ..node import hangs
 from ..node.files import TimedCalls
 from ..node.hardware import bonds
 from ..node.machine import Machine
+from . import server_pools
+from .check import DAY
 
 Row = dict[str, Any]
 SERVICES = ("proxmox-backup", "proxmox-backup-proxy")
 _DATASTORES = "/etc/proxmox-backup/datastore.cfg"
 _JOBS = {"gc": "garbage collection", "prune": "prune job", "verify": "verification job", "sync": "sync job"}
+# MaintenanceMode::check in pbs-api-types
+_IN_MAINTENANCE = re.compile(r"maintenance mode: |datastore is being (?:unmounted|deleted)")
+_ESTIMATE_SECONDS = 7 * DAY
+# The directories of a new datastore take some space
+_EMPTY_SHARE = 0.01
 
 
 def read(client: Client, machine: Machine | None = None) -> dict[str, Any]:
     """RV(baremetal.proxmox.pbs_info#module:health). C(machine): the server, if this code runs on it."""
     found: Row = {"certificate_expires": certificate_expires(client)}
     if machine:
-        found["machine"] = _own_state(machine)
+        found["machine"] = _own_state(client, machine)
         if stores := around_hanging(machine):
             # the list of garbage collections opens each datastore
             return {**found, "datastores": stores, "jobs": []}
     stores = datastores(client)
+    resting = in_maintenance(machine) if machine else set()
     for one in stores:
+        one["maintenance"] |= one["name"] in resting
         if not one["error"]:
             try:
                 one["damaged"] = sorted(_damaged(client, f"/admin/datastore/{one['name']}"))
@@ -86,12 +95,15 @@ def _configured(machine: Machine) -> dict[str, dict[str, str]]:
     return found
 
 
-def _own_state(machine: Machine) -> Row:
+def _own_state(client: Client, machine: Machine) -> Row:
     found = disk_health.without_api(machine)
     try:
-        found["zfs"] = disk_health.zfs_states(machine)
+        zfs = server_pools.read(machine, client.get)
     except ProxmoxError as error:
-        found.setdefault("unread", {})["zfs"] = str(error)
+        zfs = server_pools.Pools(errors=[str(error)])
+    found["zfs"] = zfs.pools
+    if zfs.errors:
+        found.setdefault("unread", {})["zfs"] = zfs.errors[0]
     found["services"] = machine.services(SERVICES)
     found["filesystems"] = machine.filesystems()
     found["bonds"] = bonds.states(machine)
@@ -102,7 +114,9 @@ def _jobs(client: Client) -> Iterator[Row]:
     for path, kind in _JOBS.items():
         options = {"sync-direction": "all"} if path == "sync" and client.version >= (3, 3) else {}
         for row in client.get(f"/admin/{path}", **options):
-            state = row.get("last-run-state")
+            state, ended = row.get("last-run-state"), row.get("last-run-endtime")
+            if path == "gc" and state is None:
+                state, ended = _last_collection(client, row["store"])
             yield {
                 "kind": kind,
                 "id": row.get("id") or row["store"],
@@ -110,19 +124,49 @@ def _jobs(client: Client) -> Iterator[Row]:
                 "scheduled": bool(row.get("schedule")) and not row.get("disable"),
                 "result": state,
                 "failed": state is not None and state != "OK" and not state.startswith("WARNINGS"),
-                "time": row.get("last-run-endtime"),
+                "time": ended,
             }
 
 
+def _last_collection(client: Client, store: str) -> tuple[str | None, int | None]:
+    """Return the result and the end of the last garbage collection. /admin/gc has neither before the first success."""
+    # the newest one may still be running
+    for task in client.get("/nodes/localhost/tasks", typefilter="garbage_collection", store=store, limit=2):
+        if task.get("status"):
+            return task["status"], task.get("endtime")
+    return None, None
+
+
+def _full_at(row: Mapping[str, Any]) -> float | None:
+    """Return the server's estimate. It lies in the past if the usage does not grow."""
+    estimate: float = row.get("estimated-full-date") or 0
+    if estimate <= time.time() or _is_new(row):
+        return None
+    return estimate
+
+
+def _is_new(row: Mapping[str, Any]) -> bool:
+    """Whether a datastore got its first data within a week. The server takes that jump for its rate of growth."""
+    if "history" not in row:
+        return False
+    for index, share in enumerate(row["history"]):
+        if share is not None and share >= _EMPTY_SHARE:
+            seconds: int = (len(row["history"]) - index) * row["history-delta"]
+            return seconds < _ESTIMATE_SECONDS
+    return True
+
+
 def _datastore(row: Mapping[str, Any]) -> Row:
-    """The estimate needs a week of history. It lies in the past if the usage does not grow."""
-    estimate = row.get("estimated-full-date") or 0
+    # only a removable datastore has this status
+    is_unplugged = row.get("mount-status") == "notmounted"
     return {
         "name": row["store"],
         "used": row.get("used"),
         "free": row.get("avail"),
-        "full_at": estimate if estimate > time.time() else None,
-        "error": row.get("error") or ("it is not mounted" if row.get("mount-status") == "notmounted" else None),
+        "full_at": _full_at(row),
+        "error": row.get("error") or ("it is not mounted" if is_unplugged else None),
+        "unplugged": is_unplugged,
+        "maintenance": bool(_IN_MAINTENANCE.search(row.get("error") or "")),
         "damaged": [],
     }
 

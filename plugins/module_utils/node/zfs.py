@@ -103,21 +103,24 @@ def _leaves(vdev: Mapping[str, Any], section: str, leaving: bool = False) -> Ite
 def health(pool: Mapping[str, Any]) -> dict[str, Any]:
     """For M(node_info)."""
     errors = str(pool.get("errors") or NO_ERRORS)
-    return {
+    found = {
         "pool": pool["name"],
         "state": pool["state"],
         "scan": pool.get("scan"),
         "errors": None if errors == NO_ERRORS else errors,
-        "disks": [
-            {
-                "disk": one.disk,
-                "state": one.state,
-                "errors": one.errors,
-                "reason": None if one.healthy else one.reason or None,
-            }
-            for one in members(pool)
-            if not one.leaving
-        ],
+        "disks": [_disk_health(one) for one in members(pool) if not one.leaving],
+    }
+    for spare in vdevs(pool, "spares"):
+        found.setdefault("spares", []).extend(map(_disk_health, spare.members))
+    return found
+
+
+def _disk_health(member: Member) -> dict[str, Any]:
+    return {
+        "disk": member.disk,
+        "state": member.state,
+        "errors": member.errors,
+        "reason": None if member.healthy else member.reason or None,
     }
 
 

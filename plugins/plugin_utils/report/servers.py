@@ -23,11 +23,19 @@ def machine_name(host: str, health: Health) -> str:
 
 def readings(health: Health, offline: Collection[str], now: float) -> Iterator[object]:
     """Yield those for the table of health. C(offline): the datastores that the inventory has in maintenance."""
+    resting, unplugged = set(offline), set()
     for store in health["datastores"]:
-        if store["name"] not in offline:
-            yield typed(Datastore, store)
+        reading = typed(Datastore, store)
+        if reading.maintenance:
+            resting.add(reading.name)
+        if reading.unplugged:
+            unplugged.add(reading.name)
+        if reading.name not in offline:
+            yield reading
     for job in health["jobs"]:
-        if job["store"] not in offline:
+        # a job that has failed while the disk was plugged in still counts
+        missed_disk = job["store"] in unplugged and "is not mounted" in (job["result"] or "")
+        if job["store"] not in resting and not missed_disk:
             yield typed(Job, job)
     if health["certificate_expires"]:
         yield certificate(health["certificate_expires"], now)
@@ -37,6 +45,11 @@ def summary(name: str, health: Health, now: float) -> Iterator[str]:
     for store in (one for one in health["datastores"] if not one["error"]):
         estimate = f", full around {moment(store['full_at']).split()[0]}" if store["full_at"] else ""
         yield f"{name}: datastore {store['name']} has {size(store['free'] or 0)} free{estimate}."
+    for store in health["datastores"]:
+        if store.get("maintenance"):
+            yield f"{name}: datastore {store['name']} is in maintenance."
+        elif store.get("unplugged"):
+            yield f"{name}: removable datastore {store['name']} is not mounted."
     for job in health["jobs"]:
         when = f", {age(max(0, now - job['time']))} ago" if job["time"] else ""
         yield f"{name}: {job['kind']} {job['id']}: {job['result'] or 'has not run yet'}{when}."

@@ -14,6 +14,7 @@ from ...module_utils.health.rows.cluster import Corosync, Installation, Members,
 from ...module_utils.health.rows.machine import Api, Bond, Certificate, MissingNic, Service, Unreachable, Unread, Zone
 from ...module_utils.health.rows.storages import Replication, Storage
 from ...module_utils.health.table import Examination
+from ...module_utils.node import notify_worker
 from ...module_utils.sdn import readings as sdn
 
 
@@ -48,7 +49,10 @@ def bonds(machine: Data) -> list[Bond]:
 
 def of_machine(machine: Data) -> Iterator[object]:
     """Yield the readings that nodes and backup servers have in common, except for bonds."""
-    for unit, state in machine["services"].items():
+    services = dict(machine["services"])
+    if "notify_worker" in machine:
+        services[notify_worker.UNIT] = machine["notify_worker"]
+    for unit, state in services.items():
         yield Service(unit, state, unit in machine.get("disabled", ()))
     for key, kind in (
         ("storage", Storage),

@@ -61,6 +61,7 @@ class ZfsPool:
     state: str
     errors: str | None = None
     disks: list[PoolDisk] | None = None
+    spares: Sequence[PoolDisk] = ()
 
 
 def readings(found: Data) -> Iterator[Disk | ThinPool | ZfsPool]:
@@ -77,6 +78,7 @@ def readings(found: Data) -> Iterator[Disk | ThinPool | ZfsPool]:
         pool = typed(ZfsPool, one)
         if "disks" in one:
             pool.disks = [typed(PoolDisk, disk) for disk in one["disks"]]
+        pool.spares = [typed(PoolDisk, disk) for disk in one.get("spares", ())]
         yield pool
 
 
@@ -152,18 +154,19 @@ def thin_pool(reading: ThinPool, context: Context) -> Faults:
 @ROWS.add(
     "zfs/{node}/{pool}/{part}",
     ZfsPool,
-    title="A ZFS pool has a faulty disk, errors in its `data`, or a bad `state`",
+    title="A ZFS pool has a faulty disk, errors in its `data`, or a bad `state`. A warning for a hot spare",
     advice="Check 'zpool status -v'",
     severity=Severity.CRITICAL,
     rounds=OFTEN,
 )
-def zfs(reading: ZfsPool, _context: Context) -> Faults:
+def zfs(reading: ZfsPool, context: Context) -> Faults:
     """States from zpoolconcepts(7)."""
     pool = reading.pool
     found = []
 
-    def add(part: str, text: str, hint: str) -> None:
-        found.append(Fault(f"ZFS pool {pool}: {text}", {"pool": pool, "part": part.rpartition("/")[2]}, hint))
+    def add(part: str, text: str, hint: str, severity: Severity | None = None) -> None:
+        names = {"pool": pool, "part": part.rpartition("/")[2]}
+        found.append(Fault(f"ZFS pool {pool}: {text}", names, hint, severity=severity))
 
     for one in reading.disks or ():
         if one.state != "ONLINE":
@@ -179,6 +182,13 @@ def zfs(reading: ZfsPool, _context: Context) -> Faults:
         add("data", reading.errors.partition(",")[0], hint)
     # a pool without a failed disk is degraded while a new disk does not have all data
     is_resilvering = reading.state == "DEGRADED" and reading.disks is not None
-    if not found and reading.state != "ONLINE" and not is_resilvering:
+    is_explained = bool(found) or is_resilvering
+    # a bad state that the watch has sent does not end because its cause has become known
+    was_sent = context.is_open({"pool": pool, "part": "state"})
+    if reading.state != "ONLINE" and (was_sent or not is_explained):
         add("state", f"state {reading.state}", f"Check 'zpool status {pool}'")
+    for one in reading.spares:
+        if one.state not in ("AVAIL", "INUSE", "ONLINE"):
+            hint = "Take it out with 'zpool remove', and add a new one"
+            add(one.disk, f"the hot spare {one.disk} is {one.state}", hint, Severity.WARNING)
     yield from found

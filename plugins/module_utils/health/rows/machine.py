@@ -148,7 +148,7 @@ def watch(reading: Watch, context: Context) -> Faults:
 @ROWS.add(
     "service/{node}/{unit}",
     Service,
-    title="A service of `pve_verify_services` or of a backup server is not running",
+    title="A service of `pve_verify_services` or of a backup server, or `pve-notify-worker`, is not running",
     advice="Read its journal, and start it",
     quiet=Quiet.NODE,
 )

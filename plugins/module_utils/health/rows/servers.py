@@ -30,6 +30,8 @@ class Datastore:
     full_at: float | None
     error: str | None
     damaged: Sequence[str]
+    unplugged: bool = False
+    maintenance: bool = False
 
     @property
     def names(self) -> dict[str, str]:
@@ -65,6 +67,8 @@ def certificate(expires: float, now: float) -> Certificate:
     rounds=OFTEN,
 )
 def unusable(reading: Datastore, context: Context) -> Faults:
+    if reading.unplugged or reading.maintenance:
+        return
     if reading.error:
         yield Fault(f"datastore {reading.name} cannot be read: {reading.error}", reading.names)
     elif reading.percent > context.check.limit:

@@ -166,3 +166,11 @@ def test_what_the_store_holds(pbs: Any) -> None:
     assert status["total"] >= status["used"] > 0
     assert status["counts"] == {"vm": {"groups": 1, "snapshots": 1}}
     assert pbs.call("GET", "/status/datastore-usage")[0]["store"] == "store1"
+
+
+def test_an_offline_store_has_an_error_and_no_garbage_collection(pbs: Any) -> None:
+    pbs.datastore()
+    pbs.call("PUT", "/config/datastore/store1", **{"maintenance-mode": "offline"})
+    (usage,) = pbs.call("GET", "/status/datastore-usage")
+    assert usage["error"] == "datastore 'store1' is unavailable: offline maintenance mode: "
+    assert pbs.call("GET", "/admin/gc") == []

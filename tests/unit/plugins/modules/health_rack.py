@@ -300,3 +300,7 @@ def report(host):
 
 def refused(path):
     return ApiError("GET", path, 500, "broken")
+
+
+def warnings(host):
+    return [line for line in verdict(host)["summary"] if line.startswith("Warning")]

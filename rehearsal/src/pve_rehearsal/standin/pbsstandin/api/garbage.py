@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Any
+
+from pvestandin.errors import ApiError
 
 from .. import access, acl, garbage, kinds, stores, tasks, verifying
 from ..errors import refused
@@ -23,12 +26,15 @@ def status(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 
 @endpoint("GET", "/admin/gc")
 def list_status(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    known = acl.Permissions()
-    return [
-        garbage.status(name)
-        for name in kinds.DATASTORE.read().all("datastore")
-        if params.get("store", name) == name and known.has(ctx.user, ["datastore", name], "Datastore.Audit")
-    ]
+    if "store" in params:
+        return [garbage.status(params["store"])]
+    known, found = acl.Permissions(), []
+    for name in kinds.DATASTORE.read().all("datastore"):
+        if known.has(ctx.user, ["datastore", name], "Datastore.Audit"):
+            # a datastore that cannot be opened is left out
+            with suppress(ApiError):
+                found.append(garbage.status(name))
+    return found
 
 
 @endpoint("POST", "/admin/datastore/{store}/verify")

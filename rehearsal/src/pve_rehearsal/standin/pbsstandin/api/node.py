@@ -6,6 +6,7 @@ import time
 from typing import Any
 
 from pvestandin import nodestat, paths
+from pvestandin.errors import ApiError
 
 from .. import certificate, files, kinds, node_config, release, stores
 from ..acl import Permissions
@@ -104,9 +105,12 @@ def datastore_usage(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]
     known, found = Permissions(), []
     for name, data in kinds.DATASTORE.read().all("datastore").items():
         if known.has(ctx.user, ["datastore", name], "Datastore.Audit", "Datastore.Backup"):
-            store = stores.Store(name, data)
             entry: dict[str, Any] = {"store": name}
             if release.major() >= 4:
                 entry |= {"mount-status": "nonremovable", "backend-type": stores.backend(data)}
-            found.append({**entry, **(stores.usage(store) if store.base.is_dir() else {"error": "not available"})})
+            try:
+                entry |= stores.usage(stores.lookup(name))
+            except ApiError as error:
+                entry["error"] = error.message
+            found.append(entry)
     return found
