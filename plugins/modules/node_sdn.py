@@ -19,7 +19,7 @@ description:
 extends_documentation_fragment:
   - baremetal.proxmox.node
 notes:
-  - A default C(dnsmasq.service) that has a configuration, or that the node uses as its name server, is left alone.
+  - A default C(dnsmasq.service) that has a configuration is left alone.
   - The module does nothing on a machine without Proxmox VE.
   - M(baremetal.proxmox.planned_changes) can compare this module together with others.
 options:

@@ -89,7 +89,7 @@ description:
   - It removes the NAT rules that SDN had during the previous run of this module and no longer has. Proxmox leaves them active.
 extends_documentation_fragment: [baremetal.proxmox.node]
 notes:
-  - A default C(dnsmasq.service) that has a configuration, or that the node uses as its name server, is left alone.
+  - A default C(dnsmasq.service) that has a configuration is left alone.
   - The module does nothing on a machine without Proxmox VE.
 options:
   dhcp:

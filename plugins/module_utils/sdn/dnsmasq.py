@@ -15,11 +15,14 @@ DISABLE = Command(("systemctl", "disable", "--now", "dnsmasq.service"))
 
 
 def is_unused_default(machine: Machine) -> bool:
-    """Return whether it runs or starts at boot, although nobody has configured it or resolves names through it."""
+    """Return whether it runs or starts at boot, although nobody has configured it.
+
+    It then only forwards to the other name servers in resolv.conf, which the node can ask directly.
+    """
     state, disabled = machine.units(["dnsmasq"])["dnsmasq"]
     if state == "missing" or (disabled and state != "active"):
         return False
-    return not _is_configured(machine) and not _is_resolver(machine)
+    return not _is_configured(machine)
 
 
 def _is_configured(machine: Machine) -> bool:
@@ -28,10 +31,3 @@ def _is_configured(machine: Machine) -> bool:
         if path.is_file() and re.search(r"(?m)^\s*[^#\s]", path.read_text(errors="replace")):
             return True
     return bool(re.search(r"(?m)^DNSMASQ_OPTS=.*-", machine.read("/etc/default/dnsmasq") or ""))
-
-
-def _is_resolver(machine: Machine) -> bool:
-    """With resolvconf, the service enters itself as the name server, and withdraws when it stops."""
-    if machine.path("/run/resolvconf/interface/lo.dnsmasq").exists():
-        return False
-    return bool(re.search(r"(?m)^nameserver\s+(127\.0\.0\.1|::1)\s*$", machine.read("/etc/resolv.conf") or ""))

@@ -105,7 +105,6 @@ def test_the_default_instance_is_only_disabled_for_dhcp(node):
         ("/etc/dnsmasq.conf", "interface=vmbr1\n"),
         ("/etc/dnsmasq.d/pxe", "enable-tftp\n"),
         ("/etc/default/dnsmasq", 'DNSMASQ_OPTS="--conf-file=/etc/own"\n'),
-        ("/etc/resolv.conf", "nameserver 127.0.0.1\n"),
     ],
 )
 def test_a_default_instance_in_use_stays(node, path, text):
