@@ -19,7 +19,7 @@ from ..core.findings import Finding
 from ..node.interfaces import stack, vlans
 from ..node.interfaces.file import parse
 from ..node.machine import Machine, require_root
-from . import connectivity, cutoff, guest_ports
+from . import connectivity, cutoff, guest_ports, plain_debian
 from .in_use import InUse
 from .interfaces.checks import check_interfaces
 from .interfaces.options import INTERFACE
@@ -112,18 +112,26 @@ class NetworkChange:
         self._warn_of_missing_vids(plan, config)
         if changed and "ifupdown2" not in missing:
             self._refuse([Finding("", f"ifupdown2: {line}") for line in self.node.syntax_errors(plan.text)])
+        additions = plain_debian.Additions()
+        if changed:
+            additions = plain_debian.additions(self.node.machine, plan, {**known, **renames})
+        files |= self._replacements(additions.links)
         result = {
             "changed": changed,
             "due": changed,
             "missing_packages": missing,
-            "diff": _diff(before, plan.text, files),
+            "diff": _diff(before, plan.text, files | self._replacements(additions.hooks)),
             "renames": {new: old for old, new in moved.items()},
             "mtus": {address: device.mtu for device in known.values() for address in device.addresses},
         }
         if changed and not check_mode:
+            additions.prepare(self.node.machine)
             result["transaction"] = self._start(plan, before, config, moved, files, known)
         installs = [Change("install", name) for name in missing]
         return Declared(result, *installs, wording.whole(result, "the network", [INTERRUPTS]), *cuts)
+
+    def _replacements(self, texts: Mapping[str, str]) -> dict[str, tuple[str, str | None]]:
+        return {path: (self.node.machine.read(path) or "", text) for path, text in texts.items()}
 
     def _cuts(
         self, plan: InterfacesPlan, config: list[dict[str, Any]], planner: Callable[..., InterfacesPlan]

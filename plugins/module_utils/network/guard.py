@@ -44,6 +44,8 @@ VIRTUAL = ("bond", "bridge", "vlan", "OVSBridge", "OVSBond", "OVSIntPort")
 ENDED = ("confirmed", "rolled_back")
 # exit code of ifupdown2 while another instance is running
 BUSY = 89
+# Debian's ifupdown2 configures the interface nevertheless, and a hook of slaac.py does the rest
+SLAAC_ERROR = re.compile(r"^.*error: .*: iface \S+: unsupported address method 'auto'$\n?", re.MULTILINE)
 ENVIRONMENT = {
     "LC_ALL": "C",
     "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -266,13 +268,23 @@ def reload(candidate: Path | None) -> str:
         if done.returncode != BUSY or time.monotonic() > deadline:
             break
         time.sleep(0.5)
-    output = done.stdout + done.stderr
-    if done.returncode and candidate is not None:
+    rc, output = without_slaac_errors(done.returncode, done.stdout + done.stderr)
+    if rc and candidate is not None:
         errors = [line for line in output.splitlines() if "error" in line] or output.splitlines() or ["no output"]
         raise Failed(
             f"ifreload failed with exit code {done.returncode}: {'; '.join(line.strip() for line in errors[-5:])}"
         )
     return output
+
+
+def without_slaac_errors(rc: int, output: str) -> tuple[int, str]:
+    """Return the exit code and the output of ifupdown2 as they would be if it knew C(inet6 auto)."""
+    if not SLAAC_ERROR.search(output):
+        return rc, output
+    rest = SLAAC_ERROR.sub("", output)
+    if rc == 1 and "error:" not in rest.lower():
+        return 0, rest
+    return rc, rest
 
 
 def addresses() -> list[tuple[str, str, bool]]:

@@ -17,7 +17,7 @@ from ..node import ifupdown
 from ..node.commands import Command, Output
 from ..node.interfaces import file, terms
 from ..node.machine import Machine
-from .guard import BUSY
+from .guard import BUSY, without_slaac_errors
 
 INTERFACES = "/etc/network/interfaces"
 # PVE::INotify shadowfiles; pvenetcommit.service applies it at the next boot
@@ -114,10 +114,11 @@ class NodeNetwork:
             output = Deadline(PATIENCE).until(
                 "another run of ifupdown2 to finish", lambda: self._checked(candidate.name), interval=1
             )
-        lines = [line.strip() for line in (output.stdout + output.stderr).splitlines()]
+        rc, messages = without_slaac_errors(output.rc, output.stdout + output.stderr)
+        lines = [line.strip() for line in messages.splitlines()]
         # warnings are ignored: ifupdown2 warns about all OVS interfaces, and about Proxmox's bridges without ports
         errors = [line.replace(candidate.name, INTERFACES) for line in lines if "error:" in line]
-        failed = output.rc and not any("warning:" in line for line in lines)
+        failed = rc and not any("warning:" in line for line in lines)
         return errors or ([f"exit code {output.rc}"] if failed else [])
 
     def _checked(self, name: str) -> tuple[bool, Output | None]:
