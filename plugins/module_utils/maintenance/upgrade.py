@@ -22,7 +22,7 @@ from ..core.errors import ProxmoxError
 from ..core.findings import listed
 from ..core.wait import Deadline
 from ..lease.lock import held
-from ..node import ceph_record, kernel_pin, nic_pins, secure_boot
+from ..node import ceph_record, grub_devices, kernel_pin, nic_pins, secure_boot
 from ..node.commands import Command
 from ..node.machine import Machine, require_root
 from ..node.packages import RENAMES_NICS, UPDATE, UPGRADE, Apt, booted_unfinished
@@ -170,6 +170,8 @@ def _planned(apt: Apt, command: Command) -> PackageChanges:
             hint="Check the repositories below /etc/apt on this host.",
         )
     secure_boot.require_kernel(apt.machine, packages)
+    if any(one["name"] == grub_devices.PACKAGE for one in packages):
+        grub_devices.require_upgradable(apt.machine)
     return PackageChanges(packages, removed)
 
 

@@ -14,7 +14,7 @@ from ..core import identifiers, wording
 from ..core.effects import Change, Declared
 from ..core.errors import ProxmoxError, Timeout
 from ..core.wait import Deadline
-from . import ceph_kernel, ceph_keys, ifupdown, nic_pins, secure_boot
+from . import ceph_kernel, ceph_keys, grub_devices, ifupdown, nic_pins, secure_boot
 from .ceph_record import in_cluster, require_same_release
 from .commands import SYSTEMCTL, Command, Output
 from .files import write
@@ -50,6 +50,7 @@ UPGRADE = Command((*_APT, "dist-upgrade"))
 INSTALL = Command((*_APT, "install"), rest="packages")
 INSTALL_ALONE = Command((*_APT, "install", "--no-install-recommends"), rest="packages")
 SIMULATE = Command(("apt-get", "--simulate", "install"), rest="packages")
+SIMULATE_UPGRADE = Command(("apt-get", "--simulate", "dist-upgrade"))
 ANSWER = Command(("debconf-set-selections",))
 # Otherwise, 'apt autoremove' may remove packages that were installed as dependencies
 KEEP = Command(("apt-mark", "manual"), rest="packages")
@@ -108,6 +109,8 @@ class Apt:
             self.machine.path(_BOOTED_UNFINISHED).parent.mkdir(exist_ok=True)
             write(self.machine.path(_BOOTED_UNFINISHED), "")
         output = self.run(CONFIGURE)
+        if output.rc and grub_devices.PACKAGE in output.stdout:
+            grub_devices.require_upgradable(self.machine)
         if output.rc and "dependency problems" not in output.stdout:
             raise _failure("cannot finish an interrupted installation", output)
         # dpkg was interrupted before it unpacked all dependencies
@@ -179,6 +182,10 @@ def ensure(machine: Machine, given: Mapping[str, Any], *, check: bool) -> dict[s
         # it would take the installed packages of Ceph along
         ceph = _ceph(machine)
         require_same_release(machine, [{"name": "ceph-base", "from": ceph.installed, "to": ceph.candidate}])
+    if missing and grub_devices.problem(machine) and _upgrades_grub(apt, missing, upgrade=params["upgrade"]):
+        if record and not recorded:
+            record.unlink(missing_ok=True)
+        grub_devices.require_upgradable(machine)
     pinned = _pin(machine, params, missing, check=False)
     upgraded = bool(missing and params["upgrade"]) and apt.check("cannot upgrade the installed packages", UPGRADE)
     due = missing
@@ -226,6 +233,13 @@ def _missing(machine: Machine, names: Sequence[str]) -> list[str]:
 
 def _ceph(machine: Machine) -> ceph_keys.Versions:
     return ceph_keys.Versions.read(machine, "ceph-base")
+
+
+def _upgrades_grub(apt: Apt, missing: Sequence[str], *, upgrade: bool) -> bool:
+    line = f"\nInst {grub_devices.PACKAGE} "
+    if upgrade and line in apt.run(SIMULATE_UPGRADE).stdout:
+        return True
+    return line in apt.run(SIMULATE, packages=missing).stdout
 
 
 def _keep_network(machine: Machine, apt: Apt, missing: Sequence[str]) -> None:

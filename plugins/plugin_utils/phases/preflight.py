@@ -40,6 +40,7 @@ def probe(host: Host) -> Work:
         "networks": networks,
         "network_interfaces": bool(values["pve_network_interfaces"]),
         "interfaces": stack.of_config(values["pve_network_interfaces"]),
+        "hooks": bool(values.get("pve_task_hooks")),
         "network_state": values["pve_network_state"],
         "links": [link["address"] for link in values["pve_cluster_links"]],
         "default_links": [values["pve_host_address"]] if values["pve_host_cluster_name"] else [],

@@ -33,6 +33,7 @@ def verdict(host: Host) -> Work:
     declared = {
         **values.pick(requirements="pve_preflight_requirements", overrides="pve_preflight_overrides"),
         "interfaces": stack.of_config(values["pbs_server_interfaces"]),
+        "hooks": bool(values.get("pve_task_hooks")),
         "network_state": values["pbs_server_network_state"],
         "devices": [device for one in values["pbs_server_disks"] for device in one["devices"]],
     }

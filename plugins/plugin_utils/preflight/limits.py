@@ -26,6 +26,8 @@ FINDINGS: Mapping[str, str] = {
     "architecture": FAIL,
     "debian_release": FAIL,
     "proxmox_release": FAIL,
+    "apt_cdrom": FAIL,
+    "grub_devices": WARN,
     # hardware
     "cpu_virtualization": FAIL,
     "kvm_usable": FAIL,

@@ -10,14 +10,14 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...module_utils.core.findings import Finding
-from . import interfaces, verdict
+from . import interfaces, packages, verdict
 from . import machine as checks
 from .limits import FINDINGS, Machine
 
 # Without these, the installation would fail halfway
 _DECISIVE = {
     *("architecture", "debian_release", "disk_space", "disk_inodes", "disk_writable"),
-    *("datastore_device_exists", "nic_exists"),
+    *("datastore_device_exists", "nic_exists", "apt_cdrom"),
 }
 _ACCESS = {"reachable", "readable"}
 
@@ -33,7 +33,7 @@ def _findings(machine: Machine) -> Iterator[Finding]:
     if machine.problem:
         yield machine.problem
         return
-    for check in (checks.system, checks.memory, checks.filesystems, interfaces.nics_exist):
+    for check in (checks.system, *packages.CHECKS, checks.memory, checks.filesystems, interfaces.nics_exist):
         yield from check(machine)
     devices = machine.declared["devices"]
     yield from checks.disks(machine, devices)

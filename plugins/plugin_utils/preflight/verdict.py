@@ -14,7 +14,7 @@ from ...module_utils.core.findings import Finding
 from . import interfaces as interface_checks
 from . import machine as machine_checks
 from . import network as network_checks
-from . import pairs
+from . import packages, pairs
 from . import rack as rack_checks
 from .limits import FAIL, OFF, WARN, Machine, Rules
 
@@ -142,7 +142,7 @@ def _all(found: Sequence[Machine]) -> Iterator[Finding]:
             yield machine.problem
     known = [machine for machine in found if machine.facts]
     for machine in known:
-        for check in (*machine_checks.CHECKS, *interface_checks.CHECKS, network_checks.interfaces):
+        for check in (*machine_checks.CHECKS, *packages.CHECKS, *interface_checks.CHECKS, network_checks.interfaces):
             yield from check(machine)
     for rack_check in (*rack_checks.CHECKS, network_checks.pings, network_checks.latency):
         yield from rack_check(known)

@@ -14,6 +14,7 @@ import re
 from collections.abc import Collection
 from typing import Any
 
+from .. import apt_discs, grub_devices
 from ..commands import Command
 from ..machine import Machine, NotMounted
 from . import cpu, disks, firmware, nics, smbios, sysfs
@@ -70,6 +71,7 @@ def read_facts(machine: Machine, devices: Devices, asked: Collection[str]) -> di
         host = machine.host()
         found |= {name: host[name] for name in ("fqdn", "resolves_to", "debian", "architecture", "kernel")}
         found["filesystems"] = machine.filesystems()
+        found["apt"] = {"cdrom_sources": apt_discs.files(machine), "grub_problem": grub_devices.problem(machine)}
     return found
 
 

@@ -179,6 +179,12 @@ FAULTS: dict[str, tuple[Callable[[Rack], None], list[tuple[str, str]]]] = {
     "no inodes left": (_filesystem("/", free_inodes=3), [("fail", "disk_inodes")]),
     "a file system that has no fixed number of inodes": (_filesystem("/", free_inodes=None), []),
     "a read-only file system": (_filesystem("/", read_only=True), [("fail", "disk_writable")]),
+    "a DVD as a source of a node": (_set("apt", value={"cdrom_sources": ["/a.list"]}), [("warn", "apt_cdrom")]),
+    "a DVD as a source of a new host": (
+        _all(_set("apt", value={"cdrom_sources": ["/a.list"]}), _set("proxmox", value=BARE)),
+        [("fail", "apt_cdrom")],
+    ),
+    "GRUB without a disk": (_set("apt", value={"grub_problem": "no disk"}), [("warn", "grub_devices")]),
     "a small disk to boot from": (_disk("sda", size=8 * GIB), [("warn", "boot_disk")]),
     "a boot disk that will fail": (_disk("sda", smart={"passed": False, "worn_percent": 1}), [("fail", "disk_health")]),
     "a worn boot disk": (_disk("sda", smart={"passed": True, "worn_percent": 95}), [("warn", "disk_wear")]),
