@@ -39,6 +39,12 @@ def pause(kind: str, vmid: str) -> None:
         time.sleep(float(rule["seconds"]))
 
 
+def duration(subject: str) -> float:
+    """Return the seconds of a delay that matches work in the background, such as `replication 100-0`."""
+    rule = _take(subject, ("delay",))
+    return float(rule["seconds"]) if rule else 0.0
+
+
 def _take(subject: str, actions: Iterable[str]) -> Rule | None:
     path = paths.at("/run/pve-standin/faults.json")
     if not path.exists():

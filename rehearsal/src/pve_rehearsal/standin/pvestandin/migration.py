@@ -9,7 +9,7 @@ import re
 import time
 from typing import Any
 
-from . import containers, devices, guests, identities, paths, pvefiles
+from . import containers, devices, guests, identities, paths, pvefiles, replicating
 from .api import replication
 from .devices import Config
 from .errors import Failure
@@ -138,6 +138,7 @@ def _job(vmid: str, target: str) -> re.Match[str] | None:
 
 def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disks: bool, storages: str | None) -> None:
     """C(running): whether it has to run on its new node, after a moment for a container."""
+    replicating.require_idle(vmid)
     guest = guests.read(node, vmid, of)
     _log(f"starting migration of {'CT' if of == 'lxc' else 'VM'} {vmid} to node '{target}'")
     if "uid=" in str(guest.current.get("meta")):
@@ -151,6 +152,9 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     for line in [*refusals, *([f"can't migrate VM which uses local devices: {', '.join(bound)}"] if bound else [])]:
         _log(line)
     if refusals or bound:
+        raise Failure("migration aborted")
+    if error := replication.run_to(vmid, target):
+        _log(f"ERROR: {error}")
         raise Failure("migration aborted")
     if storages:
         _rename(of, guest, storages)

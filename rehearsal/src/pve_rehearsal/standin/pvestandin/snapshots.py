@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from . import configs, devices, guests
+from . import configs, devices, guests, replicating
 from .configs import SORTS, Sort
 from .devices import Config
 from .errors import Failure
@@ -85,6 +85,10 @@ def describe(of: str, node: str, vmid: str, name: str, description: str) -> None
 
 
 def delete(of: str, node: str, vmid: str, name: str) -> None:
+    try:
+        replicating.require_idle(vmid)
+    except Failure as error:
+        raise Failure("Failed to obtain guest migration lock - replication running?") from error
     guest = guests.read(node, vmid, of)
     gone = _get(guest, name)
     configs.require_unlocked(SORTS[of], guest.current)
@@ -100,6 +104,7 @@ def delete(of: str, node: str, vmid: str, name: str) -> None:
 
 def rollback(of: str, node: str, vmid: str, name: str, start: bool) -> None:
     """A running guest is stopped. It runs afterwards if the snapshot has its RAM, or if C(start) says so."""
+    replicating.require_idle(vmid)
     sort, guest = SORTS[of], guests.read(node, vmid, of)
     if truth(guest.current.get("template")):
         raise Failure("you can't rollback if vm is a template")

@@ -1,20 +1,20 @@
 """/cluster/replication (PVE/API2/ReplicationConfig.pm, PVE/ReplicationConfig.pm of pve-guest-common).
 
-The scheduler has its turn here right after the list was read. It removes what is marked, and turns the jobs of a guest around
-that has changed its node without a migration, as in a failover (job_status in PVE/ReplicationState.pm).
+The scheduler has its turn here right after a list was read. It removes what is marked, and turns the jobs of a guest around
+that has changed its node without a migration, as in a failover (job_status in PVE/ReplicationState.pm). After a node's list, it
+also runs the jobs there that are new or were scheduled by hand. It follows no schedule.
 """
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
-from .. import devices, guests, paths, pvefiles, schema
+from .. import paths, peers, pvefiles, replicating, schema
 from ..errors import Failure, bad_parameters
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import FIXED, OPTIONAL, SectionConfig, Sections
-from ..storage import config as storage
+from ..storage import datasets
 from ..text import decode_text, encode_text, split_list, truth
 
 _FILE = "replication.cfg"
@@ -70,13 +70,17 @@ def index(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
         for name in sorted(sections.ids)
         if allowed.allowed(ctx.user, f"/vms/{name.partition('-')[0]}", ["VM.Audit"])
     ]
-    if any(job.get("remove_job") for job in sections.ids.values()):
-        _scheduler()
+    _follow_failovers()
+    _remove_marked()
+    return rows
+
+
+def _follow_failovers() -> None:
     known = pvefiles.guests()
-    for guest, source in {str(row["guest"]): row.get("source") for row in rows}.items():
+    for guest, source in {name.partition("-")[0]: job.get("source") for name, job in _read().ids.items()}.items():
         if source and guest in known and known[guest]["node"] != source:
             follow(guest, source, known[guest]["node"])
-    return rows
+            replicating.forget(guest)
 
 
 def follow(vmid: str, old: str, new: str) -> None:
@@ -93,11 +97,26 @@ def follow(vmid: str, old: str, new: str) -> None:
         _write(sections)
 
 
-def _scheduler() -> None:
-    with pvefiles.lock_file(_FILE):
-        sections = _read()
-        sections.ids = {name: job for name, job in sections.ids.items() if not job.get("remove_job")}
-        _write(sections)
+def _remove_marked() -> None:
+    """A job stays until the node of its guest has cleaned up."""
+    for name, job in _read().ids.items():
+        if not job.get("remove_job") or datasets.read().is_sending(name):
+            continue
+        home = pvefiles.guests().get(name.partition("-")[0], {}).get("node")
+        if home in peers.online() and not replicating.run(name, job):
+            with pvefiles.lock_file(_FILE):
+                sections = _read()
+                sections.ids.pop(name, None)
+                _write(sections)
+
+
+def run_to(vmid: str, target: str) -> str | None:
+    """A migration runs the job to its target, even a disabled one. Return the error."""
+    jobs = _read().ids
+    for name in jobs_of(vmid):
+        if jobs[name]["target"] == target:
+            return replicating.run(name, jobs[name])
+    return None
 
 
 @endpoint("GET", f"{_PATH}/{{id}}")
@@ -106,24 +125,6 @@ def read(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     if params["id"] not in sections.ids:
         raise Failure(f"no such replication job '{params['id']}'")
     return {**_row(params["id"], sections.ids[params["id"]]), "digest": sections.digest}
-
-
-def _require_replicatable(guest: str, known: dict[str, Any]) -> None:
-    """All its local volumes that are not exempt have to be on ZFS (get_replicatable_volumes in PVE/QemuConfig.pm)."""
-    kind, storages = known["type"], storage.read().ids
-    settings = guests.read(known["node"], guest, kind).current
-    volumes = [str(value) for key, value in sorted(settings.items()) if devices.VOLUMES[kind].fullmatch(key)]
-    local = [
-        volume.partition(",")[0]
-        for volume in volumes
-        if not truth(storages.get(volume.partition(":")[0], {"shared": 1}).get("shared"))
-        and not re.search(r"replicate=0|media=cdrom", volume)
-    ]
-    for volid in local:
-        if storages[volid.partition(":")[0]]["type"] != "zfspool":
-            raise Failure(f"missing replicate feature on volume '{volid}'")
-    if not local:
-        raise Failure("No replicatable volumes found")
 
 
 @endpoint("POST", _PATH)
@@ -143,7 +144,8 @@ def create(ctx: Context, params: dict[str, Any]) -> None:
     values["source"] = source
     if target == source:
         raise Failure("Source and target must not be identical")
-    _require_replicatable(guest, known)
+    if not replicating.replicatable(guest):
+        raise Failure("No replicatable volumes found")
     with pvefiles.lock_file(_FILE):
         sections = _read()
         if name in sections.ids:
@@ -182,6 +184,7 @@ def delete(ctx: Context, params: dict[str, Any]) -> None:
             if truth(params.get("keep")):
                 raise bad_parameters({"keep": "conflicts with parameter 'force'"})
             sections.ids.pop(name, None)
+            replicating.forget(name)
         elif name not in sections.ids:
             raise Failure(f"no such job '{name}'")
         else:
@@ -191,12 +194,32 @@ def delete(ctx: Context, params: dict[str, Any]) -> None:
 
 @endpoint("GET", "/nodes/{node}/replication")
 def status(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    """Jobs of the guests on this node (PVE/API2/Replication.pm). None ever runs here, so none fails."""
-    known = pvefiles.guests()
-    rows = [_row(name, job) for name, job in sorted(_read().ids.items()) if not truth(job.get("disable"))]
-    return [
-        {**row, "fail_count": 0, "last_sync": 0}
-        for row in rows
-        if known.get(str(row["guest"]), {}).get("node") == ctx.node
-        and params.get("guest") in (None, row["guest"], str(row["guest"]))
-    ]
+    """Jobs of the guests on this node, including disabled ones (PVE/API2/Replication.pm)."""
+    _follow_failovers()
+    known, ledger = pvefiles.guests(), datasets.read()
+    rows = []
+    for name, job in sorted(_read().ids.items()):
+        guest = known.get(name.partition("-")[0], {})
+        if guest.get("node") != ctx.node:
+            continue
+        row = {**_row(name, job), **ledger.states.get(name, replicating.NEW), "vmtype": guest["type"]}
+        if ledger.is_sending(name):
+            row["pid"] = 1
+        elif not (row["last_try"] or truth(job.get("disable")) or job.get("remove_job")):
+            replicating.run(name, job)
+        rows.append(row)
+    _remove_marked()
+    return [row for row in rows if str(params.get("guest", row["guest"])) == str(row["guest"])]
+
+
+@endpoint("POST", "/nodes/{node}/replication/{id}/schedule_now")
+def schedule_now(ctx: Context, params: dict[str, Any]) -> str:
+    name = params["id"]
+    _may(ctx, name)
+    if name not in _read().ids:
+        raise Failure(f"no such replication job '{name}'")
+    replicating.require_idle(name.partition("-")[0])
+    with datasets.edit() as ledger:
+        if name in ledger.states:
+            ledger.states[name]["last_try"] = 0
+    return ""

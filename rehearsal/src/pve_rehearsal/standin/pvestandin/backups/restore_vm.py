@@ -10,7 +10,7 @@ import re
 from dataclasses import dataclass
 from typing import Any
 
-from .. import configs, copies, devices, faults, guests, identities, paths, pvefiles, usercfg
+from .. import configs, copies, devices, faults, guests, identities, paths, pvefiles, replicating, usercfg
 from ..devices import Config
 from ..errors import ApiError, Failure
 from ..permissions import Permissions
@@ -37,6 +37,7 @@ class _Disk:
 def work(node: str, vmid: str, user: str, options: dict[str, Any], settings: Config) -> None:
     """C(options): archive, storage, pool, unique, start. C(settings) replace those of the backup."""
     interruptible()
+    replicating.forget(vmid)
     try:
         old = guests.read(node, vmid)
         configs.require_unprotected(old.current, f"unable to restore VM {vmid} -")  # Proxmox has both dashes
@@ -80,8 +81,11 @@ def _restore(node: str, vmid: str, user: str, old: guests.Guest, options: dict[s
     for slot in disks.keys() & old.current.keys():
         volid = devices.parse(str(old.current[slot]))[0]
         if volid in kept:
-            kept.remove(volid)
-            volumes.free(volid)
+            try:
+                volumes.free(volid)
+                kept.remove(volid)
+            except Failure as error:
+                print(error.message)
     kept |= volumes.of_guest(vmid, "images")
     made = _write_disks(backup, vmid, disks, kept)
     lines = (_line(line, made, unique=truth(options.get("unique"))) for line in backup.config.splitlines())

@@ -63,7 +63,7 @@ def activate(storage: str, section: Section) -> None:
         pbs.check(storage, section)
     if kind == "lvmthin" and f"{section['vgname']}/{section['thinpool']}" not in _logical_volumes():
         raise Failure(f"no such logical volume {section['vgname']}/{section['thinpool']}")
-    if kind == "zfspool":
+    if kind == "zfspool" and not _is_played_pool(section):
         _import_pool(storage, section)
 
 
@@ -90,6 +90,8 @@ def status(storage: str, section: Section) -> Status:
         # None while it is not active
         used = int(int(size) * float(percent[0]) / 100) if percent else 0
         return Status(int(size), int(size) - used, used, bool(percent))
+    if kind == "zfspool" and _is_played_pool(section):
+        return Status(2**40, 2**40, 0, True)
     if kind == "zfspool":
         rows = _tool(["zfs", "get", "-o", "value", "-Hp", "available,used", str(section["pool"])])
         free, used = (int(words[0]) for words in rows) if rows else (0, 0)
@@ -251,6 +253,11 @@ def _logical_volumes() -> set[str]:
 def _volume_groups() -> dict[str, tuple[int, int]]:
     rows = _tool(["vgs", "--noheadings", "--units", "b", "--nosuffix", "-o", "vg_name,vg_size,vg_free"])
     return {name: (int(size), int(free)) for name, size, free in rows}
+
+
+def _is_played_pool(section: Section) -> bool:
+    """Without a machine, a ZFS pool exists if its mount point does."""
+    return not paths.is_machine() and paths.at(str(section["pool"])).is_dir()
 
 
 def _import_pool(storage: str, section: Section) -> None:

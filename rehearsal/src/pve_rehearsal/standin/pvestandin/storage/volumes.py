@@ -17,7 +17,7 @@ from .. import paths, programs
 from ..ceph import images
 from ..errors import Failure
 from ..section import Section
-from . import config, extents
+from . import config, datasets, extents
 
 _SECONDS = 120
 _QCOW2 = b"QFI\xfb"
@@ -69,7 +69,9 @@ def _rbd(volid: str, *words: str, missing_ok: bool = False, **streams: Any) -> N
 
 
 def listed(storage: str, section: Section) -> list[dict[str, Any]]:
-    """Those in a directory, as the storage's content has them."""
+    """Those in a directory or on ZFS, as the storage's content has them."""
+    if section.get("type") == "zfspool":
+        return datasets.listed(storage)
     found = sorted(_directory(section).glob("[0-9]*/*")) if section.get("path") else []
     return [
         {
@@ -116,6 +118,8 @@ def free(volid: str) -> None:
             path.parent.rmdir()
     elif owner(volid) and _on_ceph(_section(volid)):
         _rbd(volid, "rm", "--no-progress", _name(volid), missing_ok=True)
+    else:
+        datasets.destroy(volid)
 
 
 def rename(volid: str, new: str) -> None:

@@ -1,0 +1,72 @@
+"""Volumes on ZFS, as far as replication needs them: which node has them, and with which snapshots.
+
+One file in /etc/pve stands for the pools and the replication state of all nodes, so that a job needs no connection to its target.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass, field
+from typing import Any
+
+from .. import paths, pvefiles
+from ..errors import Failure
+
+_FILE = "standin-replication.json"
+
+
+@dataclass
+class Ledger:
+    """C(snapshots): by node, volume and job, the ID of the job's snapshot. C(states): of the jobs, as the API shows them.
+
+    C(sending): by job, the monotonic time at which its run ends.
+    """
+
+    snapshots: dict[str, dict[str, dict[str, str]]] = field(default_factory=dict)
+    states: dict[str, dict[str, Any]] = field(default_factory=dict)
+    sending: dict[str, float] = field(default_factory=dict)
+
+    def is_sending(self, job: str) -> bool:
+        return self.sending.get(job, 0) > time.monotonic()
+
+
+def read() -> Ledger:
+    return Ledger(**json.loads(pvefiles.read(_FILE) or "{}"))
+
+
+@contextmanager
+def edit() -> Iterator[Ledger]:
+    with pvefiles.lock_file(_FILE):
+        ledger = read()
+        yield ledger
+        if ledger != read():
+            pvefiles.write(_FILE, json.dumps(asdict(ledger)))
+
+
+def listed(storage: str) -> list[dict[str, Any]]:
+    """Return the volumes of this node's guests, and those that a job has left here."""
+    node = paths.node_name()
+    texts = [file.read_text() for file in paths.pve(f"nodes/{node}").glob("*/*.conf")]
+    texts += read().snapshots.get(node, {})
+    pattern = rf"(?<![\w.-]){re.escape(storage)}:((vm|base|subvol|basevol)-(\d+)-disk-\d+)(?![\d/])"
+    rows = []
+    for name, kind, vmid in sorted(set(re.findall(pattern, "\n".join(texts)))):
+        form = "subvol" if kind.endswith("vol") else "raw"
+        rows.append({"volid": f"{storage}:{name}", "name": name, "vmid": int(vmid), "format": form, "size": 0})
+    return rows
+
+
+def destroy(volid: str) -> None:
+    """A running C(zfs send) holds the snapshots of its volume."""
+    node = paths.node_name()
+    if volid not in read().snapshots.get(node, {}):
+        return
+    with edit() as ledger:
+        for job in filter(ledger.is_sending, ledger.snapshots[node][volid]):
+            snapshot = f"{volid.partition(':')[2]}@__replicate_{job}__"
+            raise Failure(f"zfs error: cannot destroy snapshot {snapshot}: it's being held.")
+        del ledger.snapshots[node][volid]
