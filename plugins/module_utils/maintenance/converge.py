@@ -65,7 +65,7 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     params, machine, node = module.params, record.machine, record.machine.hostname
     others = {name: why for name, why in away.in_maintenance(api, machine).items() if name != node}
     checks.patiently(module, Ha(api, machine.cli, node).until_calm)
-    drain = Drain(api, machine, params["guests"], others)
+    drain = Drain(api, machine, params["guests"], others, retry_jobs=not module.check_mode)
     hint = "remove their HA resources first" if drain.ha else "set quorum: false (pve_upgrade_quorum)"
     hint = f"Bring the other nodes back. If there are only two, {hint}"
     # without quorum, HA restarts the nodes

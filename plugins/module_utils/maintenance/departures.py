@@ -26,8 +26,8 @@ _CONFINE = "Add an HA rule that keeps it on suitable nodes"
 class Departures:
     """C(closed): nodes that take no guests. C(kept): the VMIDs of the guests that stay."""
 
-    def __init__(self, guests: Guests, manager: Ha, closed: Collection[str]) -> None:
-        self._guests, self._manager, self._cluster = guests, manager, Cluster(guests.api)
+    def __init__(self, guests: Guests, manager: Ha, cluster: Cluster, closed: Collection[str]) -> None:
+        self._guests, self._manager, self._cluster = guests, manager, cluster
         self.steps: list[GuestChange] = []
         self.kept: list[int] = []
         self.findings: list[Finding] = []
@@ -61,11 +61,15 @@ class Departures:
                 wrong = [_local_disks(guest, storages), *wrong]
             if not wrong:
                 self.steps.append(GuestChange(moved, "migrate", target, options))
+                self.findings += self._cluster.of_replication(moved)
                 self._free[target] -= _need(guest.row)
                 return
             reasons = reasons or wrong
         if rule == INTERRUPT:
             self.steps.append(GuestChange(guest, "stop"))
+            for target in self._free:
+                failures = self._cluster.of_replication(self._to(guest.row, target))
+                self.findings += [replace(one, warning=True) for one in failures if not one.warning]
         else:
             self.findings += reasons or [guest.finding("", f"there is no other node for {guest.title}", _ALLOW)]
 
@@ -95,6 +99,7 @@ class Departures:
             certain = node == first and self._manager.counts_guests
             problem = f"the HA manager {'would' if certain else 'may'} choose {node}, but {wrong[node][0].problem}"
             self.findings.append(replace(wrong[node][0], problem=problem, hint=_CONFINE, warning=not certain))
+        self.findings += self._cluster.of_replication(self._to(guest.row, suitable[0]))
         self._free[suitable[0]] -= _need(guest.row)
         self.steps.append(GuestChange(guest, "migrate", first if len(choice.nodes) == 1 else None, managed=True))
 

@@ -17,6 +17,8 @@ from ..core.wait import Deadline
 from ..node.machine import Machine
 from ..resources.guests import located
 from ..resources.guests.actions import each
+from ..resources.guests.migration import Cluster
+from ..resources.replication import runs
 from .departures import Departures
 from .guests import GuestChange, Guests
 from .ha import ROUNDS, Attempts, Ha, sid_of
@@ -30,14 +32,23 @@ class Drain:
     """C(rules): the option C(guests). C(closed): nodes that take no guests, besides those that the HA manager has closed.
 
     C(steps) is complete after C(carry_out). C(kept): VMIDs. C(ha): there are HA resources. C(active): it has begun before.
+    C(retry_jobs): failed replication jobs run again before they count against a migration.
     """
 
-    def __init__(self, api: Api, machine: Machine, rules: Mapping[str, str], closed: Collection[str] = ()) -> None:
+    def __init__(
+        self,
+        api: Api,
+        machine: Machine,
+        rules: Mapping[str, str],
+        closed: Collection[str] = (),
+        *,
+        retry_jobs: bool = False,
+    ) -> None:
         self._api, self._machine, node = api, machine, machine.hostname
         self._guests, self._manager = Guests(api, node, rules), Ha(api, machine.cli, node)
         self.ha = bool(self._manager.resources)
         by_manager = self._manager.closed() if self.ha else []
-        plan = Departures(self._guests, self._manager, [*closed, *by_manager])
+        plan = Departures(self._guests, self._manager, Cluster(api, retry_jobs=retry_jobs), [*closed, *by_manager])
         self.steps, self.kept, self.findings = plan.steps, plan.kept, [*self._manager.findings(), *plan.findings]
         self.active = node in by_manager
         self.changed = bool(self.steps) or (self.ha and not self.active)
@@ -67,6 +78,9 @@ class Drain:
 
     def _empty(self, patience: float, timeout: float) -> list[Finding]:
         if self.ha and not self.active:
+            # its migrations would fail on the lock of a running job
+            managed = [step.guest.vmid for step in self.steps if step.managed]
+            runs.await_idle(self._api, self._machine.hostname, managed, timeout)
             self._manager.enable(Deadline(patience))
         own = [step for step in self.steps if not step.managed]
         each([step for step in own if step.live], lambda step: self._guests.leave(step, timeout))

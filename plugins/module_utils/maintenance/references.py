@@ -15,6 +15,7 @@ from ..core import wording
 from ..core.findings import Finding
 from ..core.kinds import parse_property_string
 from ..core.repeated import Repeated
+from ..resources.replication.copies import Pools, staying
 
 
 @dataclass(frozen=True)
@@ -45,13 +46,20 @@ def find(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edit | Find
     for job in api.get("/cluster/backup"):
         if job.get("node") == node:
             yield Finding("", f"the backup job {job['id']} only runs on {node}", "Change or remove it first")
+    yield from _replication(api, node, places)
+
+
+def _replication(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edit | Finding]:
+    """No replica is deleted: those on the node are lost with it, and those of its guests are the last copies."""
     for job in api.get("/cluster/replication"):
+        vmid = int(job["guest"])
         # a job to a third node goes on: Proxmox corrects its source (PVE/ReplicationState.pm, job_status)
-        pointless = job.get("source") == node and places.get(int(job["guest"])) in (None, job.get("target"))
-        if job.get("target") == node or pointless:
-            # the copies on the node are lost with it
-            path = f"/cluster/replication/{job['id']}"
-            yield Edit(f"replication job {job['id']}", "delete", path, {"force": True})
+        pointless = job.get("source") == node and places.get(vmid) in (None, job.get("target"))
+        if job.get("target") != node and not pointless:
+            continue
+        yield Edit(f"replication job {job['id']}", "delete", f"/cluster/replication/{job['id']}", {"force": True})
+        if vmid not in places and (volumes := Pools(api).all_volumes(job["target"], vmid)):
+            yield staying(job["target"], volumes, f"it is the last copy of guest {vmid}")
 
 
 def _storages(api: Api, node: str) -> Iterator[Edit | Finding]:

@@ -42,6 +42,7 @@ from .cluster import Guest, Node
 from .relations import backup_jobs, failover
 from .relations.state import State
 from .replicas import Replicas, guest_of
+from .replication.copies import Pools
 from .storage import Storage
 
 _MANY = 2**31
@@ -302,10 +303,14 @@ class ReplicationJob(Resource):
             yield Reference("id", Guest, str(item["id"]).partition("-")[0])
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        for change in changes:
+            if change.action == "delete" and self._is_last_copy(api, change):
+                problem = f"its replica on {change.present.raw['target']} stays, because the guest's node is offline"
+                yield change.finding("", problem, "It may be the last copy of the guest", warning=True)
         made = [change for change in changes if change.action == "create"]
         if not made:
             return
-        rows = api.get(self.path)
+        rows, pools = api.get(self.path), Pools(api)
         guests = {str(row["vmid"]): str(row["node"]) for row in api.get("/cluster/resources", type="vm")}
         nodes = {str(row["node"]) for row in api.get("/nodes")}
         leaving = {str(row["id"]) for row in rows if row.get("remove_job")}
@@ -322,8 +327,20 @@ class ReplicationJob(Resource):
             elif guests.get(guest) == target:
                 hint = "Name another node, or migrate the guest first"
                 yield change.finding("target", f"guest {guest} runs on {target}", hint, pending=True)
+            elif (guest, target) not in targets and (volumes := pools.all_volumes(target, int(guest))):
+                problem = f"{target} already has {', '.join(volumes)}. The job may fail on that data, or delete it"
+                hint = "If it is left from an earlier guest and no longer needed, remove it there with 'pvesm free'"
+                yield change.finding("target", problem, hint, warning=True)
             if target not in nodes:
                 yield change.finding("target", missing("node", target, nodes), pending=True, absent=f"node {target}")
+
+    @staticmethod
+    def _is_last_copy(api: Any, change: Any) -> bool:
+        home = Replicas.read(api).homes.get(guest_of(change.key))
+        return home is not None and home not in Pools(api).online
+
+    def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        api.delete(self.address(change.key), keep=self._is_last_copy(api, change) or None)
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         return failover.of_replication(state, state.items(ReplicationJob), places)

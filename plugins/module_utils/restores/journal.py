@@ -30,6 +30,7 @@ class Entry:
     C(replaced): those volumes that Proxmox destroys for it, and whose names new ones may get. C(stopped): their guest was shut
     down. C(mark): the notes of a temporary copy. C(moves): storages by slot. C(restored): only its start is left.
     C(unlisted): storages where it is unknown which volumes the VMID had before.
+    C(paused): replication jobs that it has disabled. C(replicas): by node, the volumes to delete once it has succeeded.
     """
 
     vmid: int
@@ -48,6 +49,8 @@ class Entry:
     start: bool = False
     restored: bool = False
     unlisted: list[str] = field(default_factory=list)
+    paused: list[str] = field(default_factory=list)
+    replicas: dict[str, list[str]] = field(default_factory=dict)
 
     @property
     def path(self) -> str:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
@@ -21,9 +21,12 @@ from ..resources.cluster import KINDS
 from ..resources.guests import located, settling
 from ..resources.guests.placement import Placement
 from ..resources.new_vmids import VMIDS, NewVmids
+from ..resources.replication import runs
+from ..resources.replication.copies import Pools
 from . import choice
 from .choice import Item
 from .journal import Entry
+from .replicas import OldReplicas, failing_jobs
 from .restorer import Restorer
 from .space import Layout, Space, read_mapping
 
@@ -44,6 +47,7 @@ class Job:
     settings: Mapping[str, bool]
     replaces: Saved | None = None
     interrupts: bool = False
+    replicas: OldReplicas = field(default_factory=OldReplicas)
 
     @property
     def title(self) -> str:
@@ -64,7 +68,12 @@ class Job:
             **self.settings,
         }
         effects = [*([DESTROYS] if self.replaces else []), *([INTERRUPTS] if self.interrupts else [])]
-        return wording.guest(values, action, effects, place=f"from {self.backup.volume}")
+        place = f"from {self.backup.volume}"
+        if self.replicas.doomed:
+            values["replicas"] = self.replicas.doomed
+            effects.append(DESTROYS)
+            place += f", and delete its old replica on {listed(self.replicas.doomed)}"
+        return wording.guest(values, action, effects, place=place)
 
 
 class RestorePlan:
@@ -86,6 +95,7 @@ class RestorePlan:
         self.kept: list[dict[str, Any]] = []
         self.findings: list[Finding] = []
         self._targets: set[int] = set()
+        self._pools = Pools(restorer.api)
         items = options["guests"]
         named = {str(one["backup"]).partition(":")[0] if one["backup"] else "" for one in items}
         storages = named if all(named) and not options["all"] else list(filter(None, [options["backup_storage"]]))
@@ -180,7 +190,10 @@ class RestorePlan:
         return f"{vmid} {self._names[vmid]}".strip()
 
     def _may_replace(self, vmid: int) -> bool:
-        return self._consent(vmid) in (" ".join(one.split()) for one in self.options["allow_replace"])
+        return self._allows(self._consent(vmid))
+
+    def _allows(self, consent: str) -> bool:
+        return consent in (" ".join(one.split()) for one in self.options["allow_replace"])
 
     def _add(self, source: int, item: Item, where: str) -> None:
         """Raises Invalid."""
@@ -213,16 +226,35 @@ class RestorePlan:
             self._keep(vmid, item)
             return
         layout = Layout.of(saved, self._mapping)
+        if row is None and not item.get("node"):
+            item = {**item, "avoid_nodes": [*(item.get("avoid_nodes") or ()), *self._replica_nodes(vmid)]}
         node = self._node(item, row, backup, saved, layout)
         found = [*self.space.findings(node, backup, saved, layout), *self._gaps(saved)]
         found += self._obstacles(row, backup, saved) if row else self._of_new_vmid(vmid)
         found += choice.doubts(self.catalog, backup, item, self.restorer.existing(row) if row else None)
+        replicas = self._old_replicas(vmid, node, saved, layout)
+        found += [*replicas.warnings, *failing_jobs(self.restorer.api, vmid, saved, layout), *self._orphans(vmid, node)]
         self.findings += [one.inside(where) for one in found]
         if all(one.warning for one in found):
             self.space.take(node, backup, saved, layout)
             self._placement.promise(node, saved.memory)
             self._placement.nodes[vmid] = node
-            self.jobs.append(self._job(vmid, node, backup, saved, layout, item))
+            self.jobs.append(replace(self._job(vmid, node, backup, saved, layout, item), replicas=replicas))
+
+    def _replica_nodes(self, vmid: int) -> list[str]:
+        return [job.target for job in runs.configured(self.restorer.api, vmid)]
+
+    def _old_replicas(self, vmid: int, node: str, saved: Saved, layout: Layout) -> OldReplicas:
+        api = self.restorer.api
+        if row := self.present.get(vmid):
+            return OldReplicas.of_guest(api, node, vmid, self.restorer.existing(row), layout)
+        return OldReplicas.of_lost_guest(api, node, vmid, may_replace=self._allows(f"{vmid} {saved.name}".strip()))
+
+    def _orphans(self, vmid: int, node: str) -> Iterator[Finding]:
+        """Name the ZFS volumes of a guest that has lost its configuration."""
+        if vmid not in self.present and (volumes := self._pools.all_volumes(node, vmid)):
+            problem = f"{node} still has {listed(volumes)} from an earlier guest {vmid}"
+            yield Finding("", problem, "The backup is restored beside that data, which may be newer", warning=True)
 
     def _keep(self, vmid: int, item: Item) -> None:
         if entry := self.waiting.get(vmid):

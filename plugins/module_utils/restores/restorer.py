@@ -31,7 +31,8 @@ from ..resources.guests import located, settling
 from ..resources.guests.drained import own_tags
 from ..resources.guests.startup import Startup
 from ..resources.new_vmids import NewVmids
-from . import isolation
+from ..resources.replication import runs
+from . import isolation, replicas
 from .journal import Entry, Journal
 from .space import Layout
 
@@ -44,6 +45,7 @@ _SPARES = 1000
 class Restorer:
     def __init__(self, api: Api, machine: Machine) -> None:
         self.api, self.machine, self.journal = api, machine, Journal(machine)
+        self.warnings: list[str] = []
 
     def config(self, entry: Entry) -> Saved | None:
         text = self.machine.read(entry.file)
@@ -76,9 +78,17 @@ class Restorer:
                 kept = self.settle(entry) == UNFINISHED
                 if not kept and rules is not None and self.machine.read(_firewall(entry)) != rules:
                     write(self.machine.path(_firewall(entry)), rules, 0o640)
+                if entry.replaced and self.config(entry) is None:
+                    error.hint = self._loss(entry)
+                    error.fields["changed"] = True
             except ProxmoxError as second:
                 error.hint = f"What it has left is removed by the next run, because now that failed: {reason(second)}."
             raise
+
+    def _loss(self, entry: Entry) -> str:
+        places = "; ".join(replicas.survivors(self.api, entry, self._volumes(entry)))
+        left = f"These volumes are left: {places}" if places else "None of its volumes was found"
+        return f"The guest has lost its configuration. {left}. Remove the cause, and run the restore again."
 
     def finish(self, entry: Entry) -> None:
         """The tags of a maintenance would keep a node in it."""
@@ -91,6 +101,8 @@ class Restorer:
         if own_tags(tags) != list(tags):
             left = ";".join(own_tags(tags))
             self.api.put(f"{entry.path}/config", **({"tags": left} if left else {"delete": "tags"}))
+        self.warnings += replicas.renew(self.api, entry)
+        entry.paused, entry.replicas = [], {}
         # the entries of a whole site have to fit into one file of pmxcfs
         entry.restored, entry.tasks = True, []
         self.journal.put(entry)
@@ -204,8 +216,13 @@ class Restorer:
             if entry.stopped:
                 self.switch(entry.path, True)
         if verdict not in (UNFINISHED, WAITING):
-            self.journal.drop(entry.vmid)
+            self.give_up(entry)
         return verdict
+
+    def give_up(self, entry: Entry) -> None:
+        """Forget a restore that has not happened. The replicas stay."""
+        runs.resume(self.api, entry.paused)
+        self.journal.drop(entry.vmid)
 
     def _await_tasks(self, entry: Entry) -> None:
         """Not for consoles, which stay open."""

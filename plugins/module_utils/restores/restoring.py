@@ -19,8 +19,10 @@ from ..resources.backups.catalog import reason
 from ..resources.backups.saved import Saved
 from ..resources.guests import identity, located
 from ..resources.guests.startup import Startup
+from ..resources.replication import runs
 from .journal import Entry
 from .planning import Job, RestorePlan
+from .replicas import OldReplicas
 from .restorer import Restorer
 from .session import SPARE_VMID, Session, opened
 
@@ -100,9 +102,7 @@ def _carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
         entry.replaced = [
             one.source for one in (job.replaces.volumes if job.replaces else ()) if one.slot in job.layout.placed
         ]
-        restorer.journal.put(entry)
-        if job.interrupts:
-            restorer.stop(entry)
+        _make_way(restorer, job, entry)
         restorer.restore(entry, job.layout.storage, **_overwriting(restorer, job, entry), **job.settings)
         stage = "it is restored, but not all volumes are on their storages"
         restorer.finish(entry)
@@ -110,6 +110,28 @@ def _carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
         error.message = f"{job.title} on {job.node}: {stage}: {reason(error)}"
         raise
     return entry
+
+
+def _make_way(restorer: Restorer, job: Job, entry: Entry) -> None:
+    """Record the entry, let replication come to rest, and only then shut the guest down."""
+    api = restorer.api
+    entry.paused = [one.id for one in runs.configured(api, job.vmid) if one.enabled]
+    entry.replicas = job.replicas.doomed
+    restorer.journal.put(entry)
+    try:
+        runs.pause(api, entry.paused)
+        runs.await_idle(api, job.node, [job.vmid], api.patience)
+        if job.replaces:
+            # a job may have run since the plan was made
+            now = OldReplicas.of_guest(api, job.node, job.vmid, job.replaces, job.layout)
+            restorer.warnings += [f"{job.title}: {one}." for one in now.warnings if one not in job.replicas.warnings]
+            entry.replicas = now.doomed
+            restorer.journal.put(entry)
+        if job.interrupts:
+            restorer.stop(entry)
+    except ProxmoxError:
+        runs.resume(api, entry.paused)
+        raise
 
 
 def _overwriting(restorer: Restorer, job: Job, entry: Entry) -> dict[str, bool]:

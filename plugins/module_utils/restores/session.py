@@ -56,6 +56,9 @@ def opened(module: Any, api: Api, machine: Machine, purpose: str) -> Iterator[Se
             if session.changes and not module.check_mode:
                 error.fields.update(changed=True, changes=session.changes)
             raise
+        finally:
+            for text in session.restorer.warnings:
+                module.warn(text)
 
 
 def _recover(module: Any, session: Session) -> None:
@@ -69,7 +72,7 @@ def _recover(module: Any, session: Session) -> None:
             entry.node, entry.storages = row["node"], []
             if not (entry.mark or entry.restored):
                 if not module.check_mode:
-                    restorer.journal.drop(entry.vmid)
+                    restorer.give_up(entry)
                 continue
         own = entry.run == Run.current().id and entry.node != restorer.api.client.node
         if entry.node in away and not entry.restored:

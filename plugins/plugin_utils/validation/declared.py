@@ -15,6 +15,7 @@ from ...module_utils.resources.ceph.pools import CephPool
 from ...module_utils.resources.ha import placement
 from ...module_utils.resources.ha.objects import HaResource, HaRule
 from ...module_utils.resources.relations.equipment import Equipment
+from ...module_utils.resources.replication.runs import Job
 from ...module_utils.resources.storage import Storage
 from ..backups import storages as backups
 from .inventory import Host, Inventory
@@ -60,6 +61,9 @@ class DeclaredState:
     def homes(self, vmid: str) -> set[str]:
         node = self._guests.get(vmid, {}).get("node")
         return {node} if node in self._nodes else self.nodes()
+
+    def lagging_jobs(self, vmid: str) -> list[Job]:
+        return []
 
     def interfaces(self, node: str) -> Mapping[str, Item]:
         return self._inventory.once(("interfaces of", node), (), lambda: self._interfaces(node))

@@ -13,7 +13,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import replace
 from typing import Any, ClassVar
@@ -32,12 +32,15 @@ from ..backups import guards
 from ..cluster import KINDS
 from ..relations import guest_vlans
 from ..relations.state import State
+from ..replication import runs
+from ..replication.removal import ReplicaRemoval
 from ..run import ResourceModule
 from . import (
     addresses,
     creation,
     hardware,
     impact,
+    located,
     moving,
     newcomers,
     passwords,
@@ -66,6 +69,7 @@ class GuestModule(ResourceModule):
         self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
         self.resource.reads_raw = module.params["state"] == "gathered" or any("lxc" in one.values for one in wanted)
         self.resource.predecessors = guards.Predecessors()
+        self.resource.warn = module.warn
         found = super().result(module, api, wanted, **limits)
         if self.resource.predecessors.found:
             found["changes"] = [*self.resource.predecessors.changes(self.resource.module), *found["changes"]]
@@ -93,6 +97,8 @@ class ManagedGuest(GuestNeeds):
     asynchronous: ClassVar[bool] = False
     # of a new volume, as in Proxmox's own dialog
     new_size: ClassVar[str]
+    # for what only shows while a change is made
+    warn: Callable[[str], None]
 
     guarded = True
     merges_keys = True
@@ -389,6 +395,7 @@ class ManagedGuest(GuestNeeds):
             yield from (one.inside(change.where) for one in self.advice(item))
             yield from moving.obstacles(change, self.type, self.parts)
             yield from moving.leftovers(api, change, self.type, self.parts)
+            yield from moving.failing_jobs(api, change, self.parts)
             yield from rewriting.unreadable(change, self.parts)
             # the start that completes an interrupted creation cannot be left out
             starts = change.present and change.to_set.get("running")
@@ -397,6 +404,9 @@ class ManagedGuest(GuestNeeds):
         removals = [change for change in changes if change.action == "delete"]
         if removals and api.options.get("require_backup") is not None:
             yield from guards.unsaved(api, self.type, removals, api.options["require_backup"])
+        for change in removals:
+            replicas = ReplicaRemoval(api, change.present.raw["location"], self.type, int(change.key))
+            yield from (one.inside(change.where) for one in replicas.warnings())
         new = [change for change in changes if change.action == "create"]
         if not new:
             return
@@ -549,6 +559,8 @@ class ManagedGuest(GuestNeeds):
             moving.move(api, path, self.type, storages)
             rest = replace(change.goal, values={**change.goal.values, "move_volumes": False})
             self.complete(api, replace(change, wanted=rest))
+            for text in runs.catch_up(api, located.node_in(path), int(change.key)):
+                self.warn(text)
             return
         devices, gone, grown = rewriting.differences(change, self.parts, self.written)
         # the mark of an unfinished guest goes last
@@ -584,6 +596,10 @@ class ManagedGuest(GuestNeeds):
         path = self._path(change)
         if change.present.raw["running"]:
             path = self.switch(api, path, False, Startup.after(change).down)
+        # Proxmox refuses to remove a guest with any other lock, which then still needs its replicas
+        if change.present.raw["lock"] in (None, "suspended"):
+            for finding in ReplicaRemoval(api, located.node_in(path), self.type, int(change.key)).carry_out():
+                self.warn(f"{finding.inside(change.where)}.")
         api.delete(path, purge=True)
 
     def _path(self, change: Any) -> str:

@@ -26,6 +26,11 @@ def path(row: Row) -> str:
     return f"/nodes/{row['node']}/{row['type']}/{row['vmid']}"
 
 
+def node_in(path: str) -> str:
+    """Return the node in the API path of a guest."""
+    return path.split("/")[2]
+
+
 def title(row: Row) -> str:
     """C(VM 110 web), as it is called in a sentence."""
     return " ".join(filter(None, [KINDS[row["type"]], str(row["vmid"]), row.get("name")]))

@@ -26,6 +26,8 @@ from ...core.findings import Finding, listed, missing
 from ...core.kinds import parse_property_string, read_bool
 from ...core.wait import Deadline
 from .. import versions
+from ..replication import runs
+from ..replication.readiness import Readiness
 from . import identity, located, settling
 from .actions import Named, each, named
 from .active_storages import HINT, ActiveStorages
@@ -105,7 +107,11 @@ class Move:
                 )
             return row["node"] == self.target, f"on {row['node']}"
 
-        api.post_within(deadline.left, f"{guest.path}/migrate", target=self.target, **self.options)
+        def migrate() -> None:
+            api.post_within(deadline.left, f"{guest.path}/migrate", target=self.target, **self.options)
+
+        runs.await_idle(api, guest.row["node"], [guest.vmid], deadline.left)
+        runs.between_runs(api, guest.row["node"], guest.vmid, migrate)
         idle = Deadline(settling.SECONDS)
         try:
             deadline.until(f"it to arrive on {self.target}", arrived, interval=1)
@@ -119,7 +125,8 @@ class Move:
 
 
 def converge(module: Any, api: Api) -> dict[str, Any]:
-    seconds, source, cluster = module.params["timeout"], module.params["all_of"], Cluster(api)
+    seconds, source = module.params["timeout"], module.params["all_of"]
+    cluster = Cluster(api, retry_jobs=not module.check_mode)
     common = {"storage": None, "restart": module.params["restart"]}
     items = [{**common, **item} for item in module.params["guests"]]
     if source is not None:
@@ -168,12 +175,14 @@ def finished(api: Api, guest: Named, seconds: float) -> bool:
 
 
 class Cluster:
-    """Where guests can go."""
+    """Where guests can go. C(retry_jobs): whether failed replication jobs may be run again to find that out."""
 
-    def __init__(self, api: Api) -> None:
+    def __init__(self, api: Api, *, retry_jobs: bool = False) -> None:
         self.api = api
         self.nodes = {str(row["node"]): row["status"] for row in api.get("/nodes")}
         self.storages = {str(row["storage"]): row for row in api.get("/storage")}
+        online = [node for node, status in self.nodes.items() if status == "online"]
+        self._readiness = Readiness(api, online, retry=retry_jobs)
 
     @cached_property
     def drained(self) -> Mapping[str, str]:
@@ -243,6 +252,7 @@ class Cluster:
             return [guest.finding("", problem, "See 'Error Recovery' in the manual of the HA manager")], {}
         findings = list(self._of_storage(guest)) if storage is not None else []
         findings += self._inactive_storages(guest)
+        findings += self.of_replication(guest)
         if identity.uid(guest.config):
             findings += self.too_old(guest)
         if guest.managed and storage:
@@ -260,6 +270,13 @@ class Cluster:
             )
             wrong.append(guest.finding("node", problem))
         return [*findings, *wrong], {**(live if guest.running else {}), "targetstorage": storage}
+
+    def of_replication(self, guest: Named) -> list[Finding]:
+        """What the state of its job to the target says about a migration."""
+        if guest.vmid not in self.copies:
+            return []
+        found = self._readiness.findings(guest.row["node"], guest.vmid, guest.item["node"])
+        return [one.inside(f"guests[{guest.vmid}]") for one in found]
 
     def too_old(self, guest: Named) -> list[Finding]:
         """For a guest that has an identity, or is about to get one."""

@@ -12,6 +12,8 @@ from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding
 from ...core.kinds import read_bool
+from ..replication import runs
+from ..replication.copies import Pools
 from .fields import Part
 from .rewriting import replaces, volume_of
 
@@ -50,6 +52,18 @@ def leftovers(api: Api, change: Change, kind: str, parts: Sequence[Part]) -> Ite
             problem = f"{original} stays as an unused disk, and keeps a drain from migrating this guest"
             hint = f"Once the guest works, remove it with '{removal(kind, change.key, ['unusedN'])}'"
             yield change.finding("move_volumes", problem, hint, warning=True)
+
+
+def failing_jobs(api: Api, change: Change, parts: Sequence[Part]) -> Iterator[Finding]:
+    """Proxmox refuses to add a volume that cannot be replicated, but not to move one there."""
+    moves = targets(change, parts)
+    for part in parts:
+        for slot, entry in part.by_slot(change.to_set.get(part.option)).items():
+            if slot in moves and not read_bool(entry.get("replicate", True)):
+                del moves[slot]
+    if moves:
+        for finding in Pools(api).unfit(runs.configured(api, int(change.key)), moves):
+            yield finding.inside("move_volumes").inside(change.where)
 
 
 def removal(kind: str, vmid: int | str, slots: Sequence[str]) -> str:

@@ -20,6 +20,7 @@ from ...core.changes import judge
 from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import read_bool
+from ..replication import runs
 from .actions import Named, each, named
 from .rollback_start import await_start
 
@@ -59,9 +60,13 @@ class Rollback:
         return wording.guest(values, "roll back", effects)
 
     def carry_out(self, api: Api, warn: Callable[[str], None]) -> None:
-        upid = api.post(f"{self.guest.path}/snapshot/{self.guest.item['snapshot']}/rollback", start=self.start or None)
+        node, vmid = self.guest.row["node"], self.guest.vmid
+        path = f"{self.guest.path}/snapshot/{self.guest.item['snapshot']}/rollback"
+        upid = runs.between_runs(api, node, vmid, lambda: api.post(path, start=self.start or None))
         if self.start and (reason := await_start(api, upid)):
             warn(f"{self.guest.title} was rolled back, but has not started: {reason}")
+        for text in runs.catch_up(api, node, vmid):
+            warn(text)
 
 
 def converge(module: Any, api: Api) -> dict[str, Any]:

@@ -15,6 +15,7 @@ from ...core.findings import Finding
 from ...core.kinds import BOOL, NOTES
 from ...core.resource import Field, Item, Reference, Resource
 from ..cluster import Guest
+from ..replication import runs
 from . import located
 
 
@@ -146,7 +147,8 @@ class Snapshot(Resource):
         api.put(f"{self._path(change)}/config", description=form.get("description", ""))
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
-        api.delete(self._path(change))
+        path, vmid = self._path(change), int(change.key.split(" ")[0])
+        runs.between_runs(api, located.node_in(path), vmid, lambda: api.delete(path))
 
     @staticmethod
     def _path(change: Any) -> str:

@@ -87,6 +87,8 @@ def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, I
     elif local and (bare := allowed - targets - state.homes(vmid)):
         problem = f"HA may recover the guest on {listed(sorted(bare))}, where it has no replica"
         yield Finding("", problem, f"Add a replication job, {_RESTRICT}", warning=True)
+    if local and targets:
+        yield from _of_lagging_jobs(state, vmid, allowed)
     for storage in sorted({one.storage for one in guest.volumes() if one not in local}):
         if lacking := _lacking(state, storage, allowed):
             problem = f"HA may recover the guest on {listed(lacking)}, where its storage {storage} is not available"
@@ -95,6 +97,15 @@ def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, I
         problem = f"HA cannot move the guest, because it uses a device or path of its node: {listed(slots)}"
         hint = "Use a hardware mapping for a device, and shared: true for a path that all nodes have"
         yield Finding("", problem, hint, warning=True)
+
+
+def _of_lagging_jobs(state: State, vmid: str, allowed: set[str]) -> Iterator[Finding]:
+    for job in state.lagging_jobs(vmid):
+        if job.target not in allowed:
+            continue
+        cause = f"has failed: {job.error}" if job.failures else "has never succeeded"
+        problem = f"HA may recover the guest on {job.target} without its current data: replication job {job.id} {cause}"
+        yield Finding("", problem, "See 'pvesr status' on the guest's node", warning=True)
 
 
 def of_replication(state: State, jobs: Mapping[str, Item], places: Mapping[str, str]) -> Iterator[Finding]:

@@ -19,6 +19,7 @@ from ...core.changes import Wanted, read_present
 from ...core.errors import ApiError, ProxmoxError
 from ...core.resource import Item, Resource
 from ..cluster import Guest, Node
+from ..replication.runs import Job
 from .equipment import Equipment
 
 # How long a run waits for a node that it only asks for the sake of a warning
@@ -40,6 +41,9 @@ class State(Protocol):
 
     def interfaces(self, node: str) -> Mapping[str, Item]:
         """Return the network interfaces of a node by name."""
+
+    def lagging_jobs(self, vmid: str) -> list[Job]:
+        """Return the replication jobs of a guest that fail, or have never succeeded."""
 
 
 class Forecast:
@@ -110,6 +114,18 @@ class LiveState:
     def interfaces(self, node: str) -> Mapping[str, Item]:
         rows = self._ask_node(node, "network") or ()
         return {row["iface"]: row for row in rows if row["iface"] not in self._forecast.declared_interfaces}
+
+    def lagging_jobs(self, vmid: str) -> list[Job]:
+        guest = self._row(vmid)
+        if guest is None:
+            return []
+        found = []
+        for job in map(Job.of, self._ask_node(guest["node"], "replication") or ()):
+            # a batch may have created the job a moment ago
+            unproven = not job.synced and not self._forecast.of_batch
+            if str(job.vmid) == vmid and job.enabled and (job.failures or unproven):
+                found.append(job)
+        return found
 
     def _row(self, vmid: str) -> Item | None:
         for row in self._get(Guest.path, type="vm"):

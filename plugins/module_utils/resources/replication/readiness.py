@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a guest can migrate along its replication job.
+
+The migration runs that job, and fails with it, after a container has been shut down (PVE/LXC/Migrate.pm, PVE/QemuMigrate.pm). But
+the last error may be outdated: Proxmox waits for up to 30 minutes before it repeats a job whose target was rebooting.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Collection, Iterator
+
+from ...api.connection import Api
+from ...core.errors import ApiError
+from ...core.findings import Finding
+from . import runs
+
+_MAY_HAVE_PASSED = re.compile(r"\bssh\b|get ip|timeout|quorum|interrupt|signal|tunnel|broken pipe", re.IGNORECASE)
+
+
+class Readiness:
+    """C(retry): whether failed jobs may be run again to find out. C(online): the nodes that are."""
+
+    def __init__(self, api: Api, online: Collection[str], *, retry: bool) -> None:
+        self._api, self._online, self._retry = api, online, retry
+        self._jobs: dict[str, list[runs.Job]] = {}
+        self._retried_nodes: set[str] = set()
+        self._fresh: set[str] = set()
+
+    def findings(self, node: str, vmid: int, target: str) -> Iterator[Finding]:
+        job = self._job(node, vmid, target)
+        if job and job.failures and self._retry and node not in self._retried_nodes:
+            self._run_failed_jobs(node)
+            job = self._job(node, vmid, target)
+        if job is None:
+            return
+        name = f"replication job {job.id} to {target}"
+        if job.leaving:
+            yield Finding(
+                "", f"{name} is being removed", "Run again when Proxmox has removed it", warning=not job.of_vm
+            )
+        elif job.failures:
+            doubtful = job.id not in self._fresh and bool(_MAY_HAVE_PASSED.search(job.error))
+            hint = f"The migration needs that job. Repair it, and test it with 'pvesr schedule-now {job.id}' on {node}"
+            yield Finding("", f"{name} has failed: {job.error}", hint, warning=doubtful)
+        elif not job.synced:
+            yield Finding("", f"{name} has never succeeded, so the migration may copy whole disks", warning=True)
+
+    def _job(self, node: str, vmid: int, target: str) -> runs.Job | None:
+        if node not in self._jobs:
+            self._jobs[node] = runs.on_node(self._api, node)
+        for job in self._jobs[node]:
+            if (job.vmid, job.target) == (vmid, target):
+                return job
+        return None
+
+    def _run_failed_jobs(self, node: str) -> None:
+        """All of a node together, so that they take one round of the scheduler."""
+        self._retried_nodes.add(node)
+        due = []
+        for job in self._jobs.pop(node):
+            if not (job.failures and job.enabled and job.target in self._online):
+                continue
+            # without the privilege, the last error has to do
+            with contextlib.suppress(ApiError):
+                if not job.running:
+                    runs.schedule(self._api, node, job.id)
+                due.append(job)
+        self._fresh |= {job.id for job in due}.difference(runs.await_turn(self._api, node, due))
