@@ -43,7 +43,6 @@ def test_page(tmp_path):
 
         run(ROOT / "tests/baseline.sh")
         site.run("pve1", ["sh", "-ec", BY_HAND])
-        (tmp_path / "playbooks").symlink_to(ROOT / "playbooks")
         hosts, _gather, _check, group, _change = documentation.blocks(PAGE)
         inventory = yaml.safe_load(hosts.replace("192.0.2.", "10.99.0."))
         connection = json.loads(run(ROOT / "inventories/rack/hosts.sh"))["all"]["vars"]
@@ -65,7 +64,7 @@ def test_page(tmp_path):
         run(*validate)
         assert work() == []
 
-        file = tmp_path / "inventories/mine/group_vars/pve/access.yml"
+        file = tmp_path / "inventory/group_vars/pve/access.yml"
         access = yaml.safe_load(file.read_text())
         access["pve_access_groups"] += yaml.safe_load(group)["pve_access_groups"]
         file.write_text(yaml.safe_dump(access))

@@ -158,7 +158,8 @@ def test_getting_started_has_our_ssh_settings() -> None:
 
 def test_readme_writes_its_inventory_before_it_uses_it() -> None:
     first = next(documentation.commands(ROOT / "README.md", "ansible-playbook"))
-    assert first.endswith("playbooks/new.yml -e pve_gather_directory=inventories/mine")
+    assert "baremetal.proxmox.new -e pve_gather_directory=rack -e pve_gather_project=true" in first
+    assert first == next(documentation.commands(ROOT / "docs/getting-started.md", "ansible-playbook"))
 
 
 def dead_links(collection: Path) -> Iterator[str]:
