@@ -26,7 +26,7 @@ from ..module_utils.core.findings import Finding
 from ..module_utils.core.parsers import tidied
 from ..module_utils.node.files import write
 from ..module_utils.node.hardware.serials import is_distinctive
-from ..plugin_utils.install import boot_server, dhcp, iso, methods
+from ..plugin_utils.install import boot_server, controller, dhcp, iso, methods
 from ..plugin_utils.install import server as install_server
 from ..plugin_utils.install.answer import answer, problems
 from ..plugin_utils.install.images import PRODUCTS, Product
@@ -109,11 +109,8 @@ def _offer(directory: Path, given: Mapping[str, Any], check_mode: bool = False) 
     method = _method(given)
     _refuse(host, _file_problems(directory, given, variables))
     address = given["address"] or _own_address(variables["pve_host_address"])
-    if ":" in address:
-        # proxmox-installer-common/src/http.rs since 9.0: rustls takes the brackets of such a URL for a name
-        raise AnsibleActionFail(
-            f"Proxmox's installer cannot connect to the IPv6 address {address}. Set pve_install_address to a host name."
-        )
+    ports = {"pve_install_port": given["port"], "pve_install_boot_port": given["boot_port"]}
+    _refuse(host, controller.problems(address, ports))
     url = f"https://{address}:{given['port']}"
     if check_mode:
         return url

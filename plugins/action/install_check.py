@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-import subprocess
+import shlex
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
@@ -13,6 +13,7 @@ from ansible.plugins.action import ActionBase
 
 from ..module_utils.core import lasting
 from ..plugin_utils.common import awx, login
+from ..plugin_utils.install import host_keys
 
 SPEC = {
     "known_hosts": {"type": "path", "required": True},
@@ -57,6 +58,19 @@ class ActionModule(ActionBase):
     def _known(self, known_hosts: str) -> str | None:
         """Whether it had a system, and is only off or cut off now."""
         host, port = (self._connection.get_option(name) for name in ("host", "port"))
-        name = f"[{host}]:{port}" if port not in (None, 22) else host
-        found = subprocess.run(["ssh-keygen", "-F", name, "-f", known_hosts], capture_output=True, check=False)
-        return f"{known_hosts} has an SSH host key of {name}" if found.returncode == 0 else None
+        # in the order of the connection plugin, because ssh takes the first value of an option
+        arguments = shlex.split(self._option("ssh_args"))
+        if port:
+            arguments += ["-o", f"Port={port}"]
+        if user := self._option("remote_user"):
+            arguments += ["-o", f'User="{user}"']
+        arguments += shlex.split(f"{self._option('ssh_common_args')} {self._option('ssh_extra_args')}")
+        program = self._option("ssh_executable") or "ssh"
+        return host_keys.evidence(host_keys.Connection(str(host), port, program, arguments), known_hosts)
+
+    def _option(self, name: str) -> str:
+        try:
+            return str(self._connection.get_option(name) or "")
+        except KeyError:
+            # another connection plugin than ssh
+            return ""

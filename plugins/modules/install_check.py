@@ -17,7 +17,7 @@ description:
   - Connects like any other task, so that proxies and ports of the inventory count.
 options:
   known_hosts:
-    description: File with SSH host keys on the controller.
+    description: File with SSH host keys on the controller. The files that C(ssh) uses for the connection count, too.
     type: path
     required: true
   interrupted:

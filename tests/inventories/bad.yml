@@ -2747,6 +2747,20 @@
       pve2: pve_install_serial: required to recognize the machine. Or set pve_install_mac
     - >-
       pve2: pve_install_disks: required: the disks for the system, which the installer erases
+- name: a controller's address with its prefix, and a port that does not exist
+  set:
+    pve1.pve_install_method: pxe
+    pve1.pve_install_iso: /srv/proxmox.iso
+    pve1.pve_install_ssh_keys: [ssh-ed25519 AAAA admin]
+    pve1.pve_install_disks: [/dev/disk/by-id/ata-ACME_1]
+    pve1.pve_install_mac: bc:24:11:00:00:07
+    pve1.pve_install_address: 192.0.2.9/26
+    pve1.pve_install_boot_port: 70000
+  errors:
+    - >-
+      pve1: pve_install_address: expected a host name or an IPv4 address, without a prefix, scheme or port, found '192.0.2.9/26'
+    - >-
+      pve1: pve_install_boot_port: expected a port from 1 to 65535, found 70000
 - name: two machines to install with one serial number, and one to install again
   set:
     pve.pve_install_bmc_username: admin

@@ -91,7 +91,7 @@ argument_specs:
           Allow this run to install machines with C(pve_install_reinstall) again. Set it with C(-e), never in the inventory.
       pve_install_address:
         type: str
-        description: Address under which the machines and their BMCs reach the controller. It is detected by default.
+        description: Host name or IPv4 address at which the machines and their BMCs reach the controller. Detected by default.
       pve_install_port:
         type: int
         default: 8443

@@ -12,7 +12,7 @@ from dataclasses import replace
 from ....module_utils.core.findings import Finding
 from ....module_utils.security.keys import login_problem, public_key
 from ...install import answer as install_answer
-from ...install import methods
+from ...install import controller, methods
 from ...install.images import PBS, PVE
 from ..inventory import Host, Inventory
 
@@ -35,6 +35,13 @@ def machines(inventory: Inventory) -> Iterator[Finding]:
         if host.get("pve_install_reinstall") and not host.get("pve_allow_reinstall"):
             problem, hint = "ignored without -e pve_allow_reinstall=true", "Remove it once the machine is installed"
             yield host.place("pve_install_reinstall").finding(problem, hint, warning=True)
+
+
+def controller_address(inventory: Inventory) -> Iterator[Finding]:
+    for host in _installed(inventory):
+        ports = {name: host.get(name) for name in controller.PORTS}
+        for finding in controller.problems(host.get(controller.ADDRESS), ports):
+            yield replace(finding, host=host.name)
 
 
 def ssh_keys(inventory: Inventory) -> Iterator[Finding]:
@@ -82,4 +89,4 @@ def _installed(inventory: Inventory) -> Iterator[Host]:
             yield host
 
 
-RULES = (machines, ssh_keys, data_disks, duplicates)
+RULES = (machines, controller_address, ssh_keys, data_disks, duplicates)

@@ -4,6 +4,7 @@
 
 """A machine that may have an operating system is only installed with both switches."""
 
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -29,6 +30,7 @@ class Machine:
     def __init__(self, directory):
         self.directory, self.known_hosts, self.members = directory, directory / "known_hosts", ["pve2"]
         self.known_hosts.touch()
+        self.options = {"host": "pve1", "port": 22, "ssh_extra_args": "-o UserKnownHostsFile=/dev/null"}
 
     def run(self, **variables):
         neighbor = {"inventory_hostname": "pve2", "__pve_install_found": {"members": self.members}}
@@ -50,7 +52,7 @@ class Machine:
         (call,) = task(self.run(**variables), "install.survey").calls
         action = install_check.ActionModule.__new__(install_check.ActionModule)
         action._task = SimpleNamespace(args=call.arguments)
-        action._connection = SimpleNamespace(get_option={"host": "pve1", "port": 22}.get, exec_command=login)
+        action._connection = SimpleNamespace(get_option=self.options.get, exec_command=login)
         return decided(self.run(**variables, **{"__pve_install_found": action.run()}), "install.wanted")
 
 
@@ -71,6 +73,43 @@ class TestSilentMachine:
 
     def test_with_a_known_host_key_is_kept(self, machine):
         machine.known_hosts.write_text(f"pve1 {KEY}\n")
+        assert not machine.is_installed(SILENT)
+
+    @pytest.mark.parametrize(
+        ("line", "name"),
+        [
+            ("", "pve1"),
+            ("HostName 192.0.2.77", "192.0.2.77"),
+            ("HostKeyAlias rack-a1", "rack-a1"),
+            ("Port 2202", "[pve1]:2202"),
+            ("Port 2202", "pve1"),
+        ],
+    )
+    @pytest.mark.parametrize("option", ["GlobalKnownHostsFile", "UserKnownHostsFile"])
+    def test_known_by_any_file_and_name_of_ssh_is_kept(self, machine, monkeypatch, option, line, name):
+        monkeypatch.chdir(machine.directory)
+        (machine.directory / "config").write_text(f"{line}\n")
+        machine.options |= {"port": None, "ssh_args": f"-F config -o '{option}=missing \"team keys\"'"}
+        (machine.directory / "team keys").write_text(f"# ours\npve11 {KEY}\n")
+        assert machine.is_installed(SILENT)
+        (machine.directory / "team keys").write_text(f"{name} {KEY}\n")
+        assert not machine.is_installed(SILENT)
+
+    def test_is_installed_without_any_file(self, machine):
+        machine.known_hosts.unlink()
+        assert machine.is_installed(SILENT)
+
+    @pytest.mark.parametrize("spoil", [Path.mkdir, lambda path: path.symlink_to("unmounted/keys")])
+    def test_with_an_unreadable_file_is_kept(self, machine, spoil):
+        machine.known_hosts.unlink()
+        spoil(machine.known_hosts)
+        assert not machine.is_installed(SILENT)
+
+    @pytest.mark.parametrize("program", ["ssh", "ssh-keygen"])
+    def test_is_kept_if_the_search_fails(self, machine, monkeypatch, program):
+        (machine.directory / program).write_text("#!/bin/sh\nexit 255\n")
+        (machine.directory / program).chmod(0o755)
+        monkeypatch.setenv("PATH", str(machine.directory), prepend=":")
         assert not machine.is_installed(SILENT)
 
     def test_known_to_its_cluster_is_kept(self, machine):
