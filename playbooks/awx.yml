@@ -28,7 +28,8 @@
       - name: restore the whole site
         playbook: restore
         questions: restore_site
-        job: {ask_job_type_on_launch: true, extra_vars: {pve_restore_confirm: ''}}
+        initial_vars: {pve_restore_confirm: ''}
+        job: {ask_job_type_on_launch: true}
       - {name: drill, playbook: drill, job: {ask_job_type_on_launch: true}}
       - name: recover a backup server
         playbook: backup_server_recovery
@@ -117,7 +118,10 @@
       loop_control:
         label: "{{ item.name }}"
       vars:
-        __awx_options: "{{ __awx_job | combine(__awx_survey, __awx_paths, item.job | default({}), recursive=true) }}"
+        __awx_options: >-
+          {{ lookup('baremetal.proxmox.awx_template',
+                    __awx_job | combine(__awx_survey, __awx_paths, item.job | default({}), recursive=true),
+                    initial_vars=item.initial_vars | default({}), stated=item.job | default({}) | list) }}
         __awx_job:
           name: "{{ awx_project }}: {{ item.name }}"
           organization: "{{ awx_organization }}"
@@ -153,12 +157,15 @@
       when: item.template in awx_templates | map(attribute='name')
 
     - name: Create the workflow
-      awx.awx.workflow_job_template:
-        name: "{{ awx_project }}: plan, approve, deploy"
-        organization: "{{ awx_organization }}"
-        inventory: "{{ awx_inventory }}"
-        survey_enabled: true
-        survey_spec: "{{ awx_surveys.site }}"
+      awx.awx.workflow_job_template: "{{ __awx_options }}"
+      vars:
+        __awx_options: "{{ lookup('baremetal.proxmox.awx_template', __awx_workflow, endpoint='workflow_job_templates') }}"
+        __awx_workflow:
+          name: "{{ awx_project }}: plan, approve, deploy"
+          organization: "{{ awx_organization }}"
+          inventory: "{{ awx_inventory }}"
+          survey_enabled: true
+          survey_spec: "{{ awx_surveys.site }}"
 
     # As workflow_nodes of the task above, the approval would change in every run
     - name: Create the steps of the workflow

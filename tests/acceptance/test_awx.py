@@ -130,3 +130,18 @@ def test_what_is_missing_is_named(awx: Awx, collections: Path) -> None:
     missing = [failure.result["item"] for failure in run.failures if "item" in failure.result]
     assert missing == ["awx_credentials", "awx_project_url", "awx_image"]
     assert awx.writes == []
+
+
+def test_templates_that_exist_keep_their_questions_and_launches(awx: Awx, collections: Path) -> None:
+    own = {"variable": "ticket", "question_name": "Ticket {{ number }}", "type": "text", "required": True}
+    restore = awx.create("job_templates", {"name": "Proxmox: restore the whole site", "extra_vars": ""})
+    surveys = []
+    for kind, name in (("job_templates", "deploy"), ("workflow_job_templates", "plan, approve, deploy")):
+        surveys.append(awx.create(kind, {"name": f"Proxmox: {name}", "survey_enabled": True})["related"]["survey_spec"])
+        awx.related[surveys[-1]] = {"name": "", "description": "", "spec": [own]}
+    done = _play(awx, collections, **VARIABLES)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert restore["extra_vars"] == "" and "pve_restore_confirm" in done.stderr
+    for path in surveys:
+        first, second, *_rest = awx.related[path]["spec"]
+        assert (first, second["variable"]) == (own, "ceph_allow_wipe")

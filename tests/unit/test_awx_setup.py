@@ -11,12 +11,40 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible import template
+import yaml
+from ansible import constants, template
 from ansible.parsing.dataloader import DataLoader
+from ansible.plugins.loader import lookup_loader
+from ansible_collections.baremetal.proxmox.plugins.lookup import awx_template
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.gather import project
 from site_playbook import ROOT
 
 TRUSTED = {"trusted_as_template": True} if hasattr(template, "trust_as_template") else {}
+
+
+OWN = {"variable": "ticket", "question_name": "Ticket {{ number }}", "type": "text", "required": True}
+SITE = "restore the whole site"
+
+
+@pytest.fixture(autouse=True, name="awx")
+def fixture_awx(monkeypatch):
+    """The templates that exist, by name, each with its `survey`."""
+    existing = {}
+
+    def ask(_lookup, endpoint, name="", **_query):
+        if endpoint.endswith("/survey_spec"):
+            return [existing[endpoint.split("/")[1]].get("survey", {})]
+        name = name.removeprefix("Proxmox: ")
+        return [{"id": name, **existing[name]}] if name in existing else []
+
+    # Ansible finds no collection in this process
+    lookup = awx_template.LookupModule()
+    lookup._load_name = "awx_template"
+    options = yaml.safe_load(awx_template.DOCUMENTATION)["options"]
+    constants.config.initialize_plugin_configuration_definitions("lookup", "awx_template", options)
+    monkeypatch.setattr(lookup_loader, "get", lambda name, **_given: {"baremetal.proxmox.awx_template": lookup}[name])
+    monkeypatch.setattr(awx_template.LookupModule, "_ask", ask)
+    return existing
 
 
 def calls(module: str, **given: object) -> Iterator[dict[str, Any]]:
@@ -32,7 +60,7 @@ def calls(module: str, **given: object) -> Iterator[dict[str, Any]]:
         "awx_credentials": [],
         **given,
     }
-    for item in template.Templar(loader, variables).template(task["loop"]):
+    for item in template.Templar(loader, variables).template(task.get("loop", [None])):
         yield template.Templar(loader, {**variables, "item": item}).template(task[module])
 
 
@@ -77,3 +105,31 @@ def test_inventory_sync_finds_the_collection_of_the_image() -> None:
     settings = configparser.ConfigParser()
     settings.read(ROOT / "ansible.cfg")
     assert "/usr/share/ansible/collections" in settings["defaults"]["collections_path"].split(":")
+
+
+@pytest.mark.parametrize("enabled", [True, False])
+def test_own_questions_stay_and_ours_are_added(awx, enabled):
+    changed = {"variable": "pve_ceph_health_timeout", "type": "integer", "default": 5}
+    awx["deploy"] = awx["plan, approve, deploy"] = {"survey_enabled": enabled, "survey": {"spec": [OWN, changed]}}
+    for job in (templates()["deploy"], *calls("awx.awx.workflow_job_template")):
+        assert job["survey_spec"]["spec"][:2] == [OWN, changed]
+        assert (questions(job)[2:], job["survey_enabled"]) == (["ceph_allow_wipe"], enabled)
+
+
+@pytest.mark.parametrize(
+    ("text", "kept"),
+    [("", {}), ("---\ncolor: red", {"color": "red"}), ('{"pve_restore_confirm": ""}', {"pve_restore_confirm": ""})],
+)
+def test_existing_restore_neither_gains_nor_loses_its_confirmation(awx, text, kept):
+    awx[SITE] = {"extra_vars": text}
+    assert "extra_vars" not in templates()[SITE]
+    job = templates(awx_inventory_source="inventory")[SITE]
+    assert job["extra_vars"] == {**kept, "inventory_dir": "/runner/project/inventory"}
+    assert ("pve_restore_confirm" in questions(job)) == ("pve_restore_confirm" in kept)
+
+
+def test_stated_options_replace_those_in_awx(awx):
+    awx["own"] = {"extra_vars": "ceph_allow_wipe: true", "survey": {"spec": [OWN]}}
+    stated = {"extra_vars": {"color": "red"}, "survey_spec": {}}
+    job = templates(awx_templates=[{"name": "own", "playbook": "own", "job": stated}])["own"]
+    assert {name: job[name] for name in stated} == stated
