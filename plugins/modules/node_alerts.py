@@ -69,7 +69,7 @@ options:
         choices: [tcp, udp, tls]
         default: tcp
       framing:
-        description: How messages are separated. Defaults to V(octet-counted) for V(tls), and to V(newline) for V(tcp).
+        description: How messages are separated. A new server gets V(octet-counted) for V(tls), and V(newline) for V(tcp).
         type: str
         choices: [octet-counted, newline]
         version_added: 0.4.0

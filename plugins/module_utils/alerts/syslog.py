@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ..node.base import BUNDLE
@@ -31,12 +31,35 @@ def _usual_framing(protocol: str) -> str:
     return "octet-counted" if protocol == "tls" else "newline"
 
 
+def _port(server: Server) -> int:
+    return server["port"] or (6514 if server["protocol"] == "tls" else 514)
+
+
+def _receiver(server: Server) -> tuple[str, int, str]:
+    return server["server"].lower(), _port(server), server["protocol"]
+
+
+def with_present_framing(machine: Machine, servers: Sequence[Server], warn: Callable[[str], None]) -> list[Server]:
+    """The default is only for new servers: with another framing, a receiver garbles or drops the lines without an error."""
+    unusual = {_receiver(one): one["framing"] for one in in_force(machine) if "framing" in one}
+    found: list[Server] = []
+    for server in servers:
+        framing = server.get("framing")
+        if not framing and (framing := unusual.get(_receiver(server))):
+            warn(
+                f"The syslog server {server['server']} keeps the framing {framing}, but a new machine would use"
+                f" {_usual_framing(server['protocol'])}. Set framing for this server in pve_alerts_syslog."
+            )
+        found.append({**server, "framing": framing})
+    return found
+
+
 def _rule(number: int, server: Server) -> str:
     secure = server["protocol"] == "tls"
     options = {
         "type": "omfwd",
         "target": server["server"],
-        "port": server["port"] or (6514 if secure else 514),
+        "port": _port(server),
         "protocol": "tcp" if secure else server["protocol"],
         "template": "RSYSLOG_SyslogProtocol23Format",
         "action.resumeRetryCount": -1,

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..alerts import syslog
 from ..alerts.converge import converge
 from ..alerts.options import ARGUMENTS
 from ..core.operation import Operation, Result
@@ -21,7 +22,10 @@ class NodeAlerts(Operation):
 
     def converge(self, module: AnsibleModule) -> Result:
         require_root()
-        return converge(Machine(), module.params, check=module.check_mode)
+        machine, given = Machine(), dict(module.params)
+        if given["syslog"]:
+            given["syslog"] = syslog.with_present_framing(machine, given["syslog"], module.warn)
+        return converge(machine, given, check=module.check_mode)
 
     documentation = """
 short_description: Set up mail, log forwarding and the watch on a machine
@@ -60,7 +64,7 @@ options:
       protocol:
         description: Transport.
       framing:
-        description: How messages are separated. Defaults to V(octet-counted) for V(tls), and to V(newline) for V(tcp).
+        description: How messages are separated. A new server gets V(octet-counted) for V(tls), and V(newline) for V(tcp).
         version_added: 0.4.0
       severity:
         description: The lowest severity to forward.

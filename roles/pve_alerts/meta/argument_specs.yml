@@ -102,7 +102,7 @@ argument_specs:
             type: str
             choices: [octet-counted, newline]
             version_added: 0.4.0
-            description: How messages are separated. Defaults to V(octet-counted) for V(tls), and to V(newline) for V(tcp).
+            description: How messages are separated. A new server gets V(octet-counted) for V(tls), and V(newline) for V(tcp).
           severity:
             type: str
             choices: [debug, info, notice, warning, err]

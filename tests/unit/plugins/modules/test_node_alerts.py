@@ -131,3 +131,15 @@ def test_backup_server_gets_the_templates_of_the_product_that_sends(box, monkeyp
     assert not box.module(monkeypatch, NodeAlerts, watch={"enabled": True})["changed"]
     box.converge(monkeypatch, NodeAlerts, watch={"enabled": False})
     assert box.files() == before
+
+
+@pytest.mark.parametrize(("present", "warned"), [("newline", True), ("octet-counted", False)])
+def test_configured_server_keeps_its_framing(box, monkeypatch, present, warned):
+    old, new = ({"server": name, "protocol": "tls"} for name in ("siem", "archive"))
+    box.converge(monkeypatch, NodeAlerts, syslog=[{**old, "framing": present}])
+    result = box.module(monkeypatch, NodeAlerts, syslog=[old])
+    assert (result["changed"], "keeps the framing" in str(result.get("warnings"))) == (False, warned)
+    box.converge(monkeypatch, NodeAlerts, syslog=[new, {**old, "port": 6514, "severity": "warning"}])
+    assert [one.get("framing", "octet-counted") for one in syslog.in_force(box)] == ["octet-counted", present]
+    box.converge(monkeypatch, NodeAlerts, syslog=[{**old, "framing": "octet-counted"}])
+    assert "TCP_Framing" in box.read(syslog.CONF)
