@@ -74,6 +74,12 @@ def show(value: Any) -> str:
     return f"'{text}'" if isinstance(value, str) else text
 
 
+def one_line(text: str) -> str:
+    """Return a user's text without line breaks and control characters, so that it cannot pass for a line of ours."""
+    printable = "".join(one if one.isprintable() else " " for one in text)
+    return " ".join(printable.split())
+
+
 def listed(values: Iterable[Any]) -> str:
     return ", ".join(map(str, values))
 

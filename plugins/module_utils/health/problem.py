@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
-from ..core.findings import Finding
+from ..core.findings import Finding, one_line
 from .check import Check, Fault, Severity
 
 
@@ -58,7 +58,7 @@ def reason_for(key: str, known: Mapping[str, str]) -> str:
     """Return why a problem is accepted, or nothing. An ID also covers those below it."""
     for pattern, reason in known.items():
         if fnmatchcase(f"{id_of(key)}/", f"{id_of(pattern)}/*"):
-            return reason
+            return one_line(reason)
     return ""
 
 

@@ -17,7 +17,7 @@ from ..ceph.sparing import Daemons
 from ..core import wording
 from ..core.changes import judge
 from ..core.effects import Change, Declared
-from ..core.findings import Finding
+from ..core.findings import Finding, one_line
 from ..core.wait import Deadline
 from ..gate import checks
 from ..gate import steps as open_steps
@@ -45,7 +45,7 @@ _SETTINGS = {"ha": "the maintenance mode of the HA manager", "noout": "the Ceph 
 
 def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict[str, Any]:
     record = Record(machine)
-    reason = f"{module.params['reason']} of {machine.hostname}"
+    reason = f"{one_line(module.params['reason'])} of {machine.hostname}"
     with contextlib.nullcontext() if module.check_mode else lock.leased(machine, reason, alone=True):
         if not module.check_mode:
             open_steps.finish_own(record, Deadline(module.params["patience"]), links=True)
@@ -78,7 +78,7 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     before = noted = record.read().nodes.get(node)
     if noted is None or (noted.temporary and not params["temporary"]):
         found = _set_by_hand(api, node, daemons) if noted is None else noted.found
-        noted = Maintenance(Run.current().owner, params["reason"], time.time(), params["temporary"], found)
+        noted = Maintenance(Run.current().owner, one_line(params["reason"]), time.time(), params["temporary"], found)
     if not module.check_mode:
         _note(record, noted)
         try:

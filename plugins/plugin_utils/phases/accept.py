@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from ...module_utils.core.findings import Invalid, listed
+from ...module_utils.core.findings import Invalid, listed, one_line
 from ...module_utils.node.hardware.serials import is_distinctive
 from ..accept import earlier, junit, segments, stages
 from ..accept.model import Limits, Node, Rack, Settings, error_of
@@ -271,7 +271,7 @@ def _leftovers(host: Host) -> Iterator[str]:
 
 @PHASE.step(reads=True)
 def verdict(host: Host) -> Work:
-    known = {str(pattern): str(reason) for pattern, reason in host.values["pve_accept_known"].items()}
+    known = {str(pattern): one_line(str(reason)) for pattern, reason in host.values["pve_accept_known"].items()}
     plans, leftovers = host.answer("accept.plan")["stages"], list(_leftovers(host))
     found = stages.result(
         _rack(host), plans, lambda step, name: answers(host, step, name), known, leftovers, time.time()

@@ -10,7 +10,7 @@ import dataclasses
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ...module_utils.core.findings import Finding, did_you_mean
+from ...module_utils.core.findings import Finding, did_you_mean, one_line
 from ..common.findings import Place
 
 FAIL, WARN, OFF = "fail", "warn", "off"
@@ -199,7 +199,7 @@ class Rules:
         for name, reason in overrides.items():
             if self._known(name, "pve_preflight_overrides", FINDINGS):
                 if isinstance(reason, str) and reason.strip():
-                    yield name, reason.strip()
+                    yield name, one_line(reason)
                 else:
                     self._wrong(f"pve_preflight_overrides.{name}", "the reason for accepting this finding", reason)
 

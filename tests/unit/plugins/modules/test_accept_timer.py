@@ -103,6 +103,18 @@ def test_timer_waits_for_the_step_of_another_run(site):
     assert fire(site) == (False, [])
 
 
+def test_timer_gives_way_to_a_run_that_wakes_up_meanwhile(site, monkeypatch):
+    def renew(*_arguments):
+        with site.record.edit() as state:
+            state.holder.renewed = time.time()
+
+    kill(site)
+    steps = site.record.read().steps
+    monkeypatch.setattr(rearm.Arming, "await_stranded", renew)
+    assert fire(site) == (False, [])
+    assert steps and site.record.read().steps == steps
+
+
 def test_timer_waits_for_quorum(site, monkeypatch):
     kill(site)
     with monkeypatch.context() as patch:
