@@ -91,6 +91,7 @@ options:
         written since the backup. Every run with this option replaces them again.
       - The backup is first restored under a spare VMID, which proves that all of it can be read. That takes room for a
         second copy, and doubles the time. Only then is the guest shut down.
+      - Its replication jobs pause during the restore. Afterwards, its old replicas are deleted, and the jobs run again.
     type: list
     elements: str
     default: []
@@ -127,7 +128,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 changes:
-  description: What was done, in this order. C(source) is the VMID in the backup, C(time) and C(size) are those of the backup.
+  description:
+    - What was done, in this order. C(source) is the VMID in the backup, C(time) and C(size) are those of the backup.
+    - For a replicated guest, C(replicas) lists the volumes to delete by node. A warning names any that had to stay.
   returned: success
   type: list
   elements: dict

@@ -111,7 +111,7 @@ options:
 changes:
   description:
     - What was done, in this order. C(source) is the VMID in the backup, C(time) and C(size) are those of the backup.
-    - For a replicated guest, C(replicas) lists the deleted volumes by node.
+    - For a replicated guest, C(replicas) lists the volumes to delete by node. A warning names any that had to stay.
   returned: success
   type: list
   elements: dict

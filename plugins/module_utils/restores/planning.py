@@ -248,7 +248,9 @@ class RestorePlan:
         api = self.restorer.api
         if row := self.present.get(vmid):
             return OldReplicas.of_guest(api, node, vmid, self.restorer.existing(row), layout)
-        return OldReplicas.of_lost_guest(api, node, vmid, may_replace=self._allows(f"{vmid} {saved.name}".strip()))
+        return OldReplicas.of_lost_guest(
+            api, node, vmid, saved, may_replace=self._allows(f"{vmid} {saved.name}".strip())
+        )
 
     def _orphans(self, vmid: int, node: str) -> Iterator[Finding]:
         """Name the ZFS volumes of a guest that has lost its configuration."""

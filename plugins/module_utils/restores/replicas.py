@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ..api.connection import Api
 from ..core.errors import ProxmoxError
@@ -22,35 +22,57 @@ from .space import Layout
 
 @dataclass
 class OldReplicas:
-    """C(doomed): by node, the volumes that the restore deletes. C(warnings) name those that stay."""
+    """C(doomed): by node, the volumes that the restore deletes. C(warnings) name those that stay.
+
+    C(halted): jobs that stay disabled, because a run deletes each replica that the guest does not use, even a last copy.
+    """
 
     doomed: dict[str, list[str]] = field(default_factory=dict)
     warnings: list[Finding] = field(default_factory=list)
+    halted: list[str] = field(default_factory=list)
+
+    def add(self, replica: copies.Replica) -> None:
+        job = replica.job
+        if not replica.volumes:
+            return
+        if replica.kept:
+            self.warnings.append(replica.warning())
+        else:
+            self.doomed[job.target] = replica.volumes
+        if replica.unique:
+            self.halted.append(job.id)
+        if replica.unique or not job.enabled:
+            problem = f"replication job {job.id} is left disabled, so {job.target} does not get the restored data"
+            hint = f"When no old data there is needed any more, run 'pvesr enable {job.id}'"
+            self.warnings.append(Finding("", problem, hint, warning=True))
 
     @classmethod
-    def of_guest(cls, api: Api, node: str, vmid: int, old: Saved, layout: Layout) -> OldReplicas:
-        """A disk of a VM that is not in the backup survives, and so does its replica."""
+    def of_guest(
+        cls, api: Api, node: str, vmid: int, old: Saved, layout: Layout, paused: Collection[str] = ()
+    ) -> OldReplicas:
+        """A disk of a VM that is not in the backup survives, and so does its replica. C(paused): by this restore."""
         replaced = [volume for slot, volume in copies.replicated(old).items() if slot in layout.placed]
         found = cls()
-        for replica in copies.survey(api, node, runs.of_guest(api, node, vmid), replaced):
-            if not replica.volumes:
-                continue
-            if replica.kept:
-                found.warnings.append(replica.warning())
-            else:
-                found.doomed[replica.job.target] = replica.volumes
+        jobs = [replace(job, enabled=job.enabled or job.id in paused) for job in runs.of_guest(api, node, vmid)]
+        for replica in copies.survey(api, node, jobs, replaced):
+            found.add(replica)
         return found
 
     @classmethod
-    def of_lost_guest(cls, api: Api, node: str, vmid: int, *, may_replace: bool) -> OldReplicas:
+    def of_lost_guest(cls, api: Api, node: str, vmid: int, saved: Saved, *, may_replace: bool) -> OldReplicas:
         """The jobs and volumes of a guest outlive its configuration."""
         found, pools = cls(), copies.Pools(api)
-        for target in sorted({job.target for job in runs.configured(api, vmid)} - {node}):
-            volumes = pools.all_volumes(target, vmid)
-            if volumes and may_replace:
-                found.doomed[target] = volumes
-            elif volumes:
-                found.warnings.append(copies.staying(target, volumes, "it may be newer than the backup"))
+        backed_up = [one.source for one in saved.volumes if one.held]
+        for job in runs.configured(api, vmid):
+            if job.target == node:
+                continue
+            volumes = pools.all_volumes(job.target, vmid)
+            if job.target not in pools.online:
+                found.add(copies.Replica(job, backed_up, "that node is offline", unique=True))
+            elif may_replace and set(volumes) <= set(backed_up):
+                found.add(copies.Replica(job, volumes))
+            else:
+                found.add(copies.Replica(job, volumes, "it may have data that the backup lacks", unique=True))
         return found
 
 
@@ -92,4 +114,7 @@ def _renew_one(api: Api, entry: Entry, job: runs.Job) -> Iterator[str]:
         except ProxmoxError as error:
             yield f"{copies.staying(job.target, [volume], f'deleting it has failed: {reason(error)}')}."
     if job.id in entry.paused and not job.running:
-        runs.schedule(api, entry.node, job.id)
+        try:
+            runs.schedule(api, entry.node, job.id)
+        except ProxmoxError as error:
+            yield f"Guest {entry.vmid} has no replica on {job.target} until job {job.id} runs: {reason(error)}."

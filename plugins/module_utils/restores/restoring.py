@@ -105,6 +105,8 @@ def _carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
         _make_way(restorer, job, entry)
         restorer.restore(entry, job.layout.storage, **_overwriting(restorer, job, entry), **job.settings)
         stage = "it is restored, but not all volumes are on their storages"
+        if entry.paused:
+            stage += ", or its replication is still paused"
         restorer.finish(entry)
     except ProxmoxError as error:
         error.message = f"{job.title} on {job.node}: {stage}: {reason(error)}"
@@ -116,17 +118,19 @@ def _make_way(restorer: Restorer, job: Job, entry: Entry) -> None:
     """Record the entry, let replication come to rest, and only then shut the guest down."""
     api = restorer.api
     entry.paused = [one.id for one in runs.configured(api, job.vmid) if one.enabled]
-    entry.replicas = job.replicas.doomed
     restorer.journal.put(entry)
     try:
         runs.pause(api, entry.paused)
         runs.await_idle(api, job.node, [job.vmid], api.patience)
+        replicas = job.replicas
         if job.replaces:
             # a job may have run since the plan was made
-            now = OldReplicas.of_guest(api, job.node, job.vmid, job.replaces, job.layout)
-            restorer.warnings += [f"{job.title}: {one}." for one in now.warnings if one not in job.replicas.warnings]
-            entry.replicas = now.doomed
-            restorer.journal.put(entry)
+            replicas = OldReplicas.of_guest(api, job.node, job.vmid, job.replaces, job.layout, entry.paused)
+        if replicas.doomed != job.replicas.doomed:
+            restorer.warnings += [f"{job.title}: {one}." for one in replicas.warnings]
+        entry.replicas = replicas.doomed
+        entry.paused = [one for one in entry.paused if one not in replicas.halted]
+        restorer.journal.put(entry)
         if job.interrupts:
             restorer.stop(entry)
     except ProxmoxError:

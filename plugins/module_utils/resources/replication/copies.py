@@ -45,6 +45,16 @@ class Pools:
                 found.append(name)
         return found
 
+    def may_hold(self, node: str, volume: str) -> bool:
+        """A token does not see the storages for which it has no privilege."""
+        return _storage(volume) not in self._storages or _storage(volume) in self.on(node)
+
+    def has_linked_clones(self, node: str, volume: str) -> bool:
+        if ":base" not in volume:
+            return False
+        rows = self._api.get(f"/nodes/{node}/storage/{_storage(volume)}/content")
+        return any(str(row["volid"]).startswith(f"{volume}/") for row in rows)
+
     def volumes(self, node: str, vmid: int) -> dict[str, set[str]]:
         """Return the volume IDs with a VMID by storage. A storage that cannot be listed is left out."""
         found: dict[str, set[str]] = {}
@@ -75,11 +85,15 @@ class Pools:
 
 @dataclass(frozen=True)
 class Replica:
-    """The volumes of a guest on the target of one job. C(kept): why they must not be deleted, if so."""
+    """The volumes of a guest on the target of one job. C(kept): why they must not be deleted, if so.
+
+    C(unique): their data exists nowhere else.
+    """
 
     job: runs.Job
     volumes: list[str]
     kept: str = ""
+    unique: bool = False
 
     def warning(self) -> Finding:
         return staying(self.job.target, self.volumes, self.kept)
@@ -108,7 +122,7 @@ def survey(api: Api, node: str, jobs: Collection[runs.Job], volumes: Collection[
     """Yield the replica of these C(volumes) for each job of a guest on C(node)."""
     pools = Pools(api)
     for job in jobs:
-        expected = sorted(one for one in volumes if _storage(one) in pools.on(job.target))
+        expected = sorted(one for one in volumes if pools.may_hold(job.target, one))
         there = pools.volumes(job.target, job.vmid)
         found = [one for one in expected if one in there.get(_storage(one), ())]
         if job.target not in pools.online:
@@ -116,12 +130,14 @@ def survey(api: Api, node: str, jobs: Collection[runs.Job], volumes: Collection[
         elif any(_storage(one) not in there for one in expected):
             yield Replica(job, expected, "its storage cannot be listed")
         elif not set(found) <= set(pools.all_volumes(node, job.vmid)):
-            yield Replica(job, found, f"it may be the last copy: {node} does not have the original")
+            yield Replica(job, found, f"it may be the last copy: {node} does not have the original", unique=True)
         elif job.running and not job.failures:
             # a first run has not created all of them yet
             yield Replica(job, expected)
         elif found and not job.synced:
-            yield Replica(job, found, f"it may belong to an earlier guest: job {job.id} has never succeeded")
+            yield Replica(
+                job, found, f"it may belong to an earlier guest: job {job.id} has never succeeded", unique=True
+            )
         else:
             yield Replica(job, found)
 

@@ -19,7 +19,8 @@ from ...core.errors import ApiError
 from ...core.findings import Finding
 from . import runs
 
-_MAY_HAVE_PASSED = re.compile(r"\bssh\b|get ip|timeout|quorum|interrupt|signal|tunnel|broken pipe", re.IGNORECASE)
+# These do not go away by themselves
+_LASTING = re.compile("No common base snapshot|missing replicate feature|unable to replicate")
 
 
 class Readiness:
@@ -44,8 +45,10 @@ class Readiness:
                 "", f"{name} is being removed", "Run again when Proxmox has removed it", warning=not job.of_vm
             )
         elif job.failures:
-            doubtful = job.id not in self._fresh and bool(_MAY_HAVE_PASSED.search(job.error))
-            hint = f"The migration needs that job. Repair it, and test it with 'pvesr schedule-now {job.id}' on {node}"
+            doubtful = job.id not in self._fresh and not _LASTING.search(job.error)
+            hint = (
+                f"The migration needs that job. Repair and enable it, then run 'pvesr schedule-now {job.id}' on {node}"
+            )
             yield Finding("", f"{name} has failed: {job.error}", hint, warning=doubtful)
         elif not job.synced:
             yield Finding("", f"{name} has never succeeded, so the migration may copy whole disks", warning=True)

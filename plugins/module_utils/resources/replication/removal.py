@@ -42,10 +42,14 @@ class ReplicaRemoval:
             return []
         runs.await_idle(self.api, self.node, [self.vmid], self.api.patience)
         replicas = self._replicas()
-        marked = [one.job for one in replicas if not one.kept and self._mark(one.job)]
+        pools = copies.Pools(self.api)
+        removable = [one for one in replicas if not one.kept]
+        if any(pools.has_linked_clones(self.node, volume) for one in removable for volume in one.volumes):
+            # Proxmox refuses to remove this template
+            return []
+        marked = [one.job for one in removable if self._mark(one.job)]
         runs.await_turn(self.api, self.node, marked)
         runs.await_idle(self.api, self.node, [self.vmid], self.api.patience)
-        pools = copies.Pools(self.api)
         warnings = []
         for replica in replicas:
             job = replica.job

@@ -183,6 +183,18 @@ def test_restore_names_the_volume_of_a_lost_configuration(site):
     assert f"pve1 still has {ROOTFS}" in warnings(site.restore(120))
 
 
+def test_last_copy_of_a_disk_that_the_backup_lacks_survives(site):
+    site.call("PUT", "/nodes/pve1/qemu/110/config", scsi1="tank:1,backup=0")
+    run_job(site, 110)
+    site.saved(110)
+    before = replicas(110)
+    (site.pve / "nodes/pve1/qemu-server/110.conf").unlink()
+    for volume in before:
+        datasets.destroy(volume)
+    assert "110-0 is left disabled" in warnings(site.restore(110, allow_replace=BOTH))
+    assert (job(site, 110)["disable"], replicas(110)) == (1, before)
+
+
 def test_killed_restore_never_leaves_a_job_paused_for_good(site):
     site.saved(110)
     for fuse in itertools.count():
@@ -200,7 +212,7 @@ def test_killed_restore_never_leaves_a_job_paused_for_good(site):
 def test_restore_leaves_a_disabled_job_disabled(site):
     site.saved(110)
     site.call("PUT", "/cluster/replication/110-0", disable=1)
-    site.restore(110, allow_replace=BOTH)
+    assert "110-0 is left disabled" in warnings(site.restore(110, allow_replace=BOTH))
     assert (job(site, 110)["disable"], replicas(110)) == (1, {})
 
 
@@ -242,12 +254,14 @@ def test_removal_takes_the_replica_along(site, vmid, kind):
     assert replicas(vmid) == {}
 
 
-@pytest.mark.parametrize("obstacle", ["offline", "failure", "no scheduler", "lost pool", "no privilege"])
+@pytest.mark.parametrize("obstacle", ["offline", "failure", "no scheduler", "lost pool", "no privilege", "blind"])
 def test_removal_names_a_replica_that_stays(site, monkeypatch, obstacle):
     send = site.send
 
     def answer(method, path, params, timeout):
         if obstacle == "lost pool" and path == "/nodes/pve1/storage/tank/content":
+            return []
+        if obstacle == "blind" and path == "/storage":
             return []
         if obstacle == "no privilege" and path == "/cluster/replication/110-0":
             raise ApiError(403, method, path, "Permission check failed (/vms/110, VM.Replicate)")
@@ -261,6 +275,14 @@ def test_removal_names_a_replica_that_stays(site, monkeypatch, obstacle):
         monkeypatch.setattr(replication, "_remove_marked", lambda: None)
     assert f"{DISK} stays on pve2" in warnings(remove(site))
     assert (110 in site.guests(), list(replicas(110))) == (False, [DISK])
+
+
+def test_template_with_a_linked_clone_keeps_its_replica(site):
+    site.call("POST", "/nodes/pve1/qemu/110/template")
+    run_job(site, 110)
+    site.call("POST", "/nodes/pve1/qemu/110/clone", newid=111)
+    assert remove(site)["failed"]
+    assert is_replicated(site, 110)
 
 
 def test_locked_guest_keeps_its_replica(site):

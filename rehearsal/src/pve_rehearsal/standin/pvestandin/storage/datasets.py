@@ -52,7 +52,7 @@ def listed(storage: str) -> list[dict[str, Any]]:
     node = paths.node_name()
     texts = [file.read_text() for file in paths.pve(f"nodes/{node}").glob("*/*.conf")]
     texts += read().snapshots.get(node, {})
-    pattern = rf"(?<![\w.-]){re.escape(storage)}:((vm|base|subvol|basevol)-(\d+)-disk-\d+)(?![\d/])"
+    pattern = rf"(?<![\w.-]){re.escape(storage)}:((?:base[\w-]+/)?(vm|base|subvol|basevol)-(\d+)-disk-\d+)(?![\d/])"
     rows = []
     for name, kind, vmid in sorted(set(re.findall(pattern, "\n".join(texts)))):
         form = "subvol" if kind.endswith("vol") else "raw"
