@@ -17,3 +17,4 @@ bugfixes:
   - sdn - check mode no longer promises to remove a subnet with assigned IPAM addresses, or to change the IPAM of a zone with subnets.
   - pve_gather - lists the packages that SDN needs and the address of a QDevice, so validation no longer warns that they are missing.
   - The NAT examples now work for guests that have a firewall. If you copied one, add the conntrack rule that validation shows.
+  - firewall_confirm - tries again if a busy node is still loading the rules, instead of failing at once.

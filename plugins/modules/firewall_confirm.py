@@ -82,6 +82,9 @@ def main() -> None:
     if not command:
         module.exit_json(changed=False, ready=True)
     code, output, error = module.run_command([command, "status"], environ_update={"LC_ALL": "C"})
+    if code and "got timeout" in error:
+        # the daemon holds its lock while it loads the rules, which takes a while on a busy node
+        module.exit_json(changed=False, ready=False, status="pve-firewall is busy")
     if code:
         module.fail_json(msg=f"pve-firewall status: exit code {code}: {error.strip() or output.strip()}")
     if over(configured(), time.time()):

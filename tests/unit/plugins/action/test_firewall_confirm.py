@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.action import firewall_confirm as action
@@ -19,6 +20,15 @@ from ansible_collections.baremetal.proxmox.plugins.modules import firewall_confi
 )
 def test_what_pve_firewall_says(status: str, ready: bool) -> None:
     assert firewall_confirm.ready(status) == ready
+
+
+def test_a_busy_firewall_is_not_ready_yet(monkeypatch):
+    module = Mock(**{"exit_json.side_effect": SystemExit, "fail_json.side_effect": AssertionError})
+    module.run_command.return_value = (4, "", "can't lock file '/run/lock/pvefw.lck' - got timeout\n")
+    monkeypatch.setattr(firewall_confirm, "AnsibleModule", Mock(return_value=module))
+    with pytest.raises(SystemExit):
+        firewall_confirm.main()
+    assert module.exit_json.call_args.kwargs["ready"] is False
 
 
 class Connection:
