@@ -9,16 +9,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cached_property
 from http import HTTPStatus
+from ipaddress import ip_network
 
 from ...api.connection import Api
 from ...ceph import conf as ceph_conf
-from ...core.errors import ApiError
+from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding, listed
 from .. import attached
 from ..sdn.layout import Layout
 from ..sdn.staging import View
 from . import traffic
-from .gaps import Gap, as_yaml, gaps
+from .gaps import Gap, Network, addresses_of, as_yaml, gaps
 from .reachability import Firewall
 from .traffic import Features, Need
 
@@ -35,15 +36,53 @@ class Dependents:
     def needs(self) -> list[Need]:
         if not self.api.get("/cluster/resources", type="vm"):
             return []
-        return list(traffic.needs(Features(sdn=self._sdn(), ceph=self._ceph_networks())))
+        return list(traffic.needs(Features(sdn=self._sdn, ceph=self._ceph_networks())))
 
     def findings(self, before: Firewall, after: Firewall) -> Iterator[Finding]:
         for need in self.needs:
-            old = set(gaps(before, need))
-            new = [gap for gap in gaps(after, need) if gap not in old]
+            old = set(self._breaking(before, need))
+            new = [gap for gap in self._breaking(after, need) if gap not in old]
             if new and (guests := self._running(need, new)):
                 yield _finding(need, new, guests)
 
+    def _breaking(self, firewall: Firewall, need: Need) -> list[Gap]:
+        """Return the gaps that stop a feature. Some others only close a way that it can do without."""
+        found = list(gaps(firewall, need))
+        if need.service.match == traffic.CEPH.match:
+            return [gap for gap in found if gap.packet.direction == "out" or self._ceph_listens(gap)]
+        if need.service == traffic.BGP:
+            return _closed_both_ways(found, self._owners(firewall))
+        return found
+
+    def _owners(self, firewall: Firewall) -> dict[Network, str]:
+        """Return the nodes by their addresses."""
+        owners = {}
+        for node in firewall.nodes:
+            owners.update(dict.fromkeys(addresses_of(node), node.name))
+        for member in self._sdn.all("fabric_nodes").values():
+            for address in filter(None, (member.get("ip"), member.get("ip6"))):
+                owners[ip_network(address)] = member["node_id"]
+        return owners
+
+    @cached_property
+    def _ceph_daemons(self) -> set[tuple[str, str]] | None:
+        """Each kind of daemon with its node (PVE/API2/Cluster/Ceph.pm), or None if Ceph does not tell."""
+        try:
+            metadata = self.api.get("/cluster/ceph/metadata")
+        except (ApiError, ConnectionLost):
+            return None
+        found = {("osd", str(osd.get("hostname")).partition(".")[0]) for osd in metadata["osd"]}
+        for kind in ("mon", "mgr", "mds"):
+            found |= {(kind, name.rpartition("@")[2]) for name in metadata[kind]}
+        return found
+
+    def _ceph_listens(self, gap: Gap) -> bool:
+        """A node that is only a client opens all of its connections itself."""
+        daemons = self._ceph_daemons
+        kinds = ("mon",) if gap.packet.port == traffic.CEPH.ports[0] else ("osd", "mgr", "mds")
+        return daemons is None or any((kind, gap.node) in daemons for kind in kinds)
+
+    @cached_property
     def _sdn(self) -> Layout:
         try:
             return View.read(self.api).running()
@@ -82,6 +121,16 @@ class Dependents:
             if depends and (need.mutual or guest.node in nodes) and guest.is_running(self.api):
                 names.append(guest.name)
         return sorted(names)
+
+
+def _closed_both_ways(found: list[Gap], owners: dict[Network, str]) -> list[Gap]:
+    """Either side may open a BGP session. The unknown peer on the link of a fabric is taken to have the same rules."""
+    ways = {}
+    for gap in found:
+        peer = owners.get(gap.packet.remote, str(gap.packet.remote))
+        ways[gap] = (peer, gap.node) if gap.packet.direction == "in" else (gap.node, peer)
+    closed = set(ways.values())
+    return [gap for gap, (start, end) in ways.items() if (end, start) in closed or gap.packet.remote is None]
 
 
 def _finding(need: Need, new: list[Gap], guests: list[str]) -> Finding:

@@ -53,7 +53,7 @@ def as_yaml(need: Need, direction: str) -> str:
     return "{" + ", ".join(parts) + "}"
 
 
-def _addresses(node: Node) -> set[Network]:
+def addresses_of(node: Node) -> set[Network]:
     return {ip_network(ip_interface(text).ip) for text in (node.address, *node.interfaces) if text}
 
 
@@ -61,7 +61,7 @@ def _remotes(firewall: Firewall, need: Need) -> list[Network | None]:
     """A network stands for the addresses that the nodes have in it, if any are known."""
     if not need.peers:
         return [ip_network(need.client) if need.client else None]
-    of_nodes = {address for node in firewall.nodes for address in _addresses(node)}
+    of_nodes = {address for node in firewall.nodes for address in addresses_of(node)}
     found: list[Network | None] = []
     for peer in map(ip_network, need.peers):
         inside = [address for address in of_nodes if peer.overlaps(address)]
@@ -70,7 +70,7 @@ def _remotes(firewall: Firewall, need: Need) -> list[Network | None]:
 
 
 def _packets(need: Need, node: Node, remotes: list[Network | None]) -> Iterator[Packet]:
-    own, service = _addresses(node), need.service
+    own, service = addresses_of(node), need.service
     for remote in remotes:
         if remote in own:
             continue

@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall import lockout
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import Alias
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.options import FirewallOptions
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.reachability import Node
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.rule_lists import (
     ClusterRules,
     NodeRules,
@@ -85,3 +86,40 @@ def test_check_mode_counts_the_rules_of_the_same_run(api, monkeypatch):
     config = {"firewall_rule": {"config": [TUNNEL]}, "firewall_options": {"config": ON}}
     result = test_resources.run(api, config, monkeypatch, check=True)
     assert (result["changed"], result["warnings"]) == (True, [])
+
+
+@pytest.mark.parametrize(("osd", "refused"), [("pve1", True), ("pve2", False)])
+def test_a_ceph_client_needs_no_incoming_traffic(api, monkeypatch, osd, refused):
+    guest(api, "till")
+    api.write("nodes/pve1/qemu-server/240.conf", "name: pos\nscsi0: fast:vm-240-disk-0,size=1G\n")
+    api.write("storage.cfg", "rbd: fast\n\tpool fast\n\tcontent images\n")
+    answers = {
+        "/cluster/ceph/metadata": {"mon": {"pve2@pve2": {}}, "mgr": {}, "mds": {}, "osd": [{"hostname": osd}]},
+        "/nodes/pve1/ceph/cfg/raw": "[global]\n\tpublic_network = 10.4.0.1/24\n",
+    }
+    send = api.send
+    monkeypatch.setattr(api, "send", lambda method, path, *more: answers.get(path) or send(method, path, *more))
+    assert api.module(FirewallOptions, config=ON)["failed"] == refused
+
+
+@pytest.mark.parametrize(
+    ("peer", "policy_out", "refused"),
+    [
+        ([], "ACCEPT", False),
+        ([], "DROP", True),
+        ([Node("pve2", "10.7.0.2")], "ACCEPT", True),
+        ([Node("pve2", "10.7.0.2", on=False)], "ACCEPT", False),
+    ],
+)
+def test_bgp_is_only_lost_if_neither_side_can_connect(api, monkeypatch, peer, policy_out, refused):
+    good(
+        api,
+        controllers=[{"controller": "core", "type": "evpn", "asn": 65000, "peers": ["10.7.0.1", "10.7.0.2"]}],
+        zones=[{"zone": "deep", "type": "evpn", "controller": "core", "vrf_vxlan": 9}],
+        vnets=[{"vnet": "far", "zone": "deep", "tag": 90}],
+    )
+    api.module(ClusterRules, config=[TUNNEL, {**TUNNEL, "type": "out"}])
+    guest(api, "far")
+    monkeypatch.setattr(lockout, "_nodes", lambda _api: [Node("pve1", "10.7.0.1"), *peer])
+    result = api.module(FirewallOptions, config={**ON, "policy_out": policy_out})
+    assert (result["failed"], "would drop BGP" in result.get("msg", "")) == (refused, refused)
