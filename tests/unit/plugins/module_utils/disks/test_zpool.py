@@ -271,4 +271,5 @@ def test_health():
             {"disk": "/dev/sdd", "state": "FAULTED", "errors": 1, "reason": "too many errors"},
             {"disk": "/dev/nvme0n1", "state": "ONLINE", "errors": 0, "reason": None},
         ],
+        "spares": [{"disk": "/dev/sdf", "state": "AVAIL", "errors": 0, "reason": None}],
     }
