@@ -128,6 +128,9 @@ def test_the_example_of_backup_jobs_keeps_what_it_says(api):
 def test_what_an_ha_guest_lacks_elsewhere(api, config, jobs, text):
     api.write("nodes/pve1/qemu-server/150.conf", config + "\n")
     api.write("replication.cfg", jobs)
+    # the jobs have run
+    api.write(".members", api.read(".members").replace('"online": 0', '"online": 1'))
+    api.call("GET", "/nodes/pve1/replication")
     assert_warns(api.module(HaResource, config=[{"sid": "vm:150"}], check=True), text)
     assert_warns(api.module(HaResource, config=[{"sid": "vm:150", "state": "ignored"}], check=True), "")
 

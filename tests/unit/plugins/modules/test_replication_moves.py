@@ -33,6 +33,7 @@ def directions(api):
 @pytest.mark.parametrize("move", [migrate, fail_over])
 @pytest.mark.parametrize("state", ["merged", "overridden"])
 def test_moves_among_the_replicas_are_no_drift(api, move, state):
+    api.write(".members", api.read(".members").replace('"online": 0', '"online": 1'))
     api.module(ReplicationJob, config=JOBS)
     for old, new in itertools.pairwise(["pve1", "pve2", "pve3", "pve1"]):
         move(api, old, new)
