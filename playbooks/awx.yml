@@ -159,8 +159,8 @@
     - name: Create the workflow
       awx.awx.workflow_job_template: "{{ __awx_options }}"
       vars:
-        __awx_options: "{{ lookup('baremetal.proxmox.awx_template', __awx_workflow, endpoint='workflow_job_templates') }}"
-        __awx_workflow:
+        __awx_options: "{{ lookup('baremetal.proxmox.awx_template', __awx_job, endpoint='workflow_job_templates') }}"
+        __awx_job:
           name: "{{ awx_project }}: plan, approve, deploy"
           organization: "{{ awx_organization }}"
           inventory: "{{ awx_inventory }}"
