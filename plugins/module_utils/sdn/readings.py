@@ -53,5 +53,5 @@ class BgpSession:
     isolated: bool
 
 
-Reading = Bridge | Tunnel | DhcpServer | Router | BgpSession
+Reading = Bridge | Tunnel | DhcpServer | Router | BgpSession  # pylint: disable=unsupported-binary-operation
 KINDS: dict[str, type] = {"bridge": Bridge, "tunnel": Tunnel, "dhcp": DhcpServer, "frr": Router, "bgp": BgpSession}

@@ -14,7 +14,7 @@ from ipaddress import IPv4Network, IPv6Network, ip_interface, ip_network
 from .reachability import Firewall, Node, Packet
 from .traffic import Need
 
-Network = IPv4Network | IPv6Network
+Network = IPv4Network | IPv6Network  # pylint: disable=unsupported-binary-operation
 _YAML_WORDS = ("yes", "no", "on", "off", "true", "false", "null")
 
 
