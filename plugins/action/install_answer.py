@@ -109,7 +109,9 @@ def _offer(directory: Path, given: Mapping[str, Any], check_mode: bool = False) 
     method = _method(given)
     _refuse(host, _file_problems(directory, given, variables))
     address = given["address"] or _own_address(variables["pve_host_address"])
-    ports = {"pve_install_port": given["port"], "pve_install_boot_port": given["boot_port"]}
+    ports = {"pve_install_port": given["port"]}
+    if method.over_network:
+        ports["pve_install_boot_port"] = given["boot_port"]
     _refuse(host, controller.problems(address, ports))
     url = f"https://{address}:{given['port']}"
     if check_mode:

@@ -13,7 +13,6 @@ from collections.abc import Iterator, Mapping
 from ...module_utils.core.findings import Finding, expected
 
 ADDRESS = "pve_install_address"
-PORTS = ("pve_install_port", "pve_install_boot_port")
 _HOST_NAME = re.compile(r"(?![\d.]+$)\w[\w-]*(?:\.\w[\w-]*)*\.?", re.ASCII)
 
 

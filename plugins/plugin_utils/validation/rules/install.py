@@ -39,7 +39,9 @@ def machines(inventory: Inventory) -> Iterator[Finding]:
 
 def controller_address(inventory: Inventory) -> Iterator[Finding]:
     for host in _installed(inventory):
-        ports = {name: host.get(name) for name in controller.PORTS}
+        ports = {"pve_install_port": host.get("pve_install_port")}
+        if _method(host).over_network:
+            ports["pve_install_boot_port"] = host.get("pve_install_boot_port")
         for finding in controller.problems(host.get(controller.ADDRESS), ports):
             yield replace(finding, host=host.name)
 
