@@ -14,154 +14,21 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
-from urllib.parse import quote, unquote
 
 from ...core.findings import Finding
-from ...core.identifiers import GUEST, GUEST_MEANING
-from ...core.kinds import (
-    BOOL,
-    INT,
-    MEBIBYTES,
-    NUMBER,
-    STR,
-    Kind,
-    parse_property_string,
-    properties,
-    read_bool,
-    split_list,
-    within,
-)
-from ...core.parsers import read_keys, read_mac
 from ...core.resource import Field, Item
-from . import arm, cloud_init, foreign, passwords, vm_fields
+from . import arm, cloud_init, foreign, passwords, vm_devices
 from .common import ManagedGuest
-from .container import SERVERS
-from .fields import ADDRESSING, CREATION, FIELDS, Part
+from .fields import Part
 from .formats import Formats
-from .slots import GIB, Entry, device, given, keyed, number_of_bytes, origin, read_size, slots
+from .slots import Entry, given
+from .vm_devices import DRIVE, EFI, MODELS, NETWORK, PARTS
+from .vm_options import BOOT, OPTIONS
 
-MODELS = (
-    "e1000", "e1000-82540em", "e1000-82544gc", "e1000-82545em", "e1000e", "i82551", "i82557b", "i82559er", "ne2k_isa",
-    "ne2k_pci", "pcnet", "rtl8139", "virtio", "vmxnet3",
-)  # fmt: skip
-_LIMITS = [
-    f"{unit}{kind}{rest}"
-    # Proxmox stores bps as mbps
-    for unit, rests in (("mbps", ("", "_max")), ("iops", ("", "_max", "_max_length")), ("bps", ("_max_length",)))
-    for kind in ("", "_rd", "_wr")
-    for rest in rests
-]
-
-
-def _read_discard(value: Any) -> str:
-    """YAML takes C(on) for true."""
-    return "on" if value != "ignore" and read_bool(value) else "ignore"
-
-
-def _read_pci_id(value: Any) -> str:
-    """YAML takes C(0x10de) for a number."""
-    return f"{value:#06x}" if isinstance(value, int) else str(STR.read(value))
-
-
-DRIVE = properties(
-    "disk",
-    {
-        **dict.fromkeys(("storage", "source", "file", "media", "import-from", "format"), STR.read),
-        "size": read_size,
-        "discard": _read_discard,
-        **dict.fromkeys(
-            ("iothread", "ssd", "backup", "replicate", "ro", "shared", "snapshot", "scsiblock", "detect_zeroes"),
-            read_bool,
-        ),
-        **dict.fromkeys(("cache", "aio", "serial", "wwn", "rerror", "werror", "vendor", "product", "model"), STR.read),
-        "queues": INT.read,
-        **dict.fromkeys(_LIMITS, NUMBER.read),
-    },
-)
-EFI = properties(
-    "EFI disk",
-    {
-        "storage": STR.read,
-        "size": read_size,
-        "source": STR.read,
-        "format": STR.read,
-        "efitype": STR.read,
-        "pre-enrolled-keys": read_bool,
-        "ms-cert": STR.read,
-    },
-)
-TPM = properties(
-    "TPM state", {"storage": STR.read, "size": read_size, "source": STR.read, "format": STR.read, "version": STR.read}
-)
-# Not in Proxmox's text for a disk, but in front of it
-_PLACE = ("storage", "size", "source", "file", "media", "import_from", "format")
-NETWORK = properties(
-    "network interface",
-    {
-        **dict.fromkeys(("model", "bridge"), STR.read),
-        "macaddr": read_mac,
-        "tag": within(1, 4094),
-        "trunks": split_list,
-        "mtu": within(1, 65520),
-        "queues": within(0, 64),
-        "rate": NUMBER.read,
-        **dict.fromkeys(("firewall", "link_down"), read_bool),
-    },
-    short="model",
-)
-ADDRESS = properties("addresses", ADDRESSING)
-PCI = properties(
-    "PCI device",
-    {
-        **dict.fromkeys(("host", "mapping", "mdev", "romfile", "driver"), STR.read),
-        **dict.fromkeys(("vendor-id", "device-id", "sub-vendor-id", "sub-device-id"), _read_pci_id),
-        **dict.fromkeys(("pcie", "rombar", "x-vga", "legacy-igd"), read_bool),
-    },
-    short="host",
-)
-USB = properties("USB device", {"host": STR.read, "mapping": STR.read, "usb3": read_bool}, short="host")
-AGENT = properties(
-    "guest agent",
-    {
-        **dict.fromkeys(
-            ("enabled", "fstrim_cloned_disks", "freeze-fs", "freeze-fs-on-backup", "guest-fsfreeze"), read_bool
-        ),
-        "type": STR.read,
-    },
-    short="enabled",
-)
-
-
-def _read_boot(value: Any) -> list[str] | None:
-    return split_list(value.removeprefix("order=") if isinstance(value, str) else value) or None
-
-
-def _read_keys(value: Any) -> list[str] | None:
-    """The API encodes them."""
-    return read_keys(unquote(value) if isinstance(value, str) else value) or None
-
-
-_LIST = {"type": "list", "elements": "str"}
-BOOT = Kind("boot order", _read_boot, lambda devices: f"order={';'.join(devices)}", _LIST)
-KEYS = Kind("public keys", _read_keys, lambda keys: quote("\n".join(keys), safe=""), _LIST)
-
-PARTS = (
-    Part("disks", r"(?:ide|sata|scsi|virtio)[0-9]+", DRIVE, volume=True),
-    Part("efidisk", "efidisk0", EFI, volume=True, single=True),
-    Part("tpmstate", "tpmstate0", TPM, volume=True, single=True),
-    Part("networks", r"net[0-9]+", NETWORK),
-    Part("ipconfig", r"ipconfig[0-9]+", ADDRESS),
-    Part("pci", r"hostpci[0-9]+", PCI, short="host"),
-    Part("usb", r"usb[0-9]+", USB, short="host"),
-    *vm_fields.PARTS,
-)
-_SLOTS = {part.option: part.slot for part in PARTS}
 # What a VM is created with, unless the user says otherwise
 _NEW = {"ostype": "l26", "scsihw": "virtio-scsi-single", "cpu": "x86-64-v2-AES"}
 # Windows VMs get one when they are created (check_and_pin_machine_string of PVE/QemuServer/Machine.pm): pc-q35-10.0+pve1
 _VERSION = re.compile(r"^(?:pc-)?(q35|pc)(?:-i440fx)?-\d[^,]*")
-# drive_is_cloudinit in PVE/QemuServer/Drive.pm
-_CLOUD_INIT = re.compile(r"[:/](vm-\d+-)?cloudinit(\.(raw|qcow2?|vmdk))?$")
 # One setting of the agent, which Proxmox takes under only one of its names (PVE/QemuServer/Agent.pm)
 _FREEZE = {"freeze_fs", "freeze_fs_on_backup", "guest_fsfreeze"}
 
@@ -296,106 +163,7 @@ class VirtualMachine(ManagedGuest):
         }
     )
     key = Field("vmid", "VMID of the VM.", pattern=r"[1-9][0-9]{2,8}", meaning="a number from 100 to 999999999")
-    fields = (
-        Field("name", "Name of the VM.", generated=True, pattern=GUEST, meaning=GUEST_MEANING),
-        *CREATION,
-        Field(
-            "source",
-            "VM of another hypervisor to import: a C(volume) with an OVA or OVF file, or on a storage of type V(esxi). Its disks"
-            " are copied to C(storage), and its network interfaces connected to C(bridge), V(vmbr0) by default. An OVA file is"
-            " extracted on its own storage, or on C(working_storage). Only used at creation.",
-            foreign.SOURCE,
-            transient=True,
-        ),
-        Field(
-            "disks",
-            "Disks by slot, such as C(scsi0). New ones require C(storage). C(size) is V(32G) by default, or that of the image in"
-            " C(import_from), a volume to copy. C(media) is V(cdrom) for an ISO image in C(file), or V(cloudinit) for the"
-            " cloud-init drive.",
-            slots("disks", _SLOTS["disks"], DRIVE),
-            generated=True,
-        ),
-        Field(
-            "efidisk",
-            "Disk for EFI variables. C(pre_enrolled_keys) enables Secure Boot.",
-            device("EFI disk", EFI),
-            generated=True,
-        ),
-        Field(
-            "tpmstate",
-            "Disk for the state of the TPM. Windows 11 requires C(version) V(v2.0).",
-            device("TPM state", TPM),
-            generated=True,
-        ),
-        Field(
-            "networks",
-            "Network interfaces by slot, C(net0) to C(net31). C(model) is V(virtio) by default, C(tag) a VLAN.",
-            slots("network interfaces", _SLOTS["networks"], NETWORK, "model"),
-            generated=True,
-        ),
-        Field(
-            "ipconfig",
-            "Cloud-init: addresses by slot. C(ipconfig0) belongs to C(net0).",
-            slots("addresses", _SLOTS["ipconfig"], ADDRESS),
-            generated=True,
-        ),
-        Field(
-            "pci",
-            "PCI devices by slot, C(hostpci0) to C(hostpci15). C(mapping) names a hardware mapping.",
-            slots("PCI devices", _SLOTS["pci"], PCI, "host"),
-            generated=True,
-        ),
-        Field(
-            "usb",
-            "USB devices by slot, C(usb0) to C(usb13). C(mapping) names a hardware mapping.",
-            slots("USB devices", _SLOTS["usb"], USB, "host"),
-            generated=True,
-        ),
-        Field("sockets", "Number of CPU sockets.", INT, default=1, limits=(1, 4096)),
-        Field("cores", "Number of cores per socket.", INT, default=1, limits=(1, 4096)),
-        Field("cpu", "CPU type, such as V(host) or V(x86-64-v3).", generated=True),
-        Field("numa", "Enable NUMA.", BOOL, default=False),
-        Field("memory", "Memory in MiB, or a size such as V(2G).", MEBIBYTES, default=512, limits=(16, 2**31)),
-        Field("hugepages", "Size of hugepages in MiB.", choices=["any", "2", "1024"]),
-        Field(
-            "balloon", "Minimum memory in MiB with ballooning. V(0) disables ballooning.", MEBIBYTES, limits=(0, 2**31)
-        ),
-        Field("ostype", "Operating system, such as V(l26) for Linux or V(win11).", generated=True),
-        Field("bios", "Firmware.", default="seabios", choices=["seabios", "ovmf"], generated=True),
-        Field(
-            "machine",
-            "Machine type, such as V(q35). Without a version, Windows VMs keep the one that they were created with.",
-            generated=True,
-        ),
-        Field("scsihw", "SCSI controller.", generated=True),
-        Field("agent", "QEMU guest agent.", keyed(AGENT, "enabled")),
-        Field("vga", "Display, such as V(virtio) or V(serial0)."),
-        Field("serial0", "First serial port, such as V(socket)."),
-        Field("boot", "Devices to boot from, in their order.", BOOT, generated=True),
-        Field("hotplug", "Devices that can be changed while the VM runs, such as V(disk,network,usb)."),
-        Field("localtime", "Set the clock to local time, as Windows expects.", BOOL, generated=True),
-        Field("affinity", "Host CPUs that run the VM, such as V(0-3,8)."),
-        Field("tablet", "USB tablet as pointing device.", BOOL, default=True),
-        Field("kvm", "Use hardware virtualization.", BOOL, default=True),
-        Field("acpi", "Enable ACPI.", BOOL, default=True),
-        Field("rng0", "Random number generator, such as V(source=/dev/urandom)."),
-        Field("watchdog", "Watchdog, such as V(model=i6300esb,action=reset)."),
-        Field("ciuser", "Cloud-init: user. Defaults to that of the image."),
-        Field(
-            "cipassword",
-            "Cloud-init: password of the user. Stored as a hash, except for Windows.",
-            secret=True,
-            marker=True,
-        ),
-        Field("sshkeys", "Cloud-init: SSH keys of the user.", KEYS),
-        Field("ciupgrade", "Cloud-init: upgrade packages at the first boot.", BOOL, default=True),
-        Field("citype", "Cloud-init: format of the drive.", choices=["configdrive2", "nocloud", "opennebula"]),
-        Field("cicustom", "Cloud-init: own files, such as V(vendor=local:snippets/vendor.yml)."),
-        Field("nameserver", "Cloud-init: DNS servers.", SERVERS),
-        Field("searchdomain", "Cloud-init: DNS search domains.", SERVERS),
-        *vm_fields.FIELDS,
-        *FIELDS,
-    )
+    fields = OPTIONS
     compound = {
         "agent": "enabled",
         "startup": "order",
@@ -441,38 +209,10 @@ class VirtualMachine(ManagedGuest):
     # -- devices
 
     def described(self, part: Part, text: str) -> Item:
-        if part.option == "networks":
-            given = parse_property_string(text, "model")
-            model = next((name for name in MODELS if name in given), None)
-            return {"model": model, "macaddr": given.pop(model), **given} if model else given
-        if not part.volume:
-            return super().described(part, text)
-        values: Item = parse_property_string(text, "file")
-        volume = str(values.pop("file", "") or values.pop("volume", ""))
-        storage = volume.partition(":")[0]
-        if values.get("media") == "cdrom":
-            values.pop("size", None)
-            return values | (
-                {"media": "cloudinit", "storage": storage}
-                if _CLOUD_INIT.search(volume)
-                else {"media": "cdrom", "file": volume or "none"}
-            )
-        return {**values, **origin(volume)}
+        return vm_devices.described(part, text)
 
     def written(self, part: Part, entry: Entry, volume: str = "") -> str:
-        if not part.volume:
-            return super().written(part, entry)
-        rest = super().written(part, {key: value for key, value in entry.items() if key not in _PLACE})
-        if entry.get("media") in ("cloudinit", "cdrom"):
-            drive = f"{volume or entry.get('file', 'none')},media=cdrom"
-            if entry["media"] == "cloudinit" and not volume:
-                drive = f"{entry['storage']}:cloudinit"
-            return ",".join(filter(None, [drive, entry.get("format") and f"format={entry['format']}", rest]))
-        size = number_of_bytes(entry["size"]) / GIB if entry.get("size") and part.option == "disks" else 1
-        new = f"{entry.get('storage')}:{0 if entry.get('import_from') else size:.17g}"
-        once = [f"{key.replace('_', '-')}={entry[key]}" for key in ("import_from", "format", "media") if key in entry]
-        size_now = f"size={entry['size']}" if volume and entry.get("size") else ""
-        return ",".join(filter(None, [volume or entry.get("source") or new, *once, rest, size_now]))
+        return vm_devices.written(part, entry, volume)
 
     def combine(self, values: Item, present: Item | None) -> Item:
         if present is not None or not self.copied(values):
