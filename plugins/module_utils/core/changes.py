@@ -14,6 +14,7 @@ from . import unknown, wording
 from .effects import Declared
 from .errors import Refused
 from .findings import Finding, Invalid, listed
+from .grouping import collecting
 from .identifiers import has_dot_segment
 from .kinds import option_name
 from .repeated import Repeated
@@ -237,13 +238,14 @@ def refuse(findings: Sequence[Finding]) -> None:
 def judge(module: Any, findings: Iterable[Finding]) -> None:
     """Warns of what does not stop this run, and refuses the rest. A part of a plan collects the pending ones."""
     stopping, pending = [], getattr(module, "pending", None)
-    for finding in findings:
-        if finding.pending and not finding.warning and pending is not None:
-            pending.append(finding)
-        elif finding.warning or (finding.pending and module.check_mode):
-            module.warn(f"{finding}.")
-        else:
-            stopping.append(finding)
+    with collecting(module.warn) as warn:
+        for finding in findings:
+            if finding.pending and not finding.warning and pending is not None:
+                pending.append(finding)
+            elif finding.warning or (finding.pending and module.check_mode):
+                warn(finding)
+            else:
+                stopping.append(finding)
     refuse(stopping)
 
 

@@ -26,6 +26,7 @@ class Finding:
     warning  it does not stop a run
     pending  in check mode it does not stop a run either, because an earlier task may still provide what is missing
     absent   what is named and does not exist, after its module, such as C(storage local-lvm)
+    general  the problem without what is particular to this item, for one warning about many items (C(grouping))
     """
 
     path: str
@@ -35,6 +36,7 @@ class Finding:
     warning: bool = False
     pending: bool = False
     absent: str = ""
+    general: str = ""
 
     def __str__(self) -> str:
         return ". ".join(filter(None, [": ".join(filter(None, [self.host, self.path, self.problem])), self.hint]))

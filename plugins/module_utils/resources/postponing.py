@@ -13,8 +13,11 @@ from collections.abc import Iterable, Sequence
 
 from ..api.connection import Api
 from ..core.changes import Wanted
+from ..core.grouping import Sentence
 from ..core.resource import Resource
 from .cluster import Guest
+
+_NAMES = "it names the"
 
 
 def reasons(resource: Resource, api: Api, wanted: Sequence[Wanted]) -> dict[str, str]:
@@ -24,10 +27,16 @@ def reasons(resource: Resource, api: Api, wanted: Sequence[Wanted]) -> dict[str,
     for item in wanted if api.skipped else ():
         for one in resource.references({**resource.head(item.key, item.label), **item.values}):
             if (one.resource, one.name) in api.skipped:
-                waiting.setdefault(item.key, f"it names the {one.resource.name} {one.name}")
+                waiting.setdefault(item.key, f"{_NAMES} {one.resource.name} {one.name}")
     if waiting and resource.awaited:
         api.skipped.update((type(resource), key) for key in waiting.keys() - resource.names(api))
     return waiting | found
+
+
+def warning(resource: Resource, key: str, reason: str) -> Sentence:
+    common = "it names something that is postponed" if reason.startswith(_NAMES) else reason
+    general = f"Each of the {resource.plural} {{}} is postponed, because {common}"
+    return Sentence(f"{resource.name} {key} is postponed, because {reason}", key, general)
 
 
 def guests(resource: Resource, api: Api, items: Sequence[Wanted]) -> dict[str, str]:

@@ -19,6 +19,7 @@ from ..api.connection import Api, failure_reason
 from ..core import errors
 from ..core.changes import Change, Present, Wanted, declared, judge, null, outcome, read_present, read_wanted, refuse
 from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
+from ..core.grouping import Sentence, collecting
 from ..core.masking import Module
 from ..core.options import Options
 from ..core.parsers import tidied
@@ -259,8 +260,9 @@ class Run:
 
     def _without_postponed(self, wanted: Sequence[Wanted]) -> Sequence[Wanted]:
         self.later = postponing.reasons(self.resource, self.api, wanted)
-        for key, reason in self.later.items():
-            self.module.warn(f"{self.resource.name} {key} is postponed, because {reason}.")
+        with collecting(self.module.warn) as warn:
+            for key, reason in self.later.items():
+                warn(postponing.warning(self.resource, key, reason))
         return [item for item in wanted if item.key not in self.later]
 
     def _without_used(self, changes: list[Change]) -> list[Change]:
@@ -333,10 +335,12 @@ class Run:
         """Without what would mean something else in C(config)."""
         resource = self.resource
         known = sorted((one for one in items if one.known(resource)), key=lambda one: one.key)
-        for one in (one for one in known if one.unknown):
-            what = resource.name if resource.single else f"{resource.name} '{one.key}'"
-            effect = "Skipped" if one.opaque(resource) else "That is left out"
-            self.module.warn(f"{what}: this collection does not support {one.unknown_names}. {effect}.")
+        with collecting(self.module.warn) as warn:
+            for one in (one for one in known if one.unknown):
+                what = resource.name if resource.single else f"{resource.name} '{one.key}'"
+                effect = "Skipped" if one.opaque(resource) else "That is left out"
+                problem = f"this collection does not support {one.unknown_names}. {effect}"
+                warn(Sentence(f"{what}: {problem}", one.key, f"{resource.plural} {{}}: {problem}"))
         return [resource.gathered(one) for one in known if not one.opaque(resource)]
 
     def predict(self, changes: list[Change], present: Mapping[str, Present]) -> dict[str, Present]:
@@ -493,9 +497,10 @@ class Run:
 
     def compare(self, wanted: list[Wanted], present: Mapping[str, Present]) -> None:
         """Says so when Proxmox took a value and made something else of it."""
-        for item in wanted:
-            if rest := self.planner.leftover(item, present.get(item.key)):
-                self.module.warn(f"{item.where}: still differs after the change: {rest}")
+        with collecting(self.module.warn) as warn:
+            for item in wanted:
+                if rest := self.planner.leftover(item, present.get(item.key)):
+                    warn(item.finding("", f"still differs after the change: {rest}"))
 
 
 def version_of(client: Client) -> Version | None:

@@ -17,6 +17,7 @@ from ..core import units, wording
 from ..core.changes import refuse
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, Invalid, expected
+from ..core.grouping import collecting
 from ..node.machine import Machine
 from ..resources.backups import gaps
 from ..resources.backups.catalog import Catalog, reason
@@ -80,14 +81,14 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
     options = module.params
     refuse(list(_misuse(options)))
     drills = []
-    with opened(module, api, machine, "drill") as session:
+    with opened(module, api, machine, "drill") as session, collecting(module.warn) as warn:
         vmids = [one["vmid"] for one in options["guests"]]
         catalog = Catalog(api, list(filter(None, [options["backup_storage"]])), vmids if all(vmids) else ())
         for subject in _subjects(session, catalog, options):
             outcome = _drill(session.restorer, catalog, subject, options, module.check_mode)
             drills.append({"vmid": subject.vmid, "name": subject.name, **outcome})
             if outcome["left_out"]:
-                module.warn(f"{gaps.sentence(f'guest {subject.vmid} {subject.name}'.strip(), outcome['left_out'])}.")
+                warn(gaps.warning(subject.vmid, f"guest {subject.vmid} {subject.name}".strip(), outcome["left_out"]))
             session.changes.append(
                 wording.guest({"action": "drill", "vmid": subject.vmid, "name": subject.name}, "drill")
             )

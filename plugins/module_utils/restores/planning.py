@@ -179,7 +179,8 @@ class RestorePlan:
                 if backup.time < min(newest, end or newest) - STALE:
                     item |= {"start": False, "onboot": False}
                     problem = f"its last backup is much older than the others ({backup}), so it is not started"
-                    self.findings.append(Finding(f"guests[{vmid}]", problem, warning=True))
+                    general = "its last backup is much older than the others, so it is not started"
+                    self.findings.append(Finding(f"guests[{vmid}]", problem, warning=True, general=general))
                 self._add(vmid, item, f"guests[{vmid}]")
             except Invalid as error:
                 found = error.finding

@@ -13,6 +13,7 @@ from typing import Any
 
 from ...module_utils.core.deprecated import VARIABLES
 from ...module_utils.core.findings import Finding, did_you_mean
+from ...module_utils.core.grouping import grouped
 from ..common import ip
 from ..common.findings import sentences
 from ..preflight.limits import Rules
@@ -147,7 +148,7 @@ def validate(source: Source) -> Verdict:
     said = {_INDEX.sub("", one.path) for one in misread}
     findings = [*misread, *(one for one in findings if _INDEX.sub("", one.path) not in said)]
     errors, warnings = (
-        sentences([one for one in findings if one.warning is warning], source.hosts, source.pattern)
+        sentences(grouped(one for one in findings if one.warning is warning), source.hosts, source.pattern)
         for warning in (False, True)
     )
     looked_at = {*hosts, *backup}

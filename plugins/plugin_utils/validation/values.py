@@ -230,4 +230,5 @@ class Values(Mapping[str, Any]):
 
 
 def without_secrets(finding: Finding, hidden: Collection[str]) -> Finding:
-    return replace(finding, problem=masked(finding.problem, hidden, HIDDEN), hint=masked(finding.hint, hidden, HIDDEN))
+    problem, hint, general = (masked(text, hidden, HIDDEN) for text in (finding.problem, finding.hint, finding.general))
+    return replace(finding, problem=problem, hint=hint, general=general)

@@ -13,6 +13,7 @@ from collections.abc import Iterable
 
 from ...api.connection import Api
 from ...core.findings import listed
+from ...core.grouping import Sentence
 from .saved import Saved, Volume
 
 # a running container takes no change of a mount point (vmconfig_hotplug_pending in PVE/LXC/Config.pm)
@@ -60,3 +61,7 @@ def lost(guest: Saved, backup: Saved) -> list[Volume]:
 
 def sentence(title: str, volumes: Iterable[object]) -> str:
     return f"Backups of {title} leave out {listed(map(str, volumes))}"
+
+
+def warning(vmid: int, title: str, volumes: Iterable[object]) -> Sentence:
+    return Sentence(sentence(title, volumes), str(vmid), sentence("the guests {}", ["some of their volumes"]))

@@ -17,6 +17,7 @@ from ...core.changes import judge, refuse
 from ...core.effects import INTERRUPTS
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, Invalid, missing
+from ...core.grouping import collecting
 from ...core.kinds import parse_property_string
 from ..guests import located
 from ..guests.actions import Named, each, named
@@ -134,9 +135,10 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
         findings += [Finding("storage", text, pending=options["create"]) for text in catalog.problems]
         findings += [finding for guest in lacking for finding in _obstacles(catalog, guest, options)]
     judge(module, findings)
-    for guest in found:
-        if left_out := gaps.left_out(_configuration(guest)):
-            module.warn(f"{gaps.sentence(guest.title, left_out)}.")
+    with collecting(module.warn) as warn:
+        for guest in found:
+            if left_out := gaps.left_out(_configuration(guest)):
+                warn(gaps.warning(guest.vmid, guest.title, left_out))
     due = [one for one in work if not one.backup or one.attributes]
     changes = [one.summary() for one in due]
     if not module.check_mode:

@@ -250,7 +250,8 @@ class GuestFirewall(WithLists):
         ]
         if interfaces and not any("firewall=1" in text.split(",") for text in interfaces):
             problem = f"no effect, because no interface of {located.title(self._guests[change.key])} uses the firewall"
-            yield change.finding("enable", problem, "Set firewall: true in its networks", warning=True)
+            general = "no effect, because no interface of the guest uses the firewall"
+            yield change.finding("enable", problem, "Set firewall: true in its networks", warning=True, general=general)
 
     def _config(self, api: Api, vmid: str) -> Row:
         config: Row = api.get(f"{located.path(self._guests[vmid])}/config")

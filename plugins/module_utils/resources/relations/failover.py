@@ -68,8 +68,11 @@ def _lacking(state: State, storage: str, nodes: set[str]) -> list[str]:
     return sorted(nodes.difference(state.items(Storage).get(storage, {}).get("nodes") or nodes))
 
 
-def _described(volumes: list[Volume]) -> str:
-    return listed(f"{one.slot} on {one.storage}" for one in volumes)
+def _by_storage(place: str, problem: str, volumes: list[Volume], hint: str) -> Iterator[Finding]:
+    """Yield one warning for each storage. Its volumes complete the sentence C(problem)."""
+    for storage in dict.fromkeys(one.storage for one in volumes):
+        own = listed(f"{one.slot} on {storage}" for one in volumes if one.storage == storage)
+        yield Finding(place, f"{problem} {own}", hint, warning=True, general=f"{problem} the volumes on {storage}")
 
 
 def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, Item]) -> Iterator[Finding]:
@@ -82,8 +85,8 @@ def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, I
     local = _local_volumes(state, guest)
     stranded = [one for one in local if not (targets and one.replicable and _on_zfs(state, one))]
     if stranded:
-        problem = f"HA cannot recover the guest on another node, which lacks {_described(stranded)}"
-        yield Finding("", problem, "Use a shared storage, or ZFS with a replication job", warning=True)
+        problem = "HA cannot recover the guest on another node, which lacks"
+        yield from _by_storage("", problem, stranded, "Use a shared storage, or ZFS with a replication job")
     elif local and (bare := allowed - targets - state.homes(vmid)):
         problem = f"HA may recover the guest on {listed(sorted(bare))}, where it has no replica"
         yield Finding("", problem, f"Add a replication job, {_RESTRICT}", warning=True)
@@ -94,9 +97,9 @@ def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, I
             problem = f"HA may recover the guest on {listed(lacking)}, where its storage {storage} is not available"
             yield Finding("", problem, f"Extend nodes of the storage, {_RESTRICT}", warning=True)
     if slots := list(guest.of_the_node()):
-        problem = f"HA cannot move the guest, because it uses a device or path of its node: {listed(slots)}"
+        general = "HA cannot move the guest, because it uses a device or path of its node"
         hint = "Use a hardware mapping for a device, and shared: true for a path that all nodes have"
-        yield Finding("", problem, hint, warning=True)
+        yield Finding("", f"{general}: {listed(slots)}", hint, warning=True, general=general)
 
 
 def _of_lagging_jobs(state: State, vmid: str, allowed: set[str]) -> Iterator[Finding]:
@@ -104,8 +107,10 @@ def _of_lagging_jobs(state: State, vmid: str, allowed: set[str]) -> Iterator[Fin
         if job.target not in allowed:
             continue
         cause = f"has failed: {job.error}" if job.failures else "has never succeeded"
-        problem = f"HA may recover the guest on {job.target} without its current data: replication job {job.id} {cause}"
-        yield Finding("", problem, "See 'pvesr status' on the guest's node", warning=True)
+        risk = f"HA may recover the guest on {job.target} without its current data"
+        problem = f"{risk}: replication job {job.id} {cause}"
+        general = f"{risk}: its replication job fails, or has never succeeded"
+        yield Finding("", problem, "See 'pvesr status' on the guest's node", warning=True, general=general)
 
 
 def of_replication(state: State, jobs: Mapping[str, Item], places: Mapping[str, str]) -> Iterator[Finding]:
@@ -122,10 +127,9 @@ def of_replication(state: State, jobs: Mapping[str, Item], places: Mapping[str, 
             continue
         volumes = [one for one in _local_volumes(state, guest) if one.replicable]
         if unfit := [one for one in volumes if not _on_zfs(state, one)]:
-            problem = f"the job fails, because only ZFS can be replicated: {_described(unfit)}"
-            yield Finding(place, problem, "Move the volume, or set replicate: false for it", warning=True)
+            problem = "the job fails, because only ZFS can be replicated:"
+            yield from _by_storage(place, problem, unfit, "Move the volume, or set replicate: false for it")
         if absent := [one for one in volumes if one not in unfit and _lacking(state, one.storage, {target})]:
-            problem = f"the job fails, because {target} lacks the storage of {_described(absent)}"
-            yield Finding(
-                place, problem, f"Create the pool on {target}, and add it to nodes of the storage", warning=True
-            )
+            problem = f"the job fails, because {target} lacks the storage of"
+            hint = f"Create the pool on {target}, and add it to nodes of the storage"
+            yield from _by_storage(place, problem, absent, hint)

@@ -17,6 +17,7 @@ from typing import Any, Protocol
 from ...api.connection import Api
 from ...core.changes import Wanted, read_present
 from ...core.errors import ApiError, ProxmoxError
+from ...core.grouping import collecting
 from ...core.resource import Item, Resource
 from ..cluster import Guest, Node
 from ..replication.runs import Job
@@ -68,13 +69,13 @@ class Forecast:
         if places and api.installed:
             self._due[resource] = api, places
 
-    def caution(self, warn: Callable[[str], None]) -> None:
+    def caution(self, show: Callable[[str], None]) -> None:
         """Warn of the items that were recorded since the last call."""
         for resource, (api, places) in self._due.items():
             # advice never fails a run, for example that of a token which may not read the other side
-            with contextlib.suppress(ProxmoxError):
+            with contextlib.suppress(ProxmoxError), collecting(show) as warn:
                 for finding in resource.cautions(LiveState(api, self), places):
-                    warn(f"{finding}.")
+                    warn(finding)
         self._due.clear()
 
 

@@ -51,7 +51,8 @@ class Readiness:
             )
             yield Finding("", f"{name} has failed: {job.error}", hint, warning=doubtful)
         elif not job.synced:
-            yield Finding("", f"{name} has never succeeded, so the migration may copy whole disks", warning=True)
+            problem = "has never succeeded, so the migration may copy whole disks"
+            yield Finding("", f"{name} {problem}", warning=True, general=f"the replication job to {target} {problem}")
 
     def _job(self, node: str, vmid: int, target: str) -> runs.Job | None:
         if node not in self._jobs:

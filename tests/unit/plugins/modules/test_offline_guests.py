@@ -120,3 +120,9 @@ def test_the_plan_has_ha_for_a_guest_that_it_creates(api, monkeypatch):
         "create vm 131",
         "create ha_resource vm:131",
     ]
+
+
+def test_many_postponed_guests_share_a_warning(api):
+    config = [{"vmid": vmid, "node": "pve3"} for vmid in range(130, 134)]
+    result = api.module(VirtualMachine, config=config, offline="skip")
+    assert result["warnings"] == ["Each of the VMs 130, 131, 132, 133 is postponed, because its node pve3 is offline."]
