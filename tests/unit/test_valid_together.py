@@ -118,3 +118,15 @@ def test_a_list_as_the_name_of_a_pool_is_an_error(tmp_path):
     host = {"ansible_host": "192.0.2.11", "pve_ceph_mons": ["pve1"], "pve_ceph_pools": [{"name": ["db"]}]}
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"pve": {"hosts": {"pve1": host}}}))
     assert any("pve_ceph_pools" in one and "name" in one for one in judge(tmp_path / "hosts.yml").errors)
+
+
+def test_ha_guests_on_local_disks_get_one_warning_for_each_storage(warnings):
+    guests = []
+    for vmid in range(100, 140):
+        disk = {"storage": "local-lvm" if vmid < 130 else "local-zfs", "size": "4G"}
+        guests.append({"vmid": vmid, "disks": {f"scsi{vmid % 3}": disk}})
+    resources = [{"sid": f"vm:{one['vmid']}"} for one in guests]
+    thin, zfs = warnings("HA cannot recover", pve_guest_vms=guests, pve_ha_guests=resources)
+    assert "pve_ha_guests[vm:100, vm:101, " in thin
+    assert "(30 in all)]: HA cannot recover the guest on another node, which lacks the volumes on local-lvm" in thin
+    assert "(10 in all)" in zfs

@@ -63,5 +63,6 @@ def sentence(title: str, volumes: Iterable[object]) -> str:
     return f"Backups of {title} leave out {listed(map(str, volumes))}"
 
 
-def warning(vmid: int, title: str, volumes: Iterable[object]) -> Sentence:
-    return Sentence(sentence(title, volumes), str(vmid), sentence("the guests {}", ["some of their volumes"]))
+def warning(vmid: int, title: str, volumes: Iterable[object], ending: str = "") -> Sentence:
+    general = sentence("each of the guests {}", ["some of its volumes"])
+    return Sentence(sentence(title, volumes) + ending, str(vmid), general + ending)

@@ -17,6 +17,7 @@ from ...core.changes import Change
 from ...core.effects import Declared
 from ...core.errors import ApiError, InputError
 from ...core.findings import Finding, Invalid, listed
+from ...core.grouping import Sentence
 from ..cluster import KINDS
 from . import gaps
 from .catalog import Backup, Catalog, reason
@@ -35,6 +36,11 @@ class Predecessor:
     @property
     def note(self) -> str:
         return f"{self.title} is created empty, but has a {self.backup}. {GET_BACK}"
+
+    @property
+    def warning(self) -> Sentence:
+        general = f"Each of the guests {{}} is created empty, but has a backup on {self.backup.storage}. {GET_BACK}"
+        return Sentence(self.note, str(self.backup.vmid), general)
 
 
 class Predecessors:
@@ -90,10 +96,11 @@ def unsaved(api: Api, kind: str, removals: Sequence[Change], max_age: str) -> It
             hint = "Set backup: true, restart it and back it up. To give that data up, do not require a backup"
             yield change.finding("", f"the {backup} lacks {listed(map(str, lost))} of {title}", hint)
         elif unused := [slot for slot in guest.settings if slot.startswith("unused")]:
-            yield change.finding("", f"{listed(unused)} is in no backup, and is destroyed with {title}", warning=True)
+            loss = f"{listed(unused)} is in no backup, and is destroyed with"
+            yield change.finding("", f"{loss} {title}", warning=True, general=f"{loss} the guest")
 
 
-def undecided(api: Api, rows: Iterable[Mapping[str, Any]], pending: Mapping[str, str]) -> list[str]:
+def undecided(api: Api, rows: Iterable[Mapping[str, Any]], pending: Mapping[str, str]) -> list[Sentence]:
     """Return a sentence for each container whose mount points are left out although nobody has said so.
 
     C(rows): the containers as the module lists them. C(pending): the nodes of those with pending changes, by VMID.
@@ -104,10 +111,10 @@ def undecided(api: Api, rows: Iterable[Mapping[str, Any]], pending: Mapping[str,
         slots = [f"{slot} ({one.get('mp')})" for slot, one in mounts if "storage" in one and "backup" not in one]
         title = f"container {row['vmid']} {row.get('hostname', '')}".strip()
         if slots:
-            found.append(f"{gaps.sentence(title, slots)}. {gaps.DECIDE}")
+            found.append(gaps.warning(row["vmid"], title, slots, f". {gaps.DECIDE}"))
         if mounts and (node := pending.get(str(row["vmid"]))):
             wanted = {slot for slot, one in mounts if one.get("backup") and "storage" in one}
             now = gaps.left_out(gaps.in_force(api, "lxc", node, row["vmid"]))
             if waiting := [one for one in now if one.slot in wanted]:
-                found.append(f"{gaps.sentence(title, waiting)} until it restarts")
+                found.append(gaps.warning(row["vmid"], title, waiting, " until it restarts"))
     return found

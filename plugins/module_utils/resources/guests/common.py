@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from ...core.grouping import Sentence, collecting
 from ..backups import guards
 from ..run import ResourceModule
 from .checks import GuestChecks
@@ -28,21 +29,25 @@ class GuestModule(ResourceModule):
         self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
         self.resource.reads_raw = module.params["state"] == "gathered" or any("lxc" in one.values for one in wanted)
         self.resource.predecessors = guards.Predecessors()
-        self.resource.warn = module.warn
-        found = super().result(module, api, wanted, **limits)
-        if self.resource.predecessors.found:
-            found["changes"] = [*self.resource.predecessors.changes(self.resource.module), *found["changes"]]
-            found["restorable"] = [one.note for one in self.resource.predecessors.found]
-            for text in found["restorable"]:
-                module.warn(f"{text}.")
-        if undecided := guards.undecided(api, found.get("after", ()), self.resource.waiting()):
-            found["not_backed_up"] = undecided
-            for text in undecided:
-                module.warn(f"{text}.")
-        for text in self.resource.not_started if module.params["state"] != "gathered" else ():
-            module.warn(f"{self.resource.name} {text}.")
-        for vmid, names in sorted(found.get("pending", {}).items()):
-            module.warn(f"{self.resource.name} {vmid}: {', '.join(names)} will only take effect after a restart.")
+        with collecting(module.warn) as warn:
+            self.resource.warn = warn
+            found = super().result(module, api, wanted, **limits)
+            if self.resource.predecessors.found:
+                found["changes"] = [*self.resource.predecessors.changes(self.resource.module), *found["changes"]]
+                found["restorable"] = [one.note for one in self.resource.predecessors.found]
+                for predecessor in self.resource.predecessors.found:
+                    warn(predecessor.warning)
+            if undecided := guards.undecided(api, found.get("after", ()), self.resource.waiting()):
+                found["not_backed_up"] = [one.text for one in undecided]
+                for sentence in undecided:
+                    warn(sentence)
+            name, plural = self.resource.name, self.resource.plural
+            for vmid, reason in self.resource.not_started if module.params["state"] != "gathered" else ():
+                problem = f"is not started, because {reason}"
+                warn(Sentence(f"{name} {vmid} {problem}", vmid, f"Each of the {plural} {{}} {problem}"))
+            for vmid, names in sorted(found.get("pending", {}).items()):
+                problem = f"{', '.join(names)} will only take effect after a restart"
+                warn(Sentence(f"{name} {vmid}: {problem}", vmid, f"{plural} {{}}: {problem}"))
         return found
 
 

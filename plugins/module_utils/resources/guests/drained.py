@@ -27,7 +27,8 @@ class DrainedNodes:
 
     def __init__(self, api: Api) -> None:
         self._api = api
-        self.warnings: list[str] = []
+        # the VMID of each guest that is not started, with the reason
+        self.warnings: list[tuple[str, str]] = []
 
     @cached_property
     def reasons(self) -> dict[str, str]:
@@ -44,7 +45,7 @@ class DrainedNodes:
             reason = self.reasons[row["location"]]
         else:
             return item
-        self.warnings.append(f"{item.key} is not started, because {reason}")
+        self.warnings.append((item.key, reason))
         return replace(item, values={**item.values, "running": None})
 
     def divert_clones(self, new: Iterable[Change], rows: Sequence[located.Row]) -> Iterator[Finding]:

@@ -42,7 +42,7 @@ class GuestGoal(GuestNeeds):
         self.resets_omitted = False
         # the raw lines of a container take a call of their own
         self.reads_raw = True
-        self.not_started: list[str] = []
+        self.not_started: list[tuple[str, str]] = []
         # the items of this run as they were given, and the guests that it removes
         self._given: dict[str, Any] = {}
         self._removed: set[str] = set()

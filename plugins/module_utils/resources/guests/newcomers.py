@@ -33,7 +33,9 @@ def namesakes(
     for row in others:
         name = row.get("name")
         if name is None and row in away:
-            yield Finding("", f"{on_offline_node(guest, row)}, so a new one may have the same name", warning=True)
+            risk = "so a new one may have the same name"
+            problem, general = f"{on_offline_node(guest, row)}, {risk}", f"on the offline node {row['node']}, {risk}"
+            yield Finding(f"{guest.module}[{row['vmid']}]", problem, warning=True, general=general)
             continue
         # the list has the name of a new guest only after some seconds
         name = name or api.get(f"/nodes/{row['node']}/{guest.type}/{row['vmid']}/config").get(guest.title)

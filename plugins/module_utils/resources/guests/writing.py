@@ -15,6 +15,8 @@ from ...api import guest_locks
 from ...api.connection import Api
 from ...core.changes import read_present
 from ...core.errors import ProxmoxError
+from ...core.findings import Finding
+from ...core.grouping import Sentence
 from ...core.plan import Planner
 from ...core.resource import Item
 from ...core.wait import Deadline
@@ -43,7 +45,7 @@ class GuestWriter(GuestGoal):
 
     asynchronous: ClassVar[bool] = False
     # for what only shows while a change is made
-    warn: Callable[[str], None]
+    warn: Callable[[Finding | Sentence | str], None]
 
     def written(self, part: Part, entry: Entry, volume: str = "") -> str:
         """A device as Proxmox takes it. C(volume): the one that it has already."""
@@ -196,7 +198,7 @@ class GuestWriter(GuestGoal):
         # Proxmox refuses to remove a guest with any other lock, which then still needs its replicas
         if change.present.raw["lock"] in (None, "suspended"):
             for finding in ReplicaRemoval(api, located.node_in(path), self.type, int(change.key)).carry_out():
-                self.warn(f"{finding.inside(change.where)}.")
+                self.warn(finding.inside(change.where))
         api.delete(path, purge=True)
 
     def _path(self, change: Any) -> str:
