@@ -485,12 +485,12 @@ gathered:
   elements: dict
 """
 
-from ..module_utils.resources.run import ResourceModule
 from ..module_utils.resources.storage import Storage
+from ..module_utils.resources.storage_run import StorageModule
 
 
 def main() -> None:
-    ResourceModule(Storage).run()
+    StorageModule(Storage).run()
 
 
 if __name__ == "__main__":

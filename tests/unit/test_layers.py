@@ -1,7 +1,7 @@
 """Imports point down."""
 
 import ast
-from graphlib import TopologicalSorter
+from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 
 PLUGINS = Path(__file__).parents[2] / "plugins"
@@ -25,9 +25,12 @@ def upward(module, text):
             yield from (".".join((*base, one.name)) for one in node.names if (*base, one.name)[:2] not in allowed)
 
 
+def sources():
+    return {file.relative_to(PLUGINS).with_suffix("").parts: file.read_text() for file in PLUGINS.rglob("[!_]*.py")}
+
+
 def test_imports_point_down():
-    modules = {file.relative_to(PLUGINS).with_suffix("").parts: file.read_text() for file in PLUGINS.rglob("[!_]*.py")}
-    assert {module: found for module, text in modules.items() if (found := list(upward(module, text)))} == {}
+    assert {module: found for module, text in sources().items() if (found := list(upward(module, text)))} == {}
 
 
 def test_upward_import_is_detected():
@@ -35,14 +38,29 @@ def test_upward_import_is_detected():
     assert list(upward(("module_utils", "core", "plan"), text)) == ["module_utils.api.client"]
 
 
-def siblings(text):
-    """The files of the same package that a file imports, even if only for their types."""
+def imported(module, text):
+    """Yield what a file imports, even inside a function or only for its types."""
     for node in ast.walk(ast.parse(text)):
-        if isinstance(node, ast.ImportFrom) and node.level == 1:
-            yield from [node.module] if node.module else (one.name for one in node.names)
+        if isinstance(node, ast.ImportFrom):
+            name = (node.module or "").removeprefix("ansible_collections.baremetal.proxmox.plugins.")
+            base = (*module[: -node.level], *filter(None, name.split(".")))
+            yield base
+            yield from ((*base, one.name) for one in node.names)
 
 
-def test_guest_resources_have_no_import_circle():
-    files = (PLUGINS / "module_utils/resources/guests").glob("*.py")
-    order = list(TopologicalSorter({file.stem: set(siblings(file.read_text())) for file in files}).static_order())
-    assert order.index("needs") < order.index("newcomers") < order.index("common")
+def circle(modules):
+    graph = {module: modules.keys() & set(imported(module, text)) for module, text in modules.items()}
+    try:
+        TopologicalSorter(graph).prepare()
+    except CycleError as error:
+        return [".".join(module) for module in error.args[1]]
+    return []
+
+
+def test_plugins_have_no_import_circle():
+    assert circle(sources()) == []
+
+
+def test_circle_through_a_function_is_detected():
+    modules = {("a", "b"): "from .c.d import name", ("a", "c", "d"): "def late():\n    from .. import b"}
+    assert set(circle(modules)) == {"a.b", "a.c.d"}

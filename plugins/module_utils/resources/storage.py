@@ -199,6 +199,7 @@ class Storage(Resource):
     name = "storage"
     plural = "storage definitions"
     module = "storage"
+    runner = "resources.storage_run.StorageModule"
     variable = "pve_storage_definitions"
     state_variable = "pve_storage_state"
     peers = ("pve_storages",)
@@ -572,17 +573,6 @@ class Storage(Resource):
                 one for one in content_types.GENERIC if one in change.to_set.get("content", ()) and one not in before
             ):
                 yield from on_all_nodes(api, change, "content", f"the content type {part}", content_types.SINCE)
-
-    def cautions(self, state: Any, places: Mapping[str, str]) -> Iterable[Finding]:
-        """Backup jobs inherit the retention, also those that nobody has listed."""
-        if not self.new_retention:
-            return ()
-        # both import this file
-        from .jobs import BackupJob
-        from .relations import backup_jobs
-
-        changed = {name: f"{place}.prune_backups" for name, place in places.items() if name in self.new_retention}
-        return backup_jobs.of_storages(state, state.items(BackupJob), changed)
 
     def references(self, item: Item) -> Iterator[Reference]:
         yield from super().references(item)

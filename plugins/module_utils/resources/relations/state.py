@@ -10,13 +10,14 @@ A check is written once. The validation gives it what the inventory declares, an
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from http import HTTPStatus
 from typing import Any, Protocol
 
 from ...api.connection import Api
 from ...core.changes import Wanted, read_present
 from ...core.errors import ApiError, ProxmoxError
+from ...core.findings import Finding
 from ...core.grouping import collecting
 from ...core.resource import Item, Resource
 from ..cluster import Guest, Node
@@ -47,6 +48,9 @@ class State(Protocol):
         """Return the replication jobs of a guest that fail, or have never succeeded."""
 
 
+Check = Callable[[State, Mapping[str, str]], Iterable[Finding]]
+
+
 class Forecast:
     """What the modules of one run leave behind. C(of_batch): the run is not that of a single module."""
 
@@ -58,7 +62,7 @@ class Forecast:
         self.declared_interfaces: set[str] = set()
         # Each applies the changes of one module to a Firewall. In check mode, the API does not show them.
         self.firewall: list[Callable[[Any], Any]] = []
-        self._due: dict[Resource, tuple[Api, dict[str, str]]] = {}
+        self._due: dict[Check, tuple[Api, dict[str, str]]] = {}
 
     def record(self, resource: Resource, api: Api, wanted: Sequence[Wanted], items: dict[str, Item]) -> None:
         if isinstance(resource, Guest):
@@ -66,15 +70,19 @@ class Forecast:
         else:
             self.items[type(resource)] = items
         places = {item.key: item.where for item in wanted if item.key in items}
+        self.schedule(resource.cautions, api, places)
+
+    def schedule(self, check: Check, api: Api, places: dict[str, str]) -> None:
+        """Have C(caution) check these items, when all modules of the run have recorded theirs."""
         if places and api.installed:
-            self._due[resource] = api, places
+            self._due[check] = api, places
 
     def caution(self, show: Callable[[str], None]) -> None:
         """Warn of the items that were recorded since the last call."""
-        for resource, (api, places) in self._due.items():
+        for check, (api, places) in self._due.items():
             # advice never fails a run, for example that of a token which may not read the other side
             with contextlib.suppress(ProxmoxError), collecting(show) as warn:
-                for finding in resource.cautions(LiveState(api, self), places):
+                for finding in check(LiveState(api, self), places):
                     warn(finding)
         self._due.clear()
 
