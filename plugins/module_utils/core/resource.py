@@ -357,6 +357,10 @@ class Resource:
         return head
 
     def canonical(self, item: Mapping[Any, Any]) -> Item:
+        """An item as the module reads it. A resource may derive values here, such as the name of a file."""
+        return self.by_option(item)
+
+    def by_option(self, item: Mapping[Any, Any]) -> Item:
         """An item as the user wrote it, by option names: Proxmox's own spelling is taken, and C(name) for the identifier.
 
         What would be there twice is left as it is, for whoever looks for unknown keys.

@@ -14,6 +14,7 @@ from ..core.findings import Invalid, expected, listed
 from ..core.kinds import STR, Kind, each, one_of, option_name
 from ..core.parsers import read_bool
 
+BRANCHES = ("all_of", "any_of", "one_of")
 SEVERITIES = ("info", "notice", "warning", "error", "unknown")
 Node = dict[str, Any]
 
@@ -65,7 +66,7 @@ def _read_condition(value: Any) -> Node:
 
 
 def _read_node(value: Any) -> Node:
-    branches = dict.fromkeys(("all_of", "any_of", "one_of"), _listing(_read_node))
+    branches = dict.fromkeys(BRANCHES, _listing(_read_node))
     readers: dict[str, Callable[[Any], Any]] = {
         **branches,
         "not": _read_node,

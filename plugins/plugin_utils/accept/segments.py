@@ -112,13 +112,13 @@ def _wanted(rack: Rack) -> Iterator[tuple[str, int, Data]]:
     """Bridge, VLAN and zone. The inventory goes before the cluster."""
     zones: dict[str, Data] = {}
     for zone in (*rack.cluster.get("zones", ()), *rack.zones):
-        name = str(zone.get("zone") or zone.get("name"))
+        name = str(zone.get("zone"))
         zones[name] = {**zones.get(name, {}), **{key: value for key, value in zone.items() if value is not None}}
     for vnet in (*rack.cluster.get("vnets", ()), *rack.vnets):
         zone = zones.get(str(vnet.get("zone")), {})
         # in a zone of type qinq, the switches only see the outer tag
         tag = {"vlan": vnet.get("tag"), "qinq": zone.get("tag")}.get(zone.get("type", ""))
-        if tag and zone.get("bridge") and "802.1ad" not in (zone.get("vlan-protocol"), zone.get("vlan_protocol")):
+        if tag and zone.get("bridge") and zone.get("vlan_protocol") != "802.1ad":
             yield zone["bridge"], int(tag), zone
     attached = (*rack.cluster.get("attached", ()), *rack.attached)
     used = dict.fromkeys((one["bridge"], tag) for one in attached if one["bridge"] for tag in _tags(one))

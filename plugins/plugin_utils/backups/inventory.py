@@ -10,14 +10,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
+from ..common import aliases
 from .key_files import Decrypt
-from .storages import Server, Storage, storages
+from .storages import STORAGES, Server, Storage, storages
 
 
 def read_storages(
     config: Iterable[object], hostvars: Mapping[str, Any], user: str, cluster: str = "", decrypt: Decrypt | None = None
 ) -> list[Storage]:
-    rows = [one for one in config if isinstance(one, Mapping)]
+    """The filters pass variables as the user wrote them."""
+    rows = aliases.of_variable(STORAGES, [one for one in config if isinstance(one, Mapping)])
     names = {str(one["host"]) for one in rows if one.get("host")}
     # hostvars has an undefined value, and no KeyError, for a host that there is not
     servers = {

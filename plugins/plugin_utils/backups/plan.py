@@ -13,7 +13,7 @@ from typing import Any
 from ...module_utils.core.findings import Finding
 from . import storages
 from .observed import Observed
-from .storages import Storage
+from .storages import Storage, items_of
 
 
 @dataclass(frozen=True)
@@ -35,7 +35,7 @@ class BackupPlan:
 
 def plan_backups(host: str, wanted: Sequence[Storage], variables: Mapping[str, Any], observed: Observed) -> BackupPlan:
     """C(variables): those of C(host), a node of the cluster."""
-    jobs = {"pve_backup_jobs": variables.get("pve_backup_jobs")}
+    jobs = {"pve_backup_jobs": items_of(variables, "pve_backup_jobs")}
     new = [one.name for one in wanted if observed.state(one).get("secret") != "works"]
     servers = dict.fromkeys(one.server.name for one in wanted)
     return BackupPlan(

@@ -17,9 +17,9 @@ from ansible.parsing.vault import is_encrypted
 from ...module_utils.core import installed, lasting, master_key
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Finding
-from ...module_utils.core.kinds import PRUNE, option_name
+from ...module_utils.core.kinds import PRUNE
 from ...module_utils.resources.relations.pruning import reaches
-from ..common import awx
+from ..common import aliases, awx
 from ..common.findings import Place, missing_reference
 from ..common.switches import read_switch
 from . import key_files
@@ -55,14 +55,14 @@ class Server:
             name,
             address=str(variables.get("pbs_server_address") or variables.get("ansible_host") or name),
             state=str(variables.get("pbs_server_state") or "merged"),
-            datastores=_list(variables.get("pbs_server_datastores")),
-            prune_jobs=_list(variables.get("pbs_server_prune_jobs")) or (),
+            datastores=items_of(variables, "pbs_server_datastores"),
+            prune_jobs=items_of(variables, "pbs_server_prune_jobs") or (),
             lists=frozenset(one for one in lists if variables.get(f"pbs_server_{one}") is not None),
         )
 
     def maintenance(self, datastore: str) -> bool:
         own = [one for one in self.datastores or () if one.get("name") == datastore]
-        return any(one.get("maintenance_mode") or one.get("maintenance-mode") for one in own)
+        return any(one.get("maintenance_mode") for one in own)
 
     def pruning(self, datastore: str, namespace: str) -> list[str]:
         """Names of the prune jobs for a namespace."""
@@ -177,11 +177,15 @@ def storages(config: Any, servers: Mapping[str, Server], user: str, cluster: str
     """The valid items. The argument spec reports the others."""
     found = []
     for item in _list(config) or ():
-        pairs = {option_name(str(key)): value for key, value in item.items()}
-        host = str(pairs.get("host") or "")
-        if pairs.get("storage") and host:
-            found.append(Storage(pairs, servers.get(host) or Server(host, known=False), user, cluster))
+        host = str(item.get("host") or "")
+        if item.get("storage") and host:
+            found.append(Storage(item, servers.get(host) or Server(host, known=False), user, cluster))
     return found
+
+
+def items_of(variables: Mapping[str, Any], name: str) -> list[Mapping[str, Any]] | None:
+    """The filters pass variables that C(Values) has not read."""
+    return _list(aliases.of_variable(name, variables.get(name)))
 
 
 def _list(value: Any) -> list[Mapping[str, Any]] | None:
@@ -193,17 +197,16 @@ def _list(value: Any) -> list[Mapping[str, Any]] | None:
 
 def _covers(job: Mapping[str, Any], datastore: str, namespace: str) -> bool:
     """src/server/prune_job.rs: down to C(max-depth) namespaces below C(ns). Without keep options, a job removes nothing."""
-    pairs = {option_name(str(key)): value for key, value in job.items()}
-    if read_switch(pairs.get("disable")):
+    if read_switch(job.get("disable")):
         return False
-    if not any(key.startswith("keep_") and value for key, value in pairs.items()):
+    if not any(key.startswith("keep_") and value for key, value in job.items()):
         return False
-    return reaches(pairs, datastore, namespace)
+    return reaches(job, datastore, namespace)
 
 
 def prunes(item: Mapping[str, Any]) -> bool:
     """Whether a storage or a backup job of Proxmox VE prunes backups."""
-    value = item.get("prune_backups", item.get("prune-backups"))
+    value = item.get("prune_backups")
     if not value:
         return False
     try:
@@ -227,7 +230,7 @@ def pruners(storage: Storage, jobs: Mapping[str, Any]) -> list[str]:
 
 def findings(host: str, wanted: Sequence[Storage], variables: Mapping[str, Any]) -> Iterator[Finding]:
     """Findings in the inventory. C(variables): of a host of the cluster."""
-    jobs = {"pve_backup_jobs": variables.get("pve_backup_jobs")}
+    jobs = {"pve_backup_jobs": items_of(variables, "pve_backup_jobs")}
     defined = {str(one.get("storage")) for one in _list(variables.get("pve_storage_definitions")) or ()}
     for one in wanted:
         yield from _of_storage(host, one, defined)

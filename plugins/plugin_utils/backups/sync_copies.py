@@ -10,7 +10,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.core.kinds import option_name
 from ..common.switches import read_switch
 
 
@@ -24,7 +23,7 @@ class Server:
 
     def entries(self, kind: str) -> list[dict[str, Any]]:
         items = self.values.get(f"pbs_server_{kind}") or ()
-        return [{option_name(str(key)): value for key, value in one.items()} for one in items if one]
+        return [dict(one) for one in items if one]
 
     def datastore(self, name: object) -> Mapping[str, Any]:
         return next((one for one in self.entries("datastores") if one.get("name") == name), {})
@@ -74,7 +73,7 @@ def _copy(
     """C(options): those of the job that name datastore and namespace of its source, and of its target."""
     store, ns, kept_store, kept_ns = (str(job.get(option) or "") for option in options)
     depth = None if job.get("max_depth") is None else int(job["max_depth"])
-    name, removes = str(job.get("id") or job.get("name")), bool(read_switch(job.get("remove_vanished")))
+    name, removes = str(job.get("id")), bool(read_switch(job.get("remove_vanished")))
     return Copy(owner.name, name, store, ns, keeper.name, kept_store, kept_ns, depth, removes, remote)
 
 

@@ -9,9 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ...module_utils.resources.access.acl import Acl
-from ...module_utils.resources.access.users import User
-
 Row = Mapping[str, Any]
 # A sync or a login brings their users
 _DIRECTORIES = ("ad", "ldap", "openid")
@@ -21,8 +18,8 @@ def review(found: Row, users: Iterable[Row], acls: Iterable[Row]) -> dict[str, l
     """C(found): the result of M(access_info). C(users), C(acls): those of the inventory."""
     if "users" not in found:
         return None
-    known = {"root@pam", *(User().canonical(one).get("userid") for one in users)}
-    granted = {_entry(Acl().canonical(one)) for one in acls}
+    known = {"root@pam", *(one.get("userid") for one in users)}
+    granted = {_entry(one) for one in acls}
     active = [one for one in found["users"] if one["active"]]
     own = [one for one in found["users"] if one["administrator"] or one["realm_type"] not in _DIRECTORIES]
     lists = {

@@ -20,6 +20,7 @@ from ...module_utils.core.findings import Invalid
 from ...module_utils.core.parsers import GIB, PEM, read_address, read_bytes, read_keys, read_mac, tidied
 from ...module_utils.network.interfaces.options import INTERFACE
 from ...module_utils.resources.all import RESOURCES
+from ..common import aliases
 from ..guests import keys as guest_keys
 from ..guests.restore_targets import read_guests
 from .files import ambiguities
@@ -104,7 +105,7 @@ def converted(name: str, option: Option, value: object) -> object:
             value = [] if not text and option.get("elements") in ("str", "path", "int") else text
     if name in ORDERED and isinstance(value, list):
         value = _in_order(value)
-    return tidied(_FORMS.get(name, {}), value)
+    return tidied(_FORMS.get(name, {}), aliases.of_variable(name, value))
 
 
 def _in_order(entries: list[object]) -> dict[object, object]:

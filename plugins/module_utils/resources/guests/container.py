@@ -350,8 +350,8 @@ class Container(ManagedGuest):
         raw_lines.write(api, row["location"], change.key, row.get("lxc", ()), change.to_set.get("lxc", ()))
         return True
 
-    def canonical(self, item: Mapping[Any, Any]) -> Item:
-        return super().canonical(
+    def by_option(self, item: Mapping[Any, Any]) -> Item:
+        return super().by_option(
             {"hostname" if key == "name" and "hostname" not in item else key: item[key] for key in item}
         )
 

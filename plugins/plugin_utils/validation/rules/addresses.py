@@ -53,9 +53,7 @@ def missing_bridge(inventory: Inventory, place: Place, name: str) -> Iterator[Fi
 def _bridges(inventory: Inventory) -> set[str]:
     """Empty if the inventory lists no interfaces."""
     known = {str(one["name"]) for host in inventory for one in interfaces(host)}
-    vnets = {
-        str(one.get("vnet", one.get("name"))) for host in inventory for one in host.get("pve_sdn_vnets", ()) if one
-    }
+    vnets = {str(one.get("vnet")) for host in inventory for one in host.get("pve_sdn_vnets", ()) if one}
     return known and known | vnets
 
 

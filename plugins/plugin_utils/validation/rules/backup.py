@@ -10,7 +10,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils.core.findings import Finding, did_you_mean, listed
-from ....module_utils.core.kinds import option_name
 from ....module_utils.disks.file_systems import MOUNTS
 from ...backups import storages as backups
 from ...backups.stagger import InvalidWindow, Window, spread
@@ -65,9 +64,7 @@ def _outside(host: Host, made: Iterable[str]) -> Iterator[Finding]:
 
 
 def _entries(host: Host, variable: str) -> list[dict[str, Any]]:
-    """By option names, because Proxmox's spelling is accepted, too."""
-    items = [one for one in host.get(variable, ()) if isinstance(one, Mapping)]
-    return [{option_name(str(key)): value for key, value in one.items()} for one in items]
+    return [dict(one) for one in host.get(variable, ()) if isinstance(one, Mapping)]
 
 
 def garbage_collection(inventory: Inventory) -> Iterator[Finding]:
