@@ -55,8 +55,8 @@ options:
         type: list
         elements: int
       clone:
-        description: VMID of a template or guest to create this one from. Only used at creation.
-        type: int
+        description: VMID of a template or guest to create this one from, or the name of a template. Only used at creation.
+        type: raw
       full:
         description: Make a full clone of a template instead of a linked one. That is the default if the template is on
           a local storage of another node. Only used at creation.
@@ -71,7 +71,7 @@ options:
       create_only:
         description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). No state
           changes or resets them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device
-          is added.
+          is added. The C(size) of a volume is also the minimum for one that a new guest copies.
         type: list
         elements: str
       ostemplate:
@@ -258,6 +258,10 @@ options:
         type: str
         choices: [on_create, always]
         default: on_create
+  written_as:
+    description: 'For the warnings about options that have no effect: by VMID, the key that the user has written for the
+      path of an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it.'
+    type: dict
   keep:
     description: VMIDs that O(state=overridden) does not remove, because another task manages these guests.
     type: list

@@ -6,17 +6,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
-from ...module_utils.core.findings import Finding, Invalid, expected, missing
+from ...module_utils.core.findings import Finding, Invalid, expected
+from ...module_utils.core.kinds import option_name
 from .entry import Entry, read_defaults, read_entry
 from .keys import KINDS, VARIABLE, unknown
 from .module_options import Item
 from .site import Site
 from .systems import System, join
 from .templates import Templates
+from .vmids import MissingVmid, proposals
 
 if TYPE_CHECKING:
     from netaddr import IPAddress
@@ -51,6 +53,22 @@ class Described:
         """The guests by each of their fixed addresses."""
         return {str(net.ip): one.entry for one in self.systems for net in one.entry.connection.fixed}
 
+    def use_file_backups(self, jobs: Sequence[Mapping[str, Any]]) -> None:
+        """Tell each guest the jobs of C(pve_backup_files) that run in it."""
+        for system in self.systems:
+            if not system.item.get("template"):
+                system.file_backups = [job["name"] for job in jobs if system.entry.name in (job.get("guests") or ())]
+
+    def unused(self) -> Iterator[Finding]:
+        """Warn of the keys that have no effect."""
+        for system in self.systems:
+            for finding in system.unused():
+                yield finding.inside(f"{VARIABLE}[{system.entry.name}]")
+
+    def written_as(self) -> dict[str, dict[str, str]]:
+        """Return the option C(written_as) of the modules."""
+        return {system.entry.key: system.written_as() for system in self.systems}
+
     def templates(self) -> Templates:
         return Templates(self.items, [one.entry.vmid for one in self.systems if one.entry.software.golden])
 
@@ -63,6 +81,7 @@ def describe(guests: Sequence[object], site: Site) -> Described:
         return Described(findings=[error.inside("pve_guest_defaults").finding])
     result = Described()
     owners: dict[IPAddress | str, str] = {}
+    free = proposals([*guests, *site.others])
     for index, guest in enumerate(guests):
         if not isinstance(guest, Mapping):
             result.findings.append(expected("a dictionary", guest).inside(f"{VARIABLE}[{index}]").finding)
@@ -75,6 +94,10 @@ def describe(guests: Sequence[object], site: Site) -> Described:
             addresses = _addresses(entry)
             _require_unused({"vmid": entry.key}, result.names)
             _require_unused(addresses, owners)
+        except MissingVmid:
+            hint = f"Add vmid: {next(free)}, which is free in the inventory, or choose a rule with pve_guest_vmid"
+            result.findings.append(Finding(f"{place}.vmid", "required", hint))
+            continue
         except Invalid as error:
             result.findings.append(error.inside(place).finding)
             continue
@@ -87,7 +110,7 @@ def describe(guests: Sequence[object], site: Site) -> Described:
 
 
 def _without(guest: Mapping[str, Any], keys: Collection[str]) -> dict[str, Any]:
-    return {key: value for key, value in guest.items() if key not in keys}
+    return {option_name(key): value for key, value in guest.items() if str(key) not in keys}
 
 
 def _addresses(entry: Entry) -> dict[str, IPAddress | str]:
@@ -112,15 +135,21 @@ def _require_unused(values: Mapping[str, IPAddress | str], owners: Mapping[IPAdd
 
 
 def _find_sources(result: Described) -> None:
-    """A clone may name its source, if that is listed, too."""
-    numbers = {name: int(vmid) for vmid, name in result.names.items()}
-    for item in (one for items in result.items.values() for one in items if "clone" in one):
-        source = str(item["clone"])
-        if source in numbers:
-            item["clone"] = numbers[source]
-        elif source.isdecimal():
-            item["clone"] = int(source)
-        else:
-            problem = missing("guest", source, numbers)
-            result.findings.append(Finding(f"{VARIABLE}[{result.names[str(item['vmid'])]}].clone", problem))
-            del item["clone"]
+    """Replace the name of a listed source with its VMID. The module looks for any other name in the cluster."""
+    for items in result.items.values():
+        numbers: dict[str, list[int]] = {}
+        for item in items:
+            if item.get("state") != "absent":
+                numbers.setdefault(str(item["name"]), []).append(int(item["vmid"]))
+        for item in (one for one in items if "clone" in one):
+            source = str(item["clone"])
+            found = numbers.get(source, [])
+            if found:
+                item["clone"] = found[-1]
+            elif source.isdecimal():
+                item["clone"] = int(source)
+            if len(found) > 1:
+                problem = f"{len(found)} guests have the name {source}, and {found[-1]} is used"
+                result.findings.append(
+                    Finding(f"{VARIABLE}[{item['name']}].clone", problem, "Set a VMID", warning=True)
+                )

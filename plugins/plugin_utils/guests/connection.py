@@ -13,8 +13,9 @@ from typing import TYPE_CHECKING, Any
 from ...module_utils.core.findings import Invalid, expected, missing
 from ..common import ip
 from . import dual_stack
-from .settings import Settings
+from .guest import Guest
 from .site import Site
+from .values import Origin, Value
 
 if TYPE_CHECKING:
     from netaddr import IPNetwork
@@ -35,12 +36,12 @@ class Connection:
     net: IPNetwork | None
     net6: IPNetwork | None
     pool: IPNetwork | None
-    interface: Mapping[str, Any]
-    addressing: Mapping[str, str | None]
+    interface: Mapping[str, Value]
+    addressing: Mapping[str, Value]
 
     @property
     def vlan(self) -> int | None:
-        return self.interface.get("tag")
+        return self.interface["tag"].data if "tag" in self.interface else None
 
     @property
     def fixed(self) -> list[IPNetwork]:
@@ -51,19 +52,31 @@ class Connection:
         return next((one for one in self.fixed if one.version == version), None)
 
 
-def read_connection(settings: Settings, site: Site) -> Connection:
+def read_connection(guest: Guest, site: Site) -> Connection:
     """Raises C(Invalid)."""
-    values, pool = settings.values, None
+    values, pool = guest.data, None
     if values.get("address") == NETBOX:
         pool = netbox_pool(values, site)
-        values = {**values, "address": _reservation(settings.name, site)}
+        values = {**values, "address": _reservation(guest.name, site)}
     home = _home(values, site)
     text = _with_prefix(str(values.get("address") or ""), home)
     net = _fixed(text)
-    interface = _interface(values, home)
+    interface = _interface(guest, home)
     first = _addressing(text, net, values, home)
-    second = dual_stack.addressing(settings, site, first_is_ipv6="ip6" in first)
-    return Connection(net, ip.network(second.get("ip6")), pool, interface, first | second)
+    second = dual_stack.addressing(guest, site, first_is_ipv6="ip6" in first)
+    addressing = _traced(first, guest, "address", "gateway") | _traced(second, guest, "address6", "gateway6")
+    return Connection(net, ip.network(second.get("ip6")), pool, interface, addressing)
+
+
+def _traced(options: Mapping[str, str | None], guest: Guest, address: str, gateway: str) -> dict[str, Value]:
+    """Return an address and its gateway as values that come from these two keys of the guest."""
+    found = {}
+    for option, data in options.items():
+        if option.startswith("ip"):
+            found[option] = guest.values[address].becomes(data, "network")
+        else:
+            found[option] = guest.values.get(gateway, guest.values[address]).becomes(data)
+    return found
 
 
 def netbox_pool(values: Mapping[str, Any], site: Site) -> IPNetwork | None:
@@ -113,13 +126,15 @@ def _fixed(text: str) -> IPNetwork | None:
     return net
 
 
-def _interface(values: Mapping[str, Any], home: Mapping[str, Any]) -> dict[str, Any]:
-    vlan = values.get("vlan", home.get("vlan"))
+def _interface(guest: Guest, home: Mapping[str, Any]) -> dict[str, Value]:
+    values = guest.values
+    tag = values.get("vlan", Value(home.get("vlan"), Origin.IMPLIED))
+    vlan = tag.data
     if vlan and not (str(vlan).isdecimal() and int(vlan) in range(1, 4095)):
         raise expected("a number from 1 to 4094", vlan).inside("vlan")
     interface = {"bridge": values["bridge"]}
     if home or "vlan" in values:
-        interface["tag"] = int(vlan) if vlan else None
+        interface["tag"] = tag.becomes(int(vlan) if vlan else None, "network")
     return interface
 
 

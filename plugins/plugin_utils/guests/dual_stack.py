@@ -11,14 +11,14 @@ from typing import Any
 
 from ...module_utils.core.findings import Invalid, expected
 from ..common import ip
-from .settings import Settings
+from .guest import Guest
 from .site import Site
 
 
-def addressing(settings: Settings, site: Site, *, first_is_ipv6: bool) -> dict[str, str | None]:
+def addressing(guest: Guest, site: Site, *, first_is_ipv6: bool) -> dict[str, str | None]:
     """C(ip6) and C(gw6). Prefix and gateway default to those of the network that contains the address. Raises C(Invalid)."""
-    values = settings.values
-    _check_keys(settings, first_is_ipv6=first_is_ipv6)
+    values = guest.data
+    _check_keys(guest, first_is_ipv6=first_is_ipv6)
     if first_is_ipv6 or "address6" not in values:
         return {}
     text = str(values["address6"] or "").strip().lower()
@@ -31,10 +31,10 @@ def addressing(settings: Settings, site: Site, *, first_is_ipv6: bool) -> dict[s
     return {"ip6": text, **_gateway(values, home)}
 
 
-def _check_keys(settings: Settings, *, first_is_ipv6: bool) -> None:
-    if first_is_ipv6 and settings.written.get("address6"):
+def _check_keys(guest: Guest, *, first_is_ipv6: bool) -> None:
+    if first_is_ipv6 and guest.in_entry("address6") and guest.get("address6"):
         raise Invalid("address is an IPv6 address already", "Put the IPv4 address there", "address6")
-    if settings.written.get("gateway6") and not settings.values.get("address6"):
+    if guest.in_entry("gateway6") and guest.get("gateway6") and not guest.get("address6"):
         raise Invalid("only valid with address6", path="gateway6")
 
 

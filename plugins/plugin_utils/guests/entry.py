@@ -10,15 +10,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...module_utils.core.findings import Invalid, expected
+from ...module_utils.core.findings import Finding, Invalid, expected
 from ..common.switches import read_switch
-from . import module_options
+from . import interfaces, module_options
 from .connection import Connection, read_connection
-from .devices import read_devices
+from .guest import merge
 from .keys import absent, with_booleans
-from .settings import merge
 from .site import Site
 from .software import Software, read_software
+from .unused import unused
 from .vmids import read_vmid
 
 
@@ -27,6 +27,7 @@ class Entry:
     """C(kind): the name of its module. C(item): the options for that module, as far as they depend on no other guest.
 
     C(firewall): the options for the module C(guest_firewall), or None if the firewall is not managed.
+    C(written_as): for the module's option of that name. C(unused): warnings about the keys that have not reached the item.
     """
 
     name: str
@@ -37,6 +38,8 @@ class Entry:
     absent: bool = False
     firewall: Mapping[str, Any] | None = None
     software: Software = field(default_factory=Software)
+    written_as: Mapping[str, str] = field(default_factory=dict)
+    unused: tuple[Finding, ...] = ()
 
     @property
     def key(self) -> str:
@@ -46,19 +49,28 @@ class Entry:
 
 def read_entry(written: Mapping[str, Any], site: Site, index: int) -> Entry:
     """C(index): its position in the list. Raises C(Invalid) for the first wrong value."""
-    settings = merge(with_booleans(written), site)
-    connection = read_connection(settings, site)
-    options = module_options.plain_options(settings)
-    options["vmid"] = read_vmid(settings, connection, site.numbers, index)
-    name, kind, vmid = settings.name, settings.kind, int(options["vmid"])
-    if absent(settings.written):
-        return Entry(name, kind, vmid, module_options.to_remove(options), connection, absent=True)
-    devices = read_devices(settings, connection, site)
-    firewall = _firewall(settings.written, site.defaults)
+    guest = merge(with_booleans(written), site)
+    connection = read_connection(guest, site)
+    options = module_options.plain_options(guest)
+    vmid = read_vmid(guest, connection, site.numbers, index)
+    options.put("vmid", vmid)
+    if absent(guest.data):
+        return Entry(guest.name, guest.kind, int(vmid.data), module_options.to_remove(options), connection, absent=True)
+    module_options.add_devices(options, guest, connection, site)
+    firewall = _firewall(written, site.defaults)
     if firewall and read_switch(firewall.get("enable")):
-        devices.use_firewall()
-    item = module_options.with_devices(options, settings, devices)
-    return Entry(name, kind, vmid, item, connection, firewall=firewall, software=read_software(settings))
+        interfaces.use_firewall(options)
+    return Entry(
+        guest.name,
+        guest.kind,
+        int(vmid.data),
+        module_options.as_item(options),
+        connection,
+        firewall=firewall,
+        software=read_software(guest),
+        written_as=module_options.written_as(options, guest),
+        unused=tuple(unused(guest, options, connection)),
+    )
 
 
 def read_defaults(written: Mapping[str, Any]) -> dict[str, Any]:

@@ -6,44 +6,83 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
 from ...module_utils.core.findings import Invalid
 from ...module_utils.core.kinds import LIST
 from ...module_utils.core.parsers import read_mebibytes
-from .devices import Devices
+from ...module_utils.resources.guests.written import DEFAULTS
+from . import interfaces, volumes
+from .connection import Connection
+from .guest import Guest
 from .keys import TRANSLATED
-from .settings import Settings
+from .site import Site
+from .values import INHERITED, Options, Origin, Value
 
 Item = dict[str, Any]
 
 
-def plain_options(settings: Settings) -> Item:
+def plain_options(guest: Guest) -> Options:
     """The keys that are options of the module already, with the memory in MiB. Raises C(Invalid)."""
-    options = {key: value for key, value in settings.values.items() if key not in TRANSLATED[settings.kind]}
-    if "memory" in options:
-        options["memory"] = _memory(options["memory"])
-    if "vmid" not in options:
+    options = Options({key: value for key, value in guest.values.items() if key not in TRANSLATED[guest.kind]})
+    memory = guest.values["memory"]
+    if memory.data is not INHERITED:
+        options.put("memory", memory.becomes(_memory(memory.data)))
+    if "vmid" not in guest.values:
         # another address makes another VMID
-        options.setdefault("unique_name", True)
+        options.members.setdefault("unique_name", Value(True, Origin.IMPLIED))
     return options
 
 
-def to_remove(options: Mapping[str, Any]) -> Item:
-    return {key: options[key] for key in ("vmid", "name", "state")}
+def to_remove(options: Options) -> Item:
+    return {key: options.members[key].data for key in ("vmid", "name", "state")}
 
 
-def with_devices(options: Mapping[str, Any], settings: Settings, devices: Devices) -> Item:
-    """The whole item. Its options C(create_only) and C(adapt) name what nobody has asked for."""
-    item = {**options, **devices.item}
-    if "clone" in item and settings.chosen_storage:
-        item["storage"] = settings.chosen_storage
-    create_only = devices.create_only | (settings.implied - TRANSLATED[settings.kind])
-    for option, paths in (("create_only", create_only), ("adapt", devices.adapt)):
+def add_devices(options: Options, guest: Guest, connection: Connection, site: Site) -> None:
+    """Raises C(Invalid)."""
+    if guest.kind == "container":
+        volumes.add_to_container(options, guest, site)
+        interfaces.add_to_container(options, guest, connection)
+    else:
+        volumes.add_to_vm(options, guest, site)
+        interfaces.add_to_vm(options, guest, connection)
+    if "source" in guest.values:
+        source = {"volume": guest.get("source"), "storage": guest.get("storage"), "bridge": guest.get("bridge")}
+        options.put("source", guest.values["source"].becomes(source, "storage", "bridge"))
+    if "clone" in guest.values and guest.in_inventory("storage"):
+        options.put("storage", guest.values["storage"])
+
+
+def as_item(options: Options) -> Item:
+    """Return the whole item. Its option C(create_only) follows from the origins of the values."""
+    create_only, adapt = set(), set(options.adaptable)
+    for path, member in options.walk():
+        if not member.enforced:
+            create_only.add(path)
+        if isinstance(member, Options):
+            adapt |= member.adaptable
+    item = options.data
+    for option, paths in (("create_only", create_only), ("adapt", adapt)):
         if paths:
             item[option] = sorted(paths.union(LIST.read(item.get(option) or []) or ()))
     return item
+
+
+def written_as(options: Options, guest: Guest) -> dict[str, str]:
+    """Return the keys of the inventory by the options that they have become, for the module's option C(written_as)."""
+    meant_once = LIST.read(guest.get("create_only") or []) or ()
+    found = {}
+    for path, value in options.leaves():
+        if not value.written or any(f"{path}.".startswith(f"{start}.") for start in meant_once):
+            continue
+        key = value.keys[0]
+        if value.origin is Origin.SITE:
+            found[path] = f"{DEFAULTS}{key}"
+        elif key != path.partition(".")[0]:
+            found[path] = key
+    if "source" in guest.values and guest.in_entry("storage"):
+        found["source.storage"] = "storage"
+    return found
 
 
 def _memory(value: object) -> int:

@@ -26,6 +26,7 @@ class Site:
     C(pve_guest_storages). C(pairs), C(pve_guest_pairs), refer to guests.
 
     C(addresses): those from NetBox by the name of the guest. None, like the address of a guest, if it is not known yet.
+    C(others): the guests of C(pve_guest_vms) and C(pve_guest_containers).
     """
 
     networks: Mapping[str, Any] = field(default_factory=dict)
@@ -35,6 +36,7 @@ class Site:
     storages: Mapping[str, Sequence[str]] = field(default_factory=dict)
     pairs: Sequence[Mapping[str, Any]] = ()
     addresses: Mapping[str, str | None] | None = field(default_factory=dict)
+    others: Sequence[object] = ()
 
     def rules(self, tags: object) -> dict[str, Sequence[str]]:
         """The storages that C(pve_guest_storages) allows a guest with these tags, by tag."""

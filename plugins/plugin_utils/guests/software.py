@@ -13,7 +13,7 @@ from typing import Any
 
 from ...module_utils.core.findings import expected
 from ...module_utils.node.locales import read_locale
-from .settings import Settings
+from .guest import Guest
 
 
 @dataclass(frozen=True)
@@ -31,17 +31,17 @@ class Software:
     golden: bool = False
 
 
-def read_software(settings: Settings) -> Software:
+def read_software(guest: Guest) -> Software:
     """Raises C(Invalid)."""
-    values = settings.values
+    values = guest.data
     packages = _packages(values.get("packages") or [])
     locale = read_locale(values["locale"]) if values.get("locale") else None
     return Software(
-        user=_user(settings.kind, values),
+        user=_user(guest.kind, values),
         packages=packages,
         locale=locale,
-        timezone=values.get("timezone") if settings.kind == "vm" else None,
-        implied_timezone="timezone" in settings.implied,
+        timezone=values.get("timezone") if guest.kind == "vm" else None,
+        implied_timezone="timezone" in values and not guest.values["timezone"].enforced,
         golden=bool((packages or locale) and values.get("template")),
     )
 

@@ -18,7 +18,6 @@ from .all_entries import Described, describe
 from .entry import Entry
 from .module_options import Item
 from .site import Site
-from .systems import System
 
 
 @dataclass(frozen=True)
@@ -36,13 +35,14 @@ class Wanted:
 class Stages:
     """C(first): the items by module that wait for nothing. C(hosts): the guests for the role guest_system.
 
-    C(late): the items by module of templates with packages and of their clones. C(by_address): see C(Described).
+    C(late): the items by module of templates with packages and of their clones. C(by_address), C(written_as): see C(Described).
     """
 
     first: Mapping[str, list[Item]]
     hosts: list[Item]
     late: Mapping[str, list[Item]]
     by_address: Mapping[str, Entry]
+    written_as: Mapping[str, Mapping[str, str]]
 
 
 def stages(wanted: Wanted, created: Collection[int] | None, ready: Collection[int] | None = None) -> Stages:
@@ -55,21 +55,14 @@ def stages(wanted: Wanted, created: Collection[int] | None, ready: Collection[in
         raise AnsibleFilterError("; ".join(map(str, errors)))
     if wanted.state == "deleted":
         found.systems.clear()
-    for system in found.systems:
-        system.file_backups = _file_backups(system, wanted.file_backups)
+    found.use_file_backups(wanted.file_backups)
     templates = found.templates()
     proven = templates.golden if ready is None else set(ready)
     _warn_of_unfinished(found, templates.golden - proven)
     first, late = templates.first(), templates.late(proven)
     if wanted.state != "deleted":
         firewalls.add(firewalls.items(found.systems, wanted.firewalls), found.items, first, late)
-    return Stages(first, found.hosts(created), late, found.by_address())
-
-
-def _file_backups(system: System, jobs: Sequence[Mapping[str, Any]]) -> list[str]:
-    if system.item.get("template"):
-        return []
-    return [job["name"] for job in jobs if system.entry.name in (job.get("guests") or ())]
+    return Stages(first, found.hosts(created), late, found.by_address(), found.written_as())
 
 
 def _warn_of_unfinished(found: Described, templates: Collection[int]) -> None:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from ...module_utils.core.findings import Finding, Invalid, expected, missing
 from ...module_utils.node import service_check
+from ...module_utils.resources.guests.written import DESCRIPTIVE
 from ..common import ip
 from .entry import Entry
 
@@ -38,6 +39,19 @@ class System:
         """Whether there is something to configure inside it."""
         software = self.entry.software
         return bool(software.packages or software.locale or self.pairs or self.file_backups)
+
+    def unused(self) -> list[Finding]:
+        """The role guest_system sets the time zone, if it logs in at all."""
+        return [one for one in self.entry.unused if not (one.path == "timezone" and self.managed)]
+
+    def written_as(self) -> dict[str, str]:
+        """An address that somebody has configured by hand still serves for the login, the IP filter or the VMID."""
+        found = dict(self.entry.written_as)
+        if self.managed or (self.entry.firewall or {}).get("ipfilter") or self.item.get("unique_name"):
+            for path, key in found.items():
+                if path.startswith("ipconfig.") and key.startswith("address"):
+                    found[path] = DESCRIPTIVE
+        return found
 
     def host(self, created: Collection[int] | None) -> dict[str, Any]:
         """Without a fixed address, its name has to resolve. C(created): the VMIDs of the new guests, None for all."""

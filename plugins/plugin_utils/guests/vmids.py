@@ -6,19 +6,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import chain, count
 from typing import TYPE_CHECKING
 
 from ...module_utils.core.findings import Invalid, expected
+from ..common.switches import read_switch
 from .connection import Connection
+from .guest import Guest
 from .keys import KINDS
-from .settings import Settings
+from .values import Origin, Value
 
 if TYPE_CHECKING:
     from netaddr import IPNetwork
 
 # VMIDs of guests whose number depends on an address that is not reserved yet, counted downwards: no guest has them
 UNKNOWN = 999_999_999
+_LOWEST = 100
 
 
 def vlan_octet(address: IPNetwork | None, vlan: int | None) -> int:
@@ -37,17 +41,34 @@ def vlan_octet(address: IPNetwork | None, vlan: int | None) -> int:
 NUMBERS: dict[str, Callable[[IPNetwork | None, int | None], int]] = {"vlan_octet": vlan_octet}
 
 
-def read_vmid(settings: Settings, connection: Connection, rule: str, index: int) -> int | str:
+class MissingVmid(Invalid):
+    """An entry has no VMID, and no rule derives one."""
+
+
+def proposals(guests: Iterable[object]) -> Iterator[int]:
+    """Yield VMIDs that these guests leave free. Those in gaps are left out, because they may still have backups."""
+    taken, highest = set(), _LOWEST - 1
+    for guest in guests:
+        if isinstance(guest, Mapping) and str(guest.get("vmid")).isdecimal():
+            taken.add(int(guest["vmid"]))
+            # templates often have a range of their own
+            if not read_switch(guest.get("template", False)):
+                highest = max(highest, int(guest["vmid"]))
+    return (vmid for vmid in chain(range(highest + 1, UNKNOWN), count(_LOWEST)) if vmid not in taken)
+
+
+def read_vmid(guest: Guest, connection: Connection, rule: str, index: int) -> Value:
     """A text of digits stays as it is written. C(index): the position of the entry in its list. Raises C(Invalid)."""
-    vmid: int | str = settings.values["vmid"] if "vmid" in settings.values else _derived(connection, rule, index)
-    if not str(vmid).isdecimal():
-        raise expected(str(KINDS[settings.kind].key.meaning), vmid).inside("vmid")
-    return vmid
+    if rule not in NUMBERS and guest.get("vmid") in (None, ""):
+        raise MissingVmid("required", path="vmid")
+    if "vmid" not in guest.values:
+        return Value(_derived(connection, rule, index), Origin.IMPLIED, ("address", "vlan", "network"))
+    if not str(guest.get("vmid")).isdecimal():
+        raise expected(str(KINDS[guest.kind].key.meaning), guest.get("vmid")).inside("vmid")
+    return guest.values["vmid"]
 
 
 def _derived(connection: Connection, rule: str, index: int) -> int:
-    if rule not in NUMBERS:
-        raise Invalid("required", "Or choose a rule with pve_guest_vmid", "vmid")
     if connection.pool is None or connection.net is not None:
         return NUMBERS[rule](connection.net, connection.vlan)
     # the rule has to work for the address that NetBox will choose

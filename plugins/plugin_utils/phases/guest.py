@@ -97,6 +97,7 @@ def modules(host: Host) -> Data:
             "config": [*found.first[kind], *values[f"pve_guest_{kind}s"]],
             # the phase templates creates them
             "keep": [str(one["vmid"]) for one in found.late[kind]],
+            **_written_as(found, kind),
             **how,
         }
         for kind in KINDS
@@ -108,6 +109,12 @@ def modules(host: Host) -> Data:
         **guests,
         **_firewalls(host, found.first),
     }
+
+
+def _written_as(found: Stages, kind: str) -> Data:
+    vmids = [str(one["vmid"]) for one in (*found.first[kind], *found.late[kind])]
+    keys = {vmid: found.written_as[vmid] for vmid in vmids if found.written_as.get(vmid)}
+    return {"written_as": keys} if keys else {}
 
 
 def _firewalls(host: Host, found: Data) -> Data:
@@ -192,4 +199,5 @@ def finish(host: Host) -> Work:
         late = _items(host, ready=list(_ready(host))).late
     if any(late.values()):
         how = host.values.pick(protect_backups="pve_guest_protect_backups") | _skipping(host)
-        yield Call({"config": {**{kind: {"config": late[kind], **how} for kind in KINDS}, **_firewalls(host, late)}})
+        guests = {kind: {"config": late[kind], **_written_as(items(host), kind), **how} for kind in KINDS}
+        yield Call({"config": {**guests, **_firewalls(host, late)}})

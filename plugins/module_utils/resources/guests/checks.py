@@ -29,16 +29,25 @@ from . import (
     storage_choice,
 )
 from .active_storages import ActiveStorages
+from .clone_sources import CloneSources
 from .cloning import Cloning
 from .drained import DrainedNodes
 from .goal import GuestGoal
 from .images import GuestImage, volume_id
 from .placement import Files, Placement
+from .review import Review
 from .startup import in_startup_order
 
 
 class GuestChecks(GuestGoal):
     """The part of a guest's definition that judges a plan before its first change."""
+
+    _review: Review
+
+    def ignored(self, api: Api, items: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().ignored(api, items)
+        self._review = Review(self, api, items)
+        yield from self._review.existing(self._rows)
 
     def advice(self, item: Item) -> Iterator[Finding]:
         """Warnings about a whole item."""
@@ -103,6 +112,8 @@ class GuestChecks(GuestGoal):
                 yield from self._setting_problems(api, change, drained)
         yield from self._removal_problems(api, [change for change in changes if change.action == "delete"])
         yield from self._creation_problems(api, changes, drained)
+        if any(change.action != "delete" for change in changes):
+            yield from self._review.addresses(changes)
 
     def _other_name(self, change: Change) -> Iterator[Finding]:
         """A guest with another name than its item is probably not the one that was meant."""
@@ -157,7 +168,10 @@ class GuestChecks(GuestGoal):
         architectures = {row["node"]: row.get("host-arch") for row in rows if row["type"] == "node"}
         for change in new:
             yield from self.fit(change, architectures.get(self._node(api, change)))
-        yield from Cloning(self, api).obstacles(changes)
+        cloning = Cloning(self, api)
+        yield from cloning.obstacles(changes)
+        yield from self._review.new(changes, cloning)
+        sources = CloneSources(self, api, list(self._given.values()))
         yield from newcomers.outside_next_id(api, [one for one in new if one.key not in guests])
         yield from newcomers.clones_to_older_nodes(api, new, rows)
         own = {vmid for vmid, row in guests.items() if row["type"] == self.type} | {change.key for change in new}
@@ -165,12 +179,14 @@ class GuestChecks(GuestGoal):
             yield from _taken_vmid(change, guests)
             if reason := drained.reasons.get(change.goal.values.get("node", "")):
                 yield change.finding("node", reason, "End the maintenance first, or choose another node")
-            yield from self._missing_source(change, own)
+            yield from self._missing_source(change, own, sources)
             yield from self._missing_files(change, self._node(api, change), files)
 
-    def _missing_source(self, change: Change, vmids: set[str]) -> Iterator[Finding]:
+    def _missing_source(self, change: Change, vmids: set[str], sources: CloneSources) -> Iterator[Finding]:
         source = change.goal.values.get("clone")
-        if source and str(source) not in vmids:
+        if isinstance(source, str):
+            yield from sources.unresolved(change)
+        elif source and str(source) not in vmids:
             yield change.finding("clone", missing(self.name, source, vmids), pending=True, absent=f"guest {source}")
 
     def _missing_files(self, change: Change, node: str, files: Files) -> Iterator[Finding]:

@@ -9,6 +9,8 @@ from __future__ import annotations
 import contextlib
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from copy import deepcopy
+from dataclasses import replace
 from functools import cached_property
 
 from ...api import guest_locks
@@ -25,7 +27,7 @@ from .active_storages import ActiveStorages
 from .clone_routes import Original, Route
 from .drained import own_tags
 from .reading import ExistingGuests
-from .slots import given
+from .slots import Entry, given
 
 _LINKED = re.compile(r"[^,]*base(vol)?-\d+-disk-")
 
@@ -57,6 +59,46 @@ class Cloning:
                 route = self._route(source["node"], source, values)
                 yield from (one.inside(change.where) for one in route.obstacles())
 
+    def predicted(self, change: Change, planned: Mapping[str, Change], source: Item | None) -> Item | None:
+        """Return the options that a clone starts with. C(source): those of a source that this run creates."""
+        values = change.goal.values
+        vmid = str(values["clone"])
+        if source is None:
+            if vmid not in self._homes or self._homes[vmid] in self._offline:
+                return None
+            source = self._as_planned(vmid, planned)
+        route = self._route(source["node"], source, values)
+        storages = self._destinations(route)
+        copy = deepcopy({name: value for name, value in source.items() if value is not None})
+        wanted = self._volumes(values)
+        for part in self._guest.parts:
+            for slot, entry in part.by_slot(copy.get(part.option)).items():
+                entry.pop("import_from", None)
+                if slot in storages:
+                    entry["storage"] = storages[slot]
+                    entry["format"] = wanted.get(slot, {}).get("format")
+        return {**copy, "node": route.target}
+
+    def _destinations(self, route: Route) -> dict[str, str]:
+        """Return by slot the storages that the item names for the volumes of a full clone."""
+        found: dict[str, str] = {}
+        if route.storage:
+            found = dict.fromkeys(route.original.volumes, route.storage)
+        if not route.full:
+            return found
+        values = route.wanted
+        for part in self._guest.parts:
+            for slot, entry in given(part.by_slot(values.get(part.option))).items():
+                stated = f"{part.place(slot)}.storage" not in (values.get("create_only") or ())
+                if stated and "storage" in entry and slot in route.original.volumes:
+                    found[slot] = entry["storage"]
+        return found
+
+    def _scatters(self, route: Route) -> bool:
+        """Return whether volumes have to move after the call that clones, which takes only one storage."""
+        first = route.original.volumes
+        return any(name != (route.storage or first[slot]) for slot, name in self._destinations(route).items())
+
     def _as_planned(self, vmid: str, planned: Mapping[str, Change]) -> Item:
         """Return the options of a guest after its own change, with its C(node) if that is known."""
         change, home = planned.get(vmid), self._homes.get(vmid)
@@ -80,12 +122,12 @@ class Cloning:
             options["format"] = route.first_format
         if route.full and route.original.template:
             options["full"] = True
-        if route.detour:
-            options["description"] = creation.sent(source.raw.get("description"), name)
-        else:
+        if not route.detour:
             options["target"] = values.get("node")
-            if values.get("create_only") or values.get("cipassword"):
-                options["description"] = creation.marked(source.raw.get("description"), name)
+        if route.detour or self._scatters(route):
+            options["description"] = creation.sent(source.raw.get("description"), name)
+        elif values.get("create_only") or values.get("cipassword"):
+            options["description"] = creation.marked(source.raw.get("description"), name)
         if source.raw["lock"] == guest_locks.BACKUP:
             guest_locks.await_backup(self._api, self._path(home, vmid))
         self._api.post(f"{self._path(home, vmid)}/clone", newid=change.key, **options)
@@ -104,21 +146,22 @@ class Cloning:
             self._api.post(f"{self._path(node, vmid)}/migrate", target=route.target, **{option: storage})
         clone = self._read(vmid, route.target)
         linked = any(_LINKED.match(text) for text in clone.raw["texts"].values())
-        if route.storage and not linked:
+        if not linked:
             self._move_volumes(clone, route)
         self._set(self._path(route.target, vmid), "description", creation.arrived(clone.raw.get("description")))
 
     def _move_volumes(self, clone: Present, route: Route) -> None:
         """The volumes that they leave are this run's own copies."""
-        node, storage = route.target, route.storage
+        node, storages = route.target, self._destinations(route)
         path = self._path(node, clone.key)
         for slot, now in self._original(node, clone.values).volumes.items():
+            storage = storages.get(slot, now)
             if now == storage:
                 continue
             if self._guest.type == "lxc":
                 self._api.post(f"{path}/move_volume", volume=slot, storage=storage, delete=True)
             else:
-                chosen = route.moved_format(slot)
+                chosen = replace(route, wanted={**route.wanted, "storage": storage}).moved_format(slot)
                 self._api.post(f"{path}/move_disk", disk=slot, storage=storage, format=chosen, delete=True)
 
     def _after_tasks(self, vmid: str) -> str:
@@ -156,11 +199,14 @@ class Cloning:
         return Route(self._guest.type, self._original(node, source), wanted, self._storages, self._active)
 
     def _original(self, node: str, values: Item) -> Original:
+        return Original.of(node, values, self._volumes(values))
+
+    def _volumes(self, values: Item) -> dict[str, Entry]:
         volumes = {}
         for part in self._guest.parts:
             if part.volume:
                 volumes.update(given(part.by_slot(values.get(part.option))))
-        return Original.of(node, values, volumes)
+        return volumes
 
     def _read(self, vmid: str, node: str) -> Present:
         """Without pending changes, which a clone does not get."""

@@ -59,6 +59,14 @@ class ManagedGuest(GuestChecks, GuestWriter):
     merges_keys = True
     recreatable = False
     options = {
+        "written_as": {
+            "description": (
+                "For the warnings about options that have no effect: by VMID, the key that the user has written for the path of"
+                " an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it."
+            ),
+            "type": "dict",
+            "version_added": "0.5.0",
+        },
         "keep": {
             "description": "VMIDs that O(state=overridden) does not remove, because another task manages these guests.",
             "type": "list",

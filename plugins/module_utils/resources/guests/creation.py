@@ -17,7 +17,7 @@ from ...core.findings import Finding, missing
 from ...core.kinds import option_name
 from ...core.resource import Item
 from .fields import Part
-from .slots import Entry
+from .slots import Entry, number_of_bytes
 
 _NOTE = "baremetal.proxmox has not finished creating"
 _TRANSIT = "baremetal.proxmox has not finished moving"
@@ -68,6 +68,22 @@ def device(entry: Entry, old: Entry | None, place: str, paths: Collection[str]) 
         return stated
     # the image is the system of a new guest, not the content of a disk that is added later
     return {key: value for key, value in entry.items() if key in stated or key != "import_from"}
+
+
+def with_least_size(device: Entry, size: str | None, old: Entry | None) -> Entry:
+    """Return the keys for a volume that a new guest has copied. It grows to the initial size, but never shrinks."""
+    if old is None:
+        return {} if device.keys() == {"size"} else device
+    if size and 0 < number_of_bytes(old.get("size", "0G")) < number_of_bytes(size):
+        return {**device, "size": size}
+    return device
+
+
+def fit_memory(values: Item, present: Item, paths: Collection[str]) -> None:
+    """Proxmox refuses less memory than the balloon that a copy has inherited."""
+    balloon = values.get("balloon", present.get("balloon")) or 0
+    if "memory" in paths and (values.get("memory") or balloon) < balloon:
+        del values["memory"]
 
 
 def unknown_paths(item: Item, options: Collection[str], parts: Sequence[Part]) -> Iterator[Finding]:

@@ -6,11 +6,12 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ...core.identifiers import NODE
-from ...core.kinds import BOOL, INT, NOTES, NUMBER, SET, TAGS, VMIDS, Kind, properties
+from ...core.identifiers import GUEST, NODE
+from ...core.kinds import BOOL, INT, NOTES, NUMBER, SET, TAGS, VMIDS, Kind, properties, within
 from ...core.parsers import read_address
 from ...core.resource import Field
 from .slots import Entry, keyed
@@ -23,6 +24,13 @@ STARTUP = keyed(properties("startup", {"order": INT.read, "up": INT.read, "down"
 def _read_ip(value: object) -> str:
     word = str(value).strip().lower()
     return word if word in ("dhcp", "auto", "manual") else read_address(value)
+
+
+def _read_source(value: object) -> int | str:
+    text = str(value).strip()
+    if isinstance(value, str) and re.fullmatch(GUEST, text) and re.search("[A-Za-z]", text):
+        return text
+    return within(100, 999_999_999)(value)
 
 
 ADDRESSING = {"ip": _read_ip, "gw": read_address, "ip6": _read_ip, "gw6": read_address}
@@ -51,9 +59,8 @@ CREATION = (
     ),
     Field(
         "clone",
-        "VMID of a template or guest to create this one from. Only used at creation.",
-        INT,
-        limits=(100, 999_999_999),
+        "VMID of a template or guest to create this one from, or the name of a template. Only used at creation.",
+        Kind("VMID or name", _read_source, str, {"type": "raw"}),
         transient=True,
     ),
     Field(
@@ -77,7 +84,8 @@ CREATION = (
     Field(
         "create_only",
         "Options that only apply when the guest is created, such as V(memory) or V(networks.net0). No state changes or resets"
-        " them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device is added.",
+        " them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device is added."
+        " The C(size) of a volume is also the minimum for one that a new guest copies.",
         SET,
         transient=True,
     ),

@@ -26,6 +26,7 @@ from . import (
     passwords,
     rewriting,
 )
+from .clone_sources import CloneSources
 from .drained import DrainedNodes, own_tags
 from .needs import GuestNeeds
 from .slots import Entry, is_rounded, merged, number_of_bytes
@@ -70,6 +71,8 @@ class GuestGoal(GuestNeeds):
 
     def settle(self, api: Api, items: Sequence[Any]) -> Sequence[Any]:
         drained = DrainedNodes(api)
+        sources = CloneSources(self, api, items)
+        items = [sources.resolved(item) for item in items]
         items = [drained.without_start(item, self._rows.get(item.key)) for item in items]
         self.not_started = drained.warnings
         self._given = {item.key: item for item in self._with_stored_tags(api, items)}
@@ -123,6 +126,7 @@ class GuestGoal(GuestNeeds):
             creation.drop_options(values, paths - {"running", "template", passwords.OPTION}, self.parts)
         if unfinished:
             values.setdefault("description", creation.unmarked(present["description"]))
+            creation.fit_memory(values, present, paths)
         actual = hardware.actual_slots(values, present)
         for part in (one for one in self.parts if values.get(one.option)):
             now = part.by_slot(present.get(part.option))
@@ -131,6 +135,8 @@ class GuestGoal(GuestNeeds):
             for slot, entry in sorted(part.by_slot(values[part.option]).items(), key=lambda one: one[0] not in actual):
                 found = actual.get(slot, slot)
                 device = entry and creation.device(entry, now.get(found), part.place(slot), paths)
+                if unfinished and entry and f"{part.place(slot)}.size" in paths:
+                    device = creation.with_least_size(device, entry.get("size"), now.get(found))
                 devices[found] = None if device is None else {**(devices.get(found) or {}), **device}
             values[part.option] = devices[part.slot] if part.single else devices
         # a new clone stays in the VLAN of its source

@@ -81,7 +81,7 @@ def place(
         partners = [vmid for vmid in values.get("apart_from") or () if vmid in placement.nodes]
         if not values.get("node"):
             if values.get("clone"):
-                # it belongs to the node of its source
+                yield from _beside_source(change, placement, memory)
                 continue
             volumes = [volume for _place, volume in guest.files(values)]
             storages = _storages(guest, values)
@@ -103,6 +103,21 @@ def place(
                 f"{percent} % of the memory of {node} would be promised to guests, {values['overcommit']} % are allowed"
             )
             yield change.finding("overcommit", problem)
+
+
+def _beside_source(change: Change, placement: Placement, memory: int) -> Iterator[Finding]:
+    """A clone without a node belongs to the node of its source."""
+    values = change.goal.values
+    node = placement.nodes.get(values["clone"]) or placement.templates.get(values["clone"])
+    if node is None:
+        return
+    placement.promise(node, memory)
+    placement.nodes[int(change.key)] = node
+    problem = f"has no effect, because a clone is created on the node of its source, {node}"
+    if any(placement.nodes.get(vmid) == node for vmid in values.get("apart_from") or ()):
+        yield change.finding("apart_from", problem, "Set node", warning=True)
+    if values.get("overcommit") and placement.percent(node) > values["overcommit"]:
+        yield change.finding("overcommit", problem, "Set node", warning=True)
 
 
 def _storages(guest: GuestNeeds, values: dict[str, Any]) -> dict[str, str]:

@@ -54,8 +54,11 @@ class Placement:
         self.storages: set[tuple[str, str]] = set()
         # the node of each guest
         self.nodes: dict[int, str] = {}
+        self.templates: dict[int, str] = {}
         for row in rows:
             node = str(row.get("node"))
+            if row.get("template"):
+                self.templates[int(row["vmid"])] = node
             if row["type"] == "node" and row["status"] == "online" and node not in closed:
                 # who lacks Sys.Audit is not told
                 self.memory[node] = int(row.get("maxmem") or 0) or inf

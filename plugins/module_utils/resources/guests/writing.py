@@ -13,7 +13,7 @@ from typing import Any, ClassVar
 
 from ...api import guest_locks
 from ...api.connection import Api
-from ...core.changes import read_present
+from ...core.changes import Change, read_present
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding
 from ...core.grouping import Sentence
@@ -107,6 +107,9 @@ class GuestWriter(GuestGoal):
         follows = "running" in paths and values.get("running")
         if passwords.is_clear(values.get(passwords.OPTION)):
             follows = follows or passwords.OPTION in paths or "template" in paths
+        for place, entry in self.volumes(values):
+            if "import_from" in entry and f"{place}.size" in paths:
+                follows = True
         later = paths and (self.copied(values) or follows)
         return {"description": creation.marked(notes, values.get(self.title))} if later else {}
 
@@ -143,12 +146,19 @@ class GuestWriter(GuestGoal):
             return False
         return creation.is_in_transit(row.get("description"), values.get(self.title))
 
+    def _with_given_volumes(self, change: Change) -> Change:
+        """A planned update has the storages on which the volumes are now, not those that the item names."""
+        given = self._given.get(change.key, change.goal).values
+        values = {**given, "node": change.goal.values.get("node")}
+        return replace(change, wanted=replace(change.goal, values=values))
+
     def convert(self, api: Api, path: str) -> None:
         api.post(f"{path}/template")
 
     def update(self, api: Api, change: Any, form: dict[str, Any]) -> None:
         path = self._path(change)
         if self._in_transit(change):
+            change = self._with_given_volumes(change)
             Cloning(self, api).deliver(change)
             self.complete(api, change)
             return

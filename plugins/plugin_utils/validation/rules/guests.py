@@ -81,6 +81,7 @@ def _site(host: Host) -> Site:
         host.get("pve_guest_storages", {}),
         host.get(PAIRS, []),
         None if host.get("pve_guest_netbox") else {},
+        [guest for kind in KINDS.values() for guest in host.get(kind.variable, [])],
     )
 
 
@@ -122,6 +123,9 @@ def _judged(inventory: Inventory, host: Host) -> Iterator[Finding]:
     described = _described(host)
     yield from server_guests.judged(inventory, host, described)
     yield from described.findings
+    if "pve_backup_files" not in host.broken:
+        described.use_file_backups(host.get("pve_backup_files", []))
+    yield from described.unused()
     yield from ignored_defaults(site.defaults)
     yield from guest_firewalls.judged(inventory, host, described)
     nodes = {use.ip: node.name for node in inventory for use in uses(node)}

@@ -196,10 +196,11 @@ def test_a_template_and_its_clone() -> None:
     assert found[1] == {
         "vmid": 122,
         "adapt": ["net0"],
-        "create_only": ["networks.net0.bridge", "networks.net0.name", "onboot", "running"],
+        "create_only": ["memory", "networks.net0.bridge", "networks.net0.name", "onboot", "rootfs.size", "running"],
         "name": "web",
         "clone": 900,
-        "rootfs": {},
+        "memory": 1024,
+        "rootfs": {"size": "4G"},
         "networks": {"net0": {"name": "eth0", "bridge": "vmbr0", "tag": 30}},
         "onboot": True,
         "running": True,
@@ -255,7 +256,6 @@ DNS = {"name": "dns", "kind": "container", "address": "192.168.30.53/24", "image
     "change, message",
     [
         ({"kind": "lxc"}, "pve_guests[dns].kind: expected container or vm, found 'lxc'"),
-        ({"clone": "gold"}, "pve_guests[dns].clone: no guest `gold`"),
         ({"vlan": "ops"}, "pve_guests[dns].vlan: expected a number from 1 to 4094, found 'ops'"),
         ({"vmid": "abc"}, "pve_guests[dns].vmid: expected a number from 100 to 999999999, found 'abc'"),
         (

@@ -60,6 +60,7 @@ MACHINE = Sort(
     re.compile(r"(?:scsi|virtio|usb)\d+"),
     changed="checksum mismatch (file change by other user?)",
 )
+_CLOUD_INIT = re.compile(r"[^,]*[:/](vm-\d+-)?cloudinit(\.(raw|qcow2))?(,|$)")
 SORTS = {one.kind: one for one in (CONTAINER, MACHINE)}
 
 
@@ -155,6 +156,7 @@ def change(
     gone = set(split_list(guest.pending.pop("delete", ""))) - {*settings, *revert}
     for key in (*revert, *delete, *settings):
         guest.pending.pop(key, None)
+    _require_one_cloud_init(guest, settings)
     new = devices.written(of, vmid, settings, guest.volumes)
     if "cipassword" in new:
         new["cipassword"] = _hashed(str(new["cipassword"]), guest.current)
@@ -167,12 +169,23 @@ def change(
     runs = guests.running(vmid)
 
     def ready(key: str) -> bool:
+        if key == "vcpus" and "cpu" in split_list(guest.current.get("hotplug", "")):
+            return True
         return not runs or bool(sort.at_once.fullmatch(key) or (sort.added.fullmatch(key) and key not in guest.current))
 
     _apply(sort, guest, gone, ready)
     guests.write(node, vmid, guest, of)
     for volid in before - owned(of, vmid, guest):
         volumes.free(volid)
+
+
+def _require_one_cloud_init(guest: Guest, settings: Config) -> None:
+    """A drive that the same call deletes still counts."""
+    devices_now = {**guest.current, **guest.pending, **settings}
+    drives = [key for key in devices_now if MACHINE.volume.fullmatch(key) and _CLOUD_INIT.match(str(devices_now[key]))]
+    for key in drives[1:]:
+        if key in settings:
+            raise Failure(f"{key} - cloud-init drive is already attached at '{drives[0]}'")
 
 
 def _hashed(password: str, current: Config) -> str:

@@ -62,6 +62,8 @@ ICMP6_TYPES = {"echo-request", "echo-reply", "destination-unreachable", "packet-
 MACROS: dict[str, tuple[tuple[str, str], ...]] = {
     "BGP": (("tcp", "179"),),
     "Ceph": (("tcp", "6789"), ("tcp", "3300"), ("tcp", "6800:7300")),
+    "DHCPfwd": (("udp", "67:68"),),
+    "DHCPv6": (("udp", "546:547"),),
     "DNS": (("udp", "53"), ("tcp", "53")),
     "FTP": (("tcp", "21"),),
     "GRE": (("47", ""),),

@@ -1,0 +1,119 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Options that Proxmox only takes when it creates a guest or a volume, or only for some ways to create one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ...core.findings import Finding
+from .fields import Part
+from .hardware import actual_slots
+from .outlook import Outlook
+from .slots import Entry, given, number_of_bytes
+from .written import DEFAULTS
+
+# in MiB, for a configuration without a value
+_MEMORY = 512
+_FULL = "Set full: true"
+
+
+def findings(outlook: Outlook, parts: Sequence[Part]) -> Iterator[Finding]:
+    yield from _way_of_creation(outlook)
+    yield from _container_login(outlook)
+    yield from _memory(outlook)
+    volumes = [part for part in parts if part.volume]
+    yield from _storage_of_guest(outlook, volumes)
+    if not outlook.before:
+        return
+    slots = actual_slots(outlook.item.values, outlook.before)
+    for part in volumes:
+        after = part.by_slot(outlook.after.get(part.option))
+        for slot, wanted in given(part.by_slot(outlook.item.values.get(part.option))).items():
+            actual = after.get(slots.get(slot, slot))
+            if actual and "storage" in actual:
+                yield from _volume(outlook, part.place(slot), wanted, actual)
+
+
+def _way_of_creation(outlook: Outlook) -> Iterator[Finding]:
+    values = outlook.item.values
+    if not values.get("clone"):
+        if values.get("full") and outlook.new:
+            yield from outlook.own_without_effect("full", "the guest is not a clone")
+        return
+    if values.get("source"):
+        yield from outlook.own_without_effect("clone", "the VM is imported from source")
+    if values.get("ostemplate"):
+        yield from outlook.own_without_effect("ostemplate", "the container is a clone")
+    inherited = bool(outlook.before.get("unprivileged"))
+    if outlook.new and values.get("unprivileged") not in (None, inherited):
+        yield outlook.item.finding("unprivileged", "differs from the source of the clone, and cannot be changed")
+
+
+def _container_login(outlook: Outlook) -> Iterator[Finding]:
+    """Proxmox writes them into the file system while it unpacks the image (PVE/API2/LXC.pm)."""
+    values, hint = outlook.item.values, "Set it inside the container"
+    if outlook.new and values.get("clone"):
+        reason = "a clone keeps the login of its source"
+        for name in ("password", "ssh_public_keys"):
+            # a source from the same inventory has got the defaults itself
+            if values.get(name) and not (outlook.written.is_default(name) and outlook.listed_source):
+                yield from outlook.without_effect(name, reason, hint)
+    if not outlook.new and values.get("password") and outlook.item.always:
+        yield from outlook.without_effect("password", "Proxmox only sets it when it creates a container", hint)
+
+
+def _memory(outlook: Outlook) -> Iterator[Finding]:
+    wanted = outlook.item.values.get("memory")
+    if wanted is None or wanted == outlook.after.get("memory", _MEMORY):
+        return
+    reason = (
+        "it is below the balloon of the source" if outlook.new else "an existing clone or imported VM keeps its own"
+    )
+    yield from outlook.without_effect("memory", reason, "Set memory in the entry")
+
+
+def _storage_of_guest(outlook: Outlook, parts: Sequence[Part]) -> Iterator[Finding]:
+    """The key C(storage) has had its effect if any volume is there."""
+    values = outlook.item.values
+    wanted = {"storage": values.get("storage"), "source.storage": (values.get("source") or {}).get("storage")}
+    used = set()
+    for part in parts:
+        used |= {entry.get("storage") for entry in part.by_slot(outlook.after.get(part.option)).values()}
+        for slot, entry in given(part.by_slot(values.get(part.option))).items():
+            wanted[f"{part.place(slot)}.storage"] = entry.get("storage")
+    for path, storage in wanted.items():
+        if storage is None or storage in used or not _is_storage_of_guest(outlook, path):
+            continue
+        if not outlook.new:
+            hint = "To move a volume, set its own storage and move_volumes: true"
+            yield from outlook.own_without_effect(path, "the existing volumes stay on their storages", hint)
+        elif values.get("clone") and not values.get("full"):
+            yield from outlook.without_effect(path, "a linked clone stays on the storage of its template", _FULL)
+        else:
+            yield from outlook.own_without_effect(path, "every volume has a storage of its own")
+
+
+def _is_storage_of_guest(outlook: Outlook, path: str) -> bool:
+    return outlook.written.key(path) in ("storage", f"{DEFAULTS}storage")
+
+
+def _volume(outlook: Outlook, place: str, wanted: Entry, actual: Entry) -> Iterator[Finding]:
+    differing = {key for key in wanted if wanted[key] != actual.get(key)}
+    if "storage" in differing and not _is_storage_of_guest(outlook, f"{place}.storage"):
+        hint = _FULL if outlook.new else "To move it, set move_volumes: true"
+        yield from outlook.without_effect(f"{place}.storage", f"the volume stays on {actual['storage']}", hint)
+    if "format" in differing:
+        yield from outlook.without_effect(f"{place}.format", "the volume keeps the format that it has")
+    if "import_from" in differing and outlook.new and outlook.item.values.get("clone"):
+        yield from outlook.without_effect(f"{place}.import_from", "the clone has the disk of its source in this slot")
+    if "size" in differing and f"{place}.size" in outlook.written.create_only:
+        yield from _initial_size(outlook, f"{place}.size", wanted["size"], actual)
+
+
+def _initial_size(outlook: Outlook, path: str, size: str, actual: Entry) -> Iterator[Finding]:
+    """A larger volume meets it, and so does one without a limit."""
+    if 0 < number_of_bytes(actual.get("size", "0G")) < number_of_bytes(size):
+        yield from outlook.without_effect(path, "this volume only gets it when it is created", "Set disk in the entry")
