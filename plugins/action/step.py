@@ -13,6 +13,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
 from ..plugin_utils.common import repeats
+from ..plugin_utils.phases import hints
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
 from ..plugin_utils.plan import tasks
@@ -90,8 +91,8 @@ class ActionModule(ActionBase):
             return {"failed": True, "msg": error.message}
         if not own:
             # see untrusted_results.py
-            answer = {key: value for key, value in answer.items() if key not in ("ansible_facts", "ansible_stats")}
-        return answer
+            return {key: value for key, value in answer.items() if key not in ("ansible_facts", "ansible_stats")}
+        return hints.with_variables(step.module, call.arguments, answer)
 
     def _with_defaults(self, module: str, arguments: dict[str, Any]) -> dict[str, Any]:
         """The keyword module_defaults, as Ansible's own action C(package) applies it in each release."""

@@ -16,6 +16,7 @@ from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.plugins.callback.default import CallbackModule
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.vault import decrypted
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints
 
 MODULE = """
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.masking import Module
@@ -130,3 +131,12 @@ def test_controller_gets_no_word_to_mask_everywhere():
     result = json.loads(done.stdout)
     assert (result["name"], "chat" in result["url"]) == ("alerts-chat", False)
     assert result.get("_ansible_new_secrets") == (["7f3a-91bc-44de"] if result["tracks"] else None)
+
+
+def test_the_text_of_a_warning_object_is_reworded():
+    messages = pytest.importorskip(
+        "ansible.module_utils._internal._messages", reason="warnings are strings before 2.19"
+    )
+    warning = messages.WarningSummary(event=messages.Event(msg="set allow_lockout: true"))
+    answer = hints.with_variables("firewall_rule", {}, {"warnings": [warning]})
+    assert answer == {"warnings": ["set pve_firewall_allow_lockout: true"]}

@@ -4,7 +4,9 @@
 
 """A step whose module cannot predict its changes."""
 
+import json
 import os
+import shlex
 
 from site_playbook import ROOT
 
@@ -28,3 +30,16 @@ def test_check_mode_announces_it_without_asking_the_host(play, tmp_path):
     assert "would upgrade all packages" in run.output
     assert "changed=1" in run.output
     assert not run.connected
+
+
+def test_a_hint_of_the_module_names_the_variable(play, tmp_path):
+    answer = {"failed": True, "msg": "VM '7': not listed. To remove it, set allow_remove: ['7 old']"}
+    python = tmp_path / "python"
+    python.write_text(f"#!/bin/sh\ncat >/dev/null\necho {shlex.quote(json.dumps(answer))}\n")
+    python.chmod(0o755)
+    (tmp_path / "hosts").write_text(f"[pve]\npve1 ansible_connection=local ansible_python_interpreter={python}\n")
+    (tmp_path / "play.yml").write_text(PLAYBOOK.replace("host.upgrade", "resources.cluster"))
+    playbook = os.path.relpath(tmp_path / "play.yml", ROOT / "playbooks")
+    run = play(tmp_path / "hosts", "-e", "pve_guest_state=overridden", playbook=playbook)
+    assert "pve_guest_remove" in run.output
+    assert "allow_remove" not in run.output
