@@ -55,9 +55,10 @@ class ActionModule(ActionBase):
             )
         lost = _lost(task_vars or {})
         around = _project(arguments)
+        cautions: list[str] = []
         if arguments["new"]:
             groups, refused = {}, []
-            made = self._new(hostvars, arguments)
+            made, cautions = self._new(hostvars, arguments)
         else:
             groups = {
                 str(group): [_machine(str(name), hostvars[name], arguments) for name in names if name not in lost]
@@ -69,7 +70,7 @@ class ActionModule(ActionBase):
         if outside := [name for name in made if has_dot_segment(name)]:
             raise AnsibleActionFail(f"The name of a host or group is not usable in a path: {', '.join(outside)}.")
         pattern = "**/*" if arguments["new"] else "*_vars/**/*"
-        result["warnings"] = list(_warnings(directory, around))
+        result["warnings"] = [*cautions, *_warnings(directory, around)]
         if around:
             result["warnings"] += _ssh_files(hostvars, arguments)
             made, pattern = project.placed(made), f"{project.INVENTORY}/{pattern}"
@@ -110,7 +111,8 @@ class ActionModule(ActionBase):
         }
         return result
 
-    def _new(self, hostvars: Any, arguments: dict[str, Any]) -> dict[str, str]:
+    def _new(self, hostvars: Any, arguments: dict[str, Any]) -> tuple[dict[str, str], list[str]]:
+        """The files, and warnings about the machines."""
         user = _data(self._play_context.remote_user)
         machines = []
         for name in [str(name) for names in arguments["groups"].values() for name in names]:
@@ -120,9 +122,10 @@ class ActionModule(ActionBase):
             connection = ({"ansible_user": user} if user else {}) | _connection(hostvars[name], arguments)
             machines.append(new_inventory.Machine(name, found["facts"], connection))
         try:
-            return new_inventory.files(machines, route.VARIABLES if arguments.get("project") else ())
+            files = new_inventory.files(machines, route.VARIABLES if arguments.get("project") else ())
         except new_inventory.Unusable as error:
             raise AnsibleActionFail(str(error)) from error
+        return files, new_inventory.warnings(machines)
 
 
 def _project(arguments: dict[str, Any]) -> dict[str, str]:

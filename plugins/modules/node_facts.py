@@ -184,6 +184,10 @@ facts:
       type: list
       elements: dict
       version_added: 0.3.0
+    cluster_name:
+      description: The name of the cluster in C(corosync.conf), or null. With V(network).
+      type: str
+      version_added: 0.5.0
     corosync_addresses:
       description: The addresses of all links and nodes in C(corosync.conf). With V(network).
       type: list

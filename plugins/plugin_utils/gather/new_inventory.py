@@ -34,7 +34,7 @@ Own = tuple[str, Any]
 
 HOSTS = """\
 ---
-# Written by the playbook baremetal.proxmox.new. To use one of the blocks below, remove its comment signs.
+# Written by the playbook baremetal.proxmox.new. To use one of the blocks below, uncomment it.
 all:
 {% if of_all %}
   # Also for backup servers and guests
@@ -71,7 +71,7 @@ all:
 {% if host.disks %}
           # Empty disks for a ZFS pool of this node<< ", instead of Ceph" if ceph >>:
           # pve_storage_local:
-          #   - name: tank
+          #   - name: << pool >>
           #     type: zfs
           #     raidlevel: << host.raidlevel >>
           #     devices:
@@ -96,7 +96,10 @@ pve_networks:
 {% endfor %}
 
 # Name of the cluster, at most 15 letters, digits and hyphens. It cannot be changed later.
-pve_cluster_name: cluster
+<< cluster_name >>
+{% if clusters %}
+# This cluster exists already. The playbook baremetal.proxmox.gather writes an inventory with all its settings.
+{% endif %}
 {% if hosts[0].name != hosts | map(attribute="name") | min %}
 # It creates the cluster, also in AWX, which sorts the hosts
 pve_cluster_first_node: << hosts[0].name >>
@@ -122,7 +125,7 @@ pve_cluster_first_node: << hosts[0].name >>
 #     addresses: ["{{ << net.name >>_address }}/<< net.cidr.prefixlen >>"]
 {% endfor %}
 {% endif %}
-{% if others %}
+{% if others and not clusters %}
 
 # With two links, the cluster survives the loss of one network. Link 0 needs the lowest latency.
 # pve_cluster_links:
@@ -191,7 +194,14 @@ def _files(machines: Sequence[Machine], for_all: Sequence[str] = ()) -> dict[str
     translated = any(_target(one) != str(own[one.known][0][1].ip) for one in machines)
     disks = {one.known: _empty(one.facts["disks"]) for one in machines}
     ceph = [names[known] for known in disks if disks[known]]
+    if any((one.facts.get("ceph") or {}).get("fsid") for one in machines):
+        # its monitors and its network are chosen already
+        ceph = []
+    clusters = _clusters(machines)
     found = {
+        "clusters": clusters,
+        "cluster_name": dump({"pve_cluster_name": next(iter(clusters), "cluster")}).strip(),
+        "pool": _free_pool_name(machines),
         "hosts": [
             {
                 "name": names[one.known],
@@ -225,6 +235,38 @@ def _files(machines: Sequence[Machine], for_all: Sequence[str] = ()) -> dict[str
         path: environment.from_string(text).render(found)
         for path, text in {"hosts.yml": HOSTS, "group_vars/pve.yml": GROUP}.items()
     }
+
+
+def warnings(machines: Sequence[Machine]) -> list[str]:
+    clusters = _clusters(machines)
+    advice = "To get an inventory with its storages, guests and settings, run baremetal.proxmox.gather (gather.yml)"
+    found = [f"{', '.join(members)}: already in the cluster {name}. {advice}." for name, members in clusters.items()]
+    if len(clusters) > 1:
+        found.append("The group pve describes one cluster. Remove the nodes of the other clusters from hosts.yml.")
+    return found
+
+
+def _clusters(machines: Sequence[Machine]) -> dict[str, list[str]]:
+    """The machines that are members already, by the name of their cluster."""
+    found: dict[str, list[str]] = {}
+    for one in machines:
+        name = one.facts.get("cluster_name") or ""
+        if identifiers.NODE.fullmatch(name):
+            found.setdefault(name, []).append(one.known)
+    return found
+
+
+def _free_pool_name(machines: Sequence[Machine]) -> str:
+    """The pool's storage gets this name in the whole cluster, so no machine may have a pool or volume group with it."""
+    taken = set()
+    for machine in machines:
+        for disk in machine.facts["disks"]:
+            taken.update(one.get("pool") or one.get("volume_group") for one in disk["contents"])
+    name, number = "tank", 1
+    while name in taken:
+        number += 1
+        name = f"tank{number}"
+    return name
 
 
 def _names(machines: Sequence[Machine]) -> dict[str, str]:

@@ -57,6 +57,7 @@ def read_facts(machine: Machine, devices: Devices, asked: Collection[str]) -> di
             "gateways": nics.gateways(machine),
             "configured_interfaces": nics.configured(machine),
             "corosync_addresses": nics.corosync_addresses(machine),
+            "cluster_name": nics.cluster_name(machine),
         }
     if "boot" in asked:
         found |= {"boot": firmware.boot(machine), "watchdogs": firmware.watchdogs(machine)}

@@ -153,6 +153,11 @@ def corosync_addresses(machine: Machine) -> list[str]:
     return re.findall(r"(?m)^\s*ring\d+_addr:\s*(\S+)", sysfs.text(machine, "/etc/corosync/corosync.conf") or "")
 
 
+def cluster_name(machine: Machine) -> str | None:
+    found = re.search(r"(?m)^\s*cluster_name:\s*(\S+)", sysfs.text(machine, "/etc/corosync/corosync.conf") or "")
+    return found[1] if found else None
+
+
 def gateways(machine: Machine) -> list[dict[str, str]]:
     """Default gateways for IPv4. The kernel writes addresses as hexadecimal numbers in the byte order of the CPU."""
     rows = [line.split() for line in (sysfs.text(machine, "/proc/net/route") or "").splitlines()[1:]]

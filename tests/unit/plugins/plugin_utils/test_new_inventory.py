@@ -111,3 +111,27 @@ def test_what_a_host_reports_stays_text() -> None:
 def test_facts_that_no_module_returns(facts: dict[str, Any]) -> None:
     with pytest.raises(Unusable, match=r"10\.99\.0\.11: .* compromised"):
         made(machine(1, **facts))
+
+
+@pytest.mark.parametrize("name", ["north", "007", "no"])
+def test_members_keep_the_name_of_their_cluster(name: str) -> None:
+    machines = [machine(1), machine(2, cluster_name=name)]
+    _hosts, group, text = made(*machines)
+    assert group["pve_cluster_name"] == name
+    assert "baremetal.proxmox.gather" in text and "pve_cluster_links" not in text
+    (warning,) = new_inventory.warnings(machines)
+    assert warning.startswith(f"10.99.0.12: already in the cluster {name}.")
+
+
+def test_a_reported_cluster_name_is_no_template() -> None:
+    assert made(machine(1, cluster_name="{{7*7}}"))[1]["pve_cluster_name"] == "cluster"
+
+
+def test_the_proposed_pool_has_a_name_that_no_machine_uses() -> None:
+    contents = [{"what": "zfs", "pool": "tank"}, {"what": "lvm", "volume_group": "tank2", "logical_volumes": []}]
+    used = racks.disk("sdc", empty=False, contents=[{"device": "/dev/sdc", "text": "data", **one} for one in contents])
+    assert made(machine(1), machine(2, disks=[racks.disk(), used]))[2].count("- name: tank3\n") == 2
+
+
+def test_no_second_ceph_is_proposed() -> None:
+    assert "pve_ceph" not in made(machine(1), machine(2), machine(3, ceph={"fsid": racks.CLUSTER}))[2]
