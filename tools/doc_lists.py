@@ -52,16 +52,6 @@ def _use(row: Any) -> str:
     return ". ".join(parts)
 
 
-def playbooks() -> Iterator[Row]:
-    """Each is described by the first sentence of its opening comment, or else by the name of its first own play."""
-    for file in sorted(ROOT.glob("playbooks/*.yml")):
-        text = file.read_text()
-        comment = " ".join(re.findall(r"# (.*)", re.split(r"(?m)^- ", text)[0]))
-        plays: list[Any] = [one for one in load(text) if "hosts" in one]
-        sentence = re.split(r"(?<=\.) ", comment)[0] if comment else plays[0]["name"]
-        yield f"`{file.name}`", f"{sentence.rstrip('.')}."
-
-
 def filters() -> Iterator[Row]:
     for file in sorted(ROOT.glob("plugins/filter/[!_]*.py")):
         documentation = load(re.findall(r'(?s)DOCUMENTATION = r?"""(.*?)"""', file.read_text())[0])

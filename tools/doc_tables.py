@@ -53,26 +53,22 @@ def with_modules(page: str, modules: Iterable[str]) -> str:
         pattern = max((one for one in areas if fnmatchcase(name, one)), key=len)
         members[areas[pattern]].append(f"`{name}`")
     rows = [(area, ", ".join(names)) for area, names in members.items() if names]
-    return _filled(page, "README.md", "modules", {"modules": _table(("Area", "Modules"), rows)})
+    return _filled(page, "README.md", "modules", {"modules": table(("Area", "Modules"), rows)})
 
 
-def with_lists(page: str, path: str, playbooks: Iterable[Sequence[str]], filters: Iterable[Sequence[str]]) -> str:
-    tables = {
-        "playbooks": _table(("Playbook", "Purpose"), playbooks),
-        "filters": _table(("Filter", "Purpose"), filters),
-    }
-    return _filled(page, path, "playbooks", tables)
+def with_filters(page: str, path: str, filters: Iterable[Sequence[str]]) -> str:
+    return _filled(page, path, "filters", {"filters": table(("Filter", "Purpose"), filters)})
 
 
 def with_checks(page: str, path: str, checks: Iterable[Sequence[str]]) -> str:
-    table = _table(("ID", "Problem", "Severity", "Advice", "Explained by", "Use"), checks)
-    return _filled(page, path, "checks", {"checks": table})
+    head = ("ID", "Problem", "Severity", "Advice", "Explained by", "When it is checked")
+    return _filled(page, path, "checks", {"checks": table(head, checks)})
 
 
 def with_variables(page: str, path: str, options: Mapping[str, Option], steps: Sequence[Sequence[str]] = ()) -> str:
     """Return a role's README with current tables. A comment that names a variable gets the keys of that variable."""
     keys = {name: _options("Key", one["options"]) for name, one in options.items() if "options" in one}
-    tables = {"variables": _options("Variable", options), "steps": _table(("Step", "Module", "File"), steps), **keys}
+    tables = {"variables": _options("Variable", options), "steps": table(("Step", "Module", "File"), steps), **keys}
     page = _filled(page, path, "variables", tables)
     return _filled(page, path, "steps", tables) if steps else page
 
@@ -87,7 +83,7 @@ def _filled(page: str, path: str, required: str, tables: Mapping[str, str]) -> s
 
 
 def _options(title: str, options: Mapping[str, Option]) -> str:
-    return _table((title, "Default", "Description"), [_row(name, one) for name, one in options.items()])
+    return table((title, "Default", "Description"), [_row(name, one) for name, one in options.items()])
 
 
 def _row(name: str, option: Option) -> tuple[str, str, str]:
@@ -104,13 +100,14 @@ def _row(name: str, option: Option) -> tuple[str, str, str]:
     return f"`{name}`", default, text
 
 
-def _table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
     first, *lines = [f"| {' | '.join(map(cell, row))} |\n" for row in (head, *rows)]
     return "".join([first, "|---" * len(head) + "|\n", *lines])
 
 
 def markdown(text: str) -> str:
     """Ansible's markup as Markdown."""
+    text = re.sub(r"\bO\(([\w.]+)#module:(\w+)\)", r"the `\2` option of `\1`", text)
     text = re.sub(r"\b[OVC]\((?:\w+\[\]\.|config\.)?([^()]*(?:\([^()]*\))?[^()]*)\)", r"`\1`", text)
     text = re.sub(r"\bM\(([\w.]+)\)", r"`\1`", text)
     return re.sub(r"\bU\(([^)]*)\)", r"<\1>", text)

@@ -105,7 +105,8 @@ def _text(option: Option) -> str:
     if option.get("required"):
         sentences.append("Required.")
     if option.get("default") not in (None, "", [], {}):
-        sentences.append(f"Default: `{json.dumps(option['default'])}`.")
+        default = option["default"]
+        sentences.append(f"Default: `{default if isinstance(default, str) else json.dumps(default)}`.")
     return markdown(" ".join(sentences)).strip()
 
 
@@ -151,8 +152,8 @@ def _guest(resources: Mapping[str, Shape]) -> Shape:
     firewall = resources["pve_guest_firewalls"].item
     settings = {name: one for name, one in firewall.keys.items() if name != "vmid"}
     guest.keys["firewall"] = replace(firewall, keys=settings, aliases={})
-    for name, text in _guest_texts():
-        guest.keys[name] = replace(guest.keys[name], text=text)
+    main = {name: replace(guest.keys[name], text=text) for name, text in _guest_texts()}
+    guest.keys = main | {name: one for name, one in guest.keys.items() if name not in main}
     for kind, valid in keys.VALID.items():
         guest.foreign[kind] = sorted(guest.keys.keys() - valid - {"name"})
         for name in guest.foreign[kind]:
@@ -182,6 +183,8 @@ def _guest_texts() -> Iterator[tuple[str, str]]:
     for row in table.splitlines()[2:]:
         names, default, text = map(str.strip, row.strip("|").split("|"))
         text = re.sub(r"\[([^]]+)\]\([^)]+\)", r"\1", text)
+        if "," in names:
+            text = f"{names}: {text}"
         if default:
             text += f" Default for a new guest: {default}."
         for name in re.findall(r"\w+", names):

@@ -196,3 +196,29 @@ def test_getting_started(tmp_path: Path) -> None:
     output = run(validate)
     assert "The inventory is valid" in output
     assert "WARNING" not in output
+
+
+def test_every_playbook_is_a_command_a_phase_or_internal() -> None:
+    page = (ROOT / "docs/playbooks.md").read_text().partition("## Filters")[0]
+    assert set(re.findall(r"(?m)^\| \[?`(\w+)", page)) == {file.stem for file in ROOT.glob("playbooks/*.yml")}
+
+
+@pytest.mark.parametrize(
+    ("role", "key"),
+    [
+        ("pve_backup", "encryption_key_file"),
+        ("pve_ceph", "db_device"),
+        ("pve_firewall", "rules[].dport"),
+        ("pve_guest", "firewall.ipsets[].members[].cidr"),
+        ("pve_ha", "how"),
+        ("pve_network", "bridge_vids"),
+        ("pve_storage", "raidlevel"),
+    ],
+)
+def test_the_reference_has_nested_keys(role: str, key: str) -> None:
+    assert f"\n| `{key}` | " in (ROOT / f"docs/variables/{role}.md").read_text()
+
+
+def test_every_key_in_the_reference_is_described() -> None:
+    text = "".join(page.read_text() for page in ROOT.glob("docs/variables/*.md"))
+    assert re.findall(r"(?m)^\| (`\S+`) \| [\w ]+ \| +\|$", text) == []

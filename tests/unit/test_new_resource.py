@@ -68,7 +68,10 @@ def test_module_and_documentation(copy: Path) -> None:
     }
     role = yaml.safe_load((copy / "roles/pve_datacenter/meta/argument_specs.yml").read_text())
     assert role["argument_specs"]["main"]["options"]["pve_datacenter_notices"]["elements"] == "dict"
-    assert "| `pinned` | bool | Show the notice after every login." in (copy / "docs/variables.md").read_text()
+    assert (
+        "| `pinned` | bool | Show the notice after every login."
+        in (copy / "docs/variables/pve_datacenter.md").read_text()
+    )
     assert "| Other | `notice` |" in (copy / "README.md").read_text()
     assert "| `pve_datacenter_notices` |" in (copy / "roles/pve_datacenter/README.md").read_text()
     assert "notice" in yaml.safe_load((copy / "meta/runtime.yml").read_text())["action_groups"]["proxmox"]

@@ -23,7 +23,8 @@ def test_the_table_for_those_who_move_is_complete() -> None:
 
 
 def test_their_names_here_exist() -> None:
-    known = set(re.findall(r"^\| `(p\w+)` \|", (DOCS / "variables.md").read_text(), re.MULTILINE))
+    reference = "".join(page.read_text() for page in DOCS.glob("variables/*.md"))
+    known = set(re.findall(r"^\| `(p\w+)` \|", reference, re.MULTILINE))
     assert set(other_names().values()) <= known
 
 
