@@ -63,7 +63,7 @@ options:
         type: raw
       full:
         description: Make a full clone of a template instead of a linked one. That is the default if the template is on
-          a local storage of another node. Only used at creation.
+          a local storage of another node, or on a storage without linked clones. Only used at creation.
         type: bool
       storage:
         description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for linked

@@ -104,7 +104,10 @@ class TaskError(ProxmoxError):
     def __init__(self, upid: str, exitstatus: str, log_tail: Sequence[str] = ()) -> None:
         self.exitstatus = exitstatus
         # the last line repeats the exit status
-        lines = [line.strip() for line in log_tail if line.strip() and not line.startswith("TASK ")][-5:]
+        lines = [line.strip() for line in log_tail if line.strip() and not line.startswith("TASK ")]
+        # a migration logs its cleanup after the cause
+        causes = [line for line in lines[:-5] if "can't" in line or "ERROR" in line]
+        lines = causes[:3] + lines[-5:]
         self.reason = "; its log: ".join(filter(None, [exitstatus, "; ".join(lines)]))
         super().__init__(
             f"task {upid} failed: {self.reason}", upid=upid, exitstatus=exitstatus, log_tail=list(log_tail)

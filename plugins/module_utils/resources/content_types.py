@@ -21,3 +21,8 @@ def takes(content: object, wanted: str) -> bool:
 def generic(content: object) -> set[str]:
     """Return the content types under which a storage lists its volumes."""
     return {GENERIC.get(str(one), str(one)) for one in read_list(content or "")}
+
+
+def of_guests(kind: str) -> str:
+    """Return the content type for the volumes of V(qemu) or V(lxc) guests."""
+    return "rootdir" if kind == "lxc" else "images"

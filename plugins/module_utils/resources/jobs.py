@@ -42,6 +42,7 @@ from .cluster import Guest, Node
 from .relations import backup_jobs, failover
 from .relations.state import State
 from .replicas import Replicas, guest_of
+from .replication import eligibility
 from .replication.copies import Pools
 from .storage import Storage
 
@@ -315,6 +316,7 @@ class ReplicationJob(Resource):
         nodes = {str(row["node"]) for row in api.get("/nodes")}
         leaving = {str(row["id"]) for row in rows if row.get("remove_job")}
         targets = {(str(row["id"]).partition("-")[0], str(row["target"])): str(row["id"]) for row in rows}
+        yield from eligibility.findings(api, made)
         for change in made:
             guest, target = change.key.partition("-")[0], str(change.to_set["target"])
             if change.key in leaving:

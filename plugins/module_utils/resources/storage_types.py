@@ -25,6 +25,8 @@ class Abilities:
     """One row of the table."""
 
     formats: Collection[str] = (RAW,)
+    # a new volume of another format is refused. Other types ignore the wish, or grant it
+    checks_format: bool = False
     # formats that have snapshots
     snapshots: Collection[str] = ()
     # a rollback cannot skip later snapshots
@@ -62,15 +64,6 @@ class Abilities:
     def _is_dataset(self, kind: str) -> bool:
         return kind == "lxc" and self.stream == "zfs"
 
-    def sends(self, form: str, target: Abilities, *, snapshots: bool = False) -> bool:
-        """Return whether an offline migration copies a volume of this format to another storage."""
-        if snapshots and form not in self.streamed_snapshots:
-            return False
-        # the snapshots of qcow2 are inside its file
-        if snapshots and form != QCOW2 and form not in target.streamed_snapshots:
-            return False
-        return self.stream == target.stream and form in self.streamed and form in target.streamed
-
 
 _SHARE = Abilities(
     formats=(RAW, QCOW2, VMDK),
@@ -102,12 +95,19 @@ TYPES = {
     "cifs": _SHARE,
     "glusterfs": _SHARE,
     "btrfs": replace(_WITH_SUBVOLUMES, stream="bytes"),
-    "lvm": Abilities(unit=4 * MIB, reserves=True, stream="bytes", streamed=(RAW,)),
-    "lvmthin": replace(_COPY_ON_WRITE, unit=4 * MIB, stream="bytes", streamed=(RAW,)),
+    "lvm": Abilities(checks_format=True, unit=4 * MIB, reserves=True, stream="bytes", streamed=(RAW,)),
+    "lvmthin": replace(_COPY_ON_WRITE, checks_format=True, unit=4 * MIB, stream="bytes", streamed=(RAW,)),
     "zfspool": replace(
-        _WITH_SUBVOLUMES, only_latest=True, needs_base=True, replicates=True, unit=MIB, reserves=True, stream="zfs"
+        _WITH_SUBVOLUMES,
+        checks_format=True,
+        only_latest=True,
+        needs_base=True,
+        replicates=True,
+        unit=MIB,
+        reserves=True,
+        stream="zfs",
     ),
-    "zfs": replace(_COPY_ON_WRITE, only_latest=True, needs_base=True, unit=MIB, reserves=True),
+    "zfs": replace(_COPY_ON_WRITE, checks_format=True, only_latest=True, needs_base=True, unit=MIB, reserves=True),
     "rbd": replace(_COPY_ON_WRITE, needs_base=True, unit=MIB, stream="bytes", streamed=(RAW,)),
     "iscsi": _LUNS,
     "iscsidirect": _LUNS,
@@ -135,6 +135,19 @@ def abilities(storage: Mapping[str, object]) -> Abilities | None:
     if read_bool(storage.get("sparse") or 0):
         found = replace(found, reserves=False)
     return found
+
+
+def migrates(form: str, source: Mapping[str, object], target: Mapping[str, object], *, snapshots: bool = False) -> bool:
+    """Return False if an offline migration is known to refuse a volume of this format between two storages."""
+    sender, receiver = abilities(source), abilities(target)
+    if not (sender and sender.stream and receiver and receiver.stream):
+        return True
+    if snapshots and form not in sender.streamed_snapshots:
+        return False
+    # the snapshots of qcow2 are inside its file
+    if snapshots and form != QCOW2 and form not in receiver.streamed_snapshots:
+        return False
+    return sender.stream == receiver.stream and form in sender.streamed and form in receiver.streamed
 
 
 def replicates(storage: Mapping[str, object]) -> bool:

@@ -13,9 +13,11 @@ from typing import Any
 from ..api.connection import Api
 from ..core import units
 from ..core.findings import Finding, Invalid, expected, missing
+from ..resources import storage_types
 from ..resources.backups.catalog import Backup, Catalog
-from ..resources.backups.saved import Saved, is_on
-from ..resources.content_types import takes
+from ..resources.backups.saved import Saved, Volume, is_on
+from ..resources.content_types import of_guests, takes
+from ..resources.volume_ids import VolumeId
 
 OTHERS = "*"
 
@@ -26,6 +28,11 @@ def read_mapping(given: Mapping[Any, Any]) -> dict[str, str]:
         if not isinstance(new, str) or not new.strip():
             raise expected("the name of a storage", new).inside(str(old))
     return {str(old).strip(): new.strip() for old, new in given.items()}
+
+
+def _is_unlimited(volume: Volume) -> bool:
+    name = VolumeId.parse(volume.source)
+    return name is not None and name.format == storage_types.SUBVOL and not volume.size
 
 
 @dataclass(frozen=True)
@@ -47,7 +54,8 @@ class Layout:
         wanted = {one.slot: mapping.get(one.storage, mapping.get(OTHERS, one.storage)) for one in volumes}
         if saved.type == "qemu" and all(wanted[one.slot] == one.storage for one in volumes):
             return cls(None, wanted, {})
-        first = wanted[max(volumes, key=lambda one: one.size).slot]
+        # few storages take an unlimited volume, even for a while
+        first = wanted[max(volumes, key=lambda one: (_is_unlimited(one), one.size)).slot]
         return cls(first, dict.fromkeys(wanted, first), {slot: one for slot, one in wanted.items() if one != first})
 
     @property
@@ -74,7 +82,9 @@ class Space:
     def findings(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> Iterator[Finding]:
         if node not in self.catalog.nodes(backup.storage) or not (backup.shared or node == backup.node):
             yield Finding("", f"{node} cannot read the {backup}")
-        content = "rootdir" if saved.type == "lxc" else "images"
+        if saved.type == "lxc":
+            yield from self._unfit_for_container(saved, layout)
+        content = of_guests(saved.type)
         for storage in layout.storages:
             row = self._on(node).get(storage)
             if row is None:
@@ -93,6 +103,17 @@ class Space:
                     hint = "Free some space, or map the storage to another one"
                     yield Finding("", problem, hint, warning=least <= free and not self.strict)
 
+    def _unfit_for_container(self, saved: Saved, layout: Layout) -> Iterator[Finding]:
+        for volume in saved.allocated:
+            first = layout.placed[volume.slot]
+            able = storage_types.abilities(self.catalog.definitions.get(first, {}))
+            if saved.on("template") and able and not able.base_volumes:
+                yield Finding("", f"the storage {first} cannot hold {volume} of a template", "Map it to another one")
+            for storage in sorted({first, layout.moves.get(volume.slot, first)}):
+                if _is_unlimited(volume) and storage_types.needs_size(self.catalog.definitions.get(storage, {})):
+                    problem = f"{volume} has no size limit, which the storage {storage} requires"
+                    yield Finding("", problem, "Map it to a ZFS storage or a directory")
+
     def take(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> None:
         for storage in layout.storages:
             key = self._key(node, storage)
@@ -102,9 +123,8 @@ class Space:
         """At least and at most. A backup server lists the files of a container, but the whole disks of a VM."""
         slots = {slot for one in (layout.placed, layout.moves) for slot, target in one.items() if target == storage}
         full = sum(one.size for one in saved.allocated if one.slot in slots)
-        definition = self.catalog.definitions[storage]
-        zfs = definition["type"] in ("zfspool", "zfs") and saved.type == "qemu" and not is_on(definition.get("sparse"))
-        if definition["type"] == "lvm" or zfs:
+        able = storage_types.abilities(self.catalog.definitions[storage])
+        if able and able.reserves_for(saved.type):
             return full, full
         whole, on_server = slots == set(layout.placed), self.catalog.definitions[backup.storage]["type"] == "pbs"
         if whole and on_server and saved.type == "lxc":

@@ -15,6 +15,7 @@ from ...core.changes import Change
 from ...core.findings import Finding, missing
 from ...core.kinds import read_bool
 from ...core.resource import Item
+from .. import linked_clones
 from ..backups import guards
 from ..cluster import KINDS
 from ..relations import guest_vlans
@@ -27,6 +28,7 @@ from . import (
     newcomers,
     rewriting,
     storage_choice,
+    volume_checks,
 )
 from .active_storages import ActiveStorages
 from .clone_sources import CloneSources
@@ -77,12 +79,13 @@ class GuestChecks(GuestGoal):
             replace(one, wanted=self._given.get(one.key, one.wanted)) if one.action == "update" else one
             for one in changes
         ]
+        templates = {one.key: linked_clones.templates_of(one.present.raw["texts"].values()) for one in gone}
         ordered: list[Any] = []
 
         def add(change: Any) -> None:
             if change not in ordered:
                 for other in gone:
-                    if other is not change and f"base-{change.key}-disk-" in str(other.present.raw["texts"]):
+                    if other is not change and change.key in templates[other.key]:
                         add(other)
                 ordered.append(change)
 
@@ -110,6 +113,7 @@ class GuestChecks(GuestGoal):
         for change in changes:
             if change.action != "delete":
                 yield from self._setting_problems(api, change, drained)
+        yield from self._volume_problems(api, changes)
         yield from self._removal_problems(api, [change for change in changes if change.action == "delete"])
         yield from self._creation_problems(api, changes, drained)
         if any(change.action != "delete" for change in changes):
@@ -141,6 +145,14 @@ class GuestChecks(GuestGoal):
             reason = drained.reasons.get(change.present.raw["location"])
             if reason:
                 yield change.finding("running", reason, "End the maintenance first")
+
+    def _volume_problems(self, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
+        volumes = volume_checks.VolumeChecks(api, self.type, self.parts)
+        for change in changes:
+            if change.action == "delete":
+                yield from volume_checks.of_removal(api, change, self._removed)
+            elif change.present or not self.copied(change.goal.values):
+                yield from volumes.findings(change)
 
     def _removal_problems(self, api: Api, removals: Sequence[Any]) -> Iterator[Finding]:
         if removals and api.options.get("require_backup") is not None:

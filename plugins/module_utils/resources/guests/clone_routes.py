@@ -18,17 +18,19 @@ from typing import Any
 from ...core.findings import Finding, listed
 from ...core.kinds import read_bool, split_list
 from ...core.resource import Item
+from .. import storage_types
 from . import formats
 from .active_storages import ActiveStorages
 from .hardware import media
-from .slots import Entry, given
+from .slots import Entry, given, is_unlimited
 
 
 @dataclass
 class Original:
     """The guest to copy. C(disks) and C(cloud_init) are storages by slot, C(isos) volumes by slot.
 
-    C(devices): slots with hardware of its node.
+    C(devices): slots with hardware of its node. C(unlimited): slots without a size limit. C(linkable): False if Proxmox says
+    that it cannot have linked clones.
     """
 
     node: str
@@ -37,6 +39,8 @@ class Original:
     cloud_init: dict[str, str] = field(default_factory=dict)
     isos: dict[str, str] = field(default_factory=dict)
     devices: list[str] = field(default_factory=list)
+    unlimited: list[str] = field(default_factory=list)
+    linkable: bool = True
 
     @classmethod
     def of(cls, node: str, values: Item, volumes: Mapping[str, Entry]) -> Original:
@@ -51,6 +55,7 @@ class Original:
                 found.cloud_init[slot] = entry["storage"]
             elif "storage" in entry:
                 found.disks[slot] = entry["storage"]
+        found.unlimited = [slot for slot in found.disks if is_unlimited(volumes[slot])]
         for slot, entry in (given(values.get("pci")) | given(values.get("usb"))).items():
             if entry.get("host", "spice") != "spice":
                 found.devices.append(slot)
@@ -80,9 +85,23 @@ class Route:
 
     @property
     def full(self) -> bool:
-        if self.wanted.get("full") or not self.original.template:
+        if self.wanted.get("full") or not self.original.template or not self._linkable:
             return True
         return self.target != self.original.node and bool(self._local(self.original.disks.values()))
+
+    @property
+    def _linkable(self) -> bool:
+        return self.original.linkable and all(self.kind in able.linked_clones for able in self._of_disks)
+
+    @property
+    def needs_original(self) -> bool:
+        """Whether the clone keeps its source from being removed."""
+        return not self.full and any(able.needs_base for able in self._of_disks)
+
+    @property
+    def _of_disks(self) -> list[storage_types.Abilities]:
+        found = [storage_types.abilities(self._row(name)) for name in self.original.disks.values()]
+        return [able for able in found if able]
 
     @property
     def storage(self) -> str | None:
@@ -110,14 +129,14 @@ class Route:
         """The format for the call that clones a VM, which applies to all its volumes."""
         if self._travels_raw:
             return "raw"
-        if self._type(self.storage or "") == "lvm" and self.original.cloud_init:
+        if self._has_qcow2_devices(self.storage) and self.original.cloud_init:
             # Proxmox cannot copy that drive to LVM as qcow2 (clone_disk in PVE/QemuServer.pm)
             return None
         return self._disk_format
 
     def moved_format(self, slot: str) -> str | None:
         """Return the format for a volume of a VM that moves to its storage after the migration."""
-        if slot in self.original.cloud_init and self._type(self.storage or "") == "lvm":
+        if slot in self.original.cloud_init and self._has_qcow2_devices(self.storage):
             return "raw"
         return self._disk_format
 
@@ -135,10 +154,10 @@ class Route:
         """A migration copies qcow2 only from one directory to another."""
         if not (self.detour and self.full):
             return False
-        if self._moves_later and self.stranded and self._type(self.storage or "") != "dir":
+        if self._moves_later and self.stranded and not self._receives_qcow2(self.storage):
             return True
         first = [self.first_storage] if self.first_storage else list(self.original.disks.values())
-        return any(self._type(name) == "lvm" for name in self._local(first))
+        return any(self._has_qcow2_devices(name) for name in self._local(first))
 
     @property
     def stranded(self) -> list[str]:
@@ -148,6 +167,7 @@ class Route:
 
     def obstacles(self) -> Iterator[Finding]:
         home = self.original.node
+        yield from self._volume_obstacles()
         if self.target == home:
             yield from self._storage_obstacles() if self.storage else ()
             return
@@ -157,9 +177,19 @@ class Route:
         if self.detour and self.original.devices:
             problem = f"{listed(self.original.devices)} of its source only exists on {home}"
             yield Finding("clone", problem, "Set it on the clone instead")
-        if self.original.template and self.full and self.wanted.get("full") is False:
+        if self.original.template and self._linkable and self.full and self.wanted.get("full") is False:
             yield Finding("full", f"a linked clone on a local storage cannot leave {home}", "Set full: true")
         yield from self._storage_obstacles()
+
+    def _volume_obstacles(self) -> Iterator[Finding]:
+        if self.original.template and not self._linkable and self.wanted.get("full") is False:
+            names = listed(sorted(set(self.original.disks.values())))
+            yield Finding("full", f"Proxmox cannot make a linked clone of its source on {names}", "Set full: true")
+        if self.kind == "lxc" and self.original.unlimited and storage_types.needs_size(self._row(self.storage)):
+            problem = (
+                f"{listed(self.original.unlimited)} of its source has no size limit, which {self.storage} requires"
+            )
+            yield Finding("storage", problem, "Choose a ZFS storage")
 
     def _storage_obstacles(self) -> Iterator[Finding]:
         if not self.storage:
@@ -181,11 +211,20 @@ class Route:
     def _migrates_to(self, storage: str) -> bool:
         if self._local(self.stranded) != self.stranded:
             return False
-        on_zfs = {self._type(name) == "zfspool" for name in (storage, *self._local(self.original.volumes.values()))}
-        return len(on_zfs) == 1
+        sources = self._local(self.original.volumes.values())
+        return all(storage_types.migrates(storage_types.RAW, self._row(name), self._row(storage)) for name in sources)
 
-    def _type(self, name: str) -> str | None:
-        return self.storages.get(name, {}).get("type")
+    def _row(self, name: str | None) -> Mapping[str, Any]:
+        return self.storages.get(name or "", {})
+
+    def _receives_qcow2(self, name: str | None) -> bool:
+        able = storage_types.abilities(self._row(name))
+        return able is not None and storage_types.QCOW2 in able.streamed
+
+    def _has_qcow2_devices(self, name: str | None) -> bool:
+        """Return whether a storage keeps qcow2 on block devices, as LVM with volume chains does."""
+        able = storage_types.abilities(self._row(name))
+        return able is not None and storage_types.QCOW2 in able.formats and not self._receives_qcow2(name)
 
     def _local(self, names: Collection[str]) -> list[str]:
         """A storage that the same run has yet to define is not judged."""

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import contextlib
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import replace
@@ -21,6 +20,7 @@ from ...core.findings import Finding
 from ...core.kinds import TAGS
 from ...core.resource import Item
 from ...lease.away import HOME_TAG
+from .. import linked_clones
 from ..storage import Storage
 from . import cloud_init, creation, located
 from .active_storages import ActiveStorages
@@ -29,8 +29,6 @@ from .drained import own_tags
 from .reading import ExistingGuests
 from .slots import Entry, given
 
-_LINKED = re.compile(r"[^,]*base(vol)?-\d+-disk-")
-
 
 class Cloning:
     """Clones of one kind of guest. It reads the cluster once, so it serves one step."""
@@ -38,10 +36,12 @@ class Cloning:
     def __init__(self, guest: ExistingGuests, api: Api) -> None:
         self._guest = guest
         self._api = api
+        self._linkable: dict[str, bool] = {}
 
     def obstacles(self, changes: Sequence[Change]) -> Iterator[Finding]:
         """Find what stands against the new clones, with their sources as this run leaves them."""
         planned = {change.key: change for change in changes}
+        removed = {change.key for change in changes if change.action == "delete"}
         for change in changes:
             if change.action != "create" or not change.goal.values.get("clone"):
                 continue
@@ -58,6 +58,10 @@ class Cloning:
             if source.get("node") and not self._api.expected(Storage):
                 route = self._route(source["node"], source, values)
                 yield from (one.inside(change.where) for one in route.obstacles())
+                if str(values["clone"]) in removed and route.needs_original:
+                    yield change.finding(
+                        "clone", "a linked clone needs its source, which this run removes", "Set full: true"
+                    )
 
     def predicted(self, change: Change, planned: Mapping[str, Change], source: Item | None) -> Item | None:
         """Return the options that a clone starts with. C(source): those of a source that this run creates."""
@@ -145,7 +149,7 @@ class Cloning:
             storage = route.storage if route.stranded else None
             self._api.post(f"{self._path(node, vmid)}/migrate", target=route.target, **{option: storage})
         clone = self._read(vmid, route.target)
-        linked = any(_LINKED.match(text) for text in clone.raw["texts"].values())
+        linked = linked_clones.templates_of(clone.raw["texts"].values())
         if not linked:
             self._move_volumes(clone, route)
         self._set(self._path(route.target, vmid), "description", creation.arrived(clone.raw.get("description")))
@@ -196,7 +200,19 @@ class Cloning:
         return ActiveStorages(self._api, self._rows)
 
     def _route(self, node: str, source: Item, wanted: Item) -> Route:
-        return Route(self._guest.type, self._original(node, source), wanted, self._storages, self._active)
+        route = Route(self._guest.type, self._original(node, source), wanted, self._storages, self._active)
+        if not route.full:
+            route.original.linkable = self._can_link(node, str(wanted["clone"]))
+        return route
+
+    def _can_link(self, node: str, vmid: str) -> bool:
+        """Proxmox also knows the storages of other vendors, but only answers for what is a template already."""
+        if not any(str(row.get("vmid")) == vmid and row.get("template") for row in self._rows):
+            return True
+        if vmid not in self._linkable:
+            answer = self._api.get(f"{self._path(node, vmid)}/feature", feature="clone")
+            self._linkable[vmid] = bool(answer["hasFeature"])
+        return self._linkable[vmid]
 
     def _original(self, node: str, values: Item) -> Original:
         return Original.of(node, values, self._volumes(values))

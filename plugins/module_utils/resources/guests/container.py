@@ -30,8 +30,9 @@ from ...core.kinds import (
     texts,
     within,
 )
-from ...core.parsers import read_keys, read_mac
+from ...core.parsers import MIB, read_keys, read_mac
 from ...core.resource import Field, Item
+from ..storage_types import rounded_up
 from . import raw_lines
 from .common import ManagedGuest
 from .fields import ADDRESSING, CREATION, FIELDS, Part
@@ -380,6 +381,9 @@ class Container(ManagedGuest):
         super().prepare_volume(place, entry, old)
         if old is None and place != "rootfs" and "source" not in entry:
             entry.setdefault("backup", True)
+        if entry.get("size") and entry["size"] != (old or {}).get("size"):
+            # a creation and a restore round down to whole MiB (create_disks in PVE/LXC.pm)
+            entry["size"] = read_size(f"{rounded_up(number_of_bytes(entry['size']), MIB) // MIB}M")
 
     def combine(self, values: Item, present: Item | None) -> Item:
         """Before Proxmox VE 9, new containers are privileged by default."""
@@ -405,11 +409,6 @@ class Container(ManagedGuest):
     def files(self, values: Item) -> Iterator[tuple[str, str]]:
         if values.get("ostemplate"):
             yield "ostemplate", str(values["ostemplate"])
-
-    def explain(self, item: Item, reason: str) -> str | None:
-        if "Linked clone feature" in reason:
-            return "Set full: true. This type of storage cannot make linked clones of containers."
-        return super().explain(item, reason)
 
     def convert(self, api: Any, path: str) -> None:
         """Proxmox does not tell the task, which only then has checked the storages."""

@@ -66,7 +66,7 @@ CREATION = (
     Field(
         "full",
         "Make a full clone of a template instead of a linked one. That is the default if the template is on a local storage of"
-        " another node. Only used at creation.",
+        " another node, or on a storage without linked clones. Only used at creation.",
         BOOL,
         transient=True,
     ),

@@ -16,21 +16,20 @@ from typing import Any
 
 from ...api.connection import Api
 from ...core.changes import Change
-from ...core.kinds import read_bool
-from .. import versions
+from .. import storage_types, versions
 from .fields import Part
 from .hardware import media
 from .rewriting import replaces
 from .slots import Entry
 
-_FILE_STORAGES = ("dir", "nfs", "cifs", "glusterfs")
 # Version of pve-manager from which a TPM state may be other than raw
 _TPM_SINCE = (9, 0, 13)
 
 
 def preferred(storage: Mapping[str, Any]) -> str | None:
     """Return the format for a row of C(/storage), or None if it leaves no choice. Its own C(format) comes first."""
-    has_choice = storage.get("type") in _FILE_STORAGES or read_bool(storage.get("snapshot-as-volume-chain", 0))
+    able = storage_types.abilities(storage)
+    has_choice = storage_types.QCOW2 in able.snapshots if able else storage_types.has_volume_chains(storage)
     if not has_choice:
         return None
     if storage.get("format") in ("raw", "vmdk"):

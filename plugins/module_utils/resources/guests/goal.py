@@ -19,6 +19,7 @@ from ...core.resource import Item
 from ...lease.away import HOME_TAG
 from .. import postponing
 from ..backups import guards
+from ..storage_types import UNITS, rounded_up
 from . import (
     addresses,
     creation,
@@ -27,6 +28,7 @@ from . import (
     rewriting,
 )
 from .clone_sources import CloneSources
+from .defined_storages import DefinedStorages
 from .drained import DrainedNodes, own_tags
 from .needs import GuestNeeds
 from .slots import Entry, is_rounded, merged, number_of_bytes
@@ -47,6 +49,7 @@ class GuestGoal(GuestNeeds):
         # the items of this run as they were given, and the guests that it removes
         self._given: dict[str, Any] = {}
         self._removed: set[str] = set()
+        self._defined: DefinedStorages | None = None
         self.predecessors = guards.Predecessors()
 
     def named(self, api: Api, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:
@@ -70,6 +73,7 @@ class GuestGoal(GuestNeeds):
         return postponing.guests(self, api, items)
 
     def settle(self, api: Api, items: Sequence[Any]) -> Sequence[Any]:
+        self._defined = DefinedStorages(api)
         drained = DrainedNodes(api)
         sources = CloneSources(self, api, items)
         items = [sources.resolved(item) for item in items]
@@ -189,10 +193,18 @@ class GuestGoal(GuestNeeds):
         if "size" in old:
             # null is the size that it has
             entry.setdefault("size", old["size"])
-            if is_rounded(old["size"], entry["size"]):
+            if is_rounded(old["size"], entry["size"]) or self._has_room(old, entry["size"]):
                 entry["size"] = old["size"]
             elif number_of_bytes(entry["size"]) < number_of_bytes(old["size"]):
                 raise Invalid(f"cannot shrink from {old['size']} to {entry['size']}", path=f"{place}.size")
+
+    def _has_room(self, old: Entry, size: str) -> bool:
+        """Return whether the storage has already rounded a volume up to a larger size, which its configuration does not show."""
+        noted, wanted = number_of_bytes(old["size"]), number_of_bytes(size)
+        if self._defined is None or not noted < wanted <= rounded_up(noted, max(UNITS)):
+            return False
+        able = self._defined.abilities(old.get("storage", ""))
+        return able is not None and wanted <= able.allocated(noted, self.type)
 
     def copied(self, values: Item) -> bool:
         """Whether a new guest gets its devices from another one."""

@@ -31,6 +31,7 @@ from ..replication.readiness import Readiness
 from . import identity, located, settling
 from .actions import Named, each, named
 from .active_storages import HINT, ActiveStorages
+from .local_volumes import Transfer
 from .placement import Placement
 
 ARGUMENTS: dict[str, Any] = {
@@ -51,7 +52,6 @@ ARGUMENTS: dict[str, Any] = {
 _NOT_MOVED = "See 'ha-manager status' and the task log of its node."
 _MOUNT = re.compile(r"rootfs|mp\d+")
 _VOLUME = re.compile(r"rootfs|(?:mp|scsi|virtio|ide|sata|efidisk|tpmstate|unused)\d+")
-_CLONE = re.compile(r"base-\d+-disk-\d+[^/]*/")
 
 
 @dataclass(frozen=True)
@@ -326,6 +326,9 @@ class Cluster:
             return []
         return list(_of_rules(guest, answer, harmless))
 
+    def _transfer(self, guest: Named) -> Transfer:
+        return Transfer(guest, self.storages, has_job=guest.item["node"] in self.copies.get(guest.vmid, ()))
+
     # -- containers, of whose volumes the API tells nothing beforehand
 
     def _of_container(self, guest: Named) -> Iterator[Finding]:
@@ -343,8 +346,7 @@ class Cluster:
                 yield guest.finding("", f"{name} is the directory {volume} of {guest.row['node']}", hint)
             elif not volume.startswith("/") and not guest.item["storage"] and not self._available(storage, target):
                 yield _unavailable(guest, [storage])
-            elif _CLONE.search(volume) and not read_bool(self.storages.get(storage, {}).get("shared", 0)):
-                yield _cloned(guest, name, storage)
+        yield from self._transfer(guest).of_container()
 
     # -- VMs
 
@@ -357,8 +359,7 @@ class Cluster:
             return [guest.finding("", error.reason)], {}
         reasons = answer.get("not_allowed_nodes", {}).get(target) or {}
         disks = answer.get("local_disks") or []
-        replicated = target in self.copies.get(guest.vmid, ())
-        findings = [*self._of_node(guest, reasons), *_of_devices(guest, answer), *_of_disks(guest, disks, replicated)]
+        findings = [*self._of_node(guest, reasons), *_of_devices(guest, answer), *self._transfer(guest).of_vm(disks)]
         findings += _of_rules(guest, answer, harmless)
         copied = any(not read_bool(disk.get("cdrom", 0)) for disk in disks)
         connections = guest.running and answer.get("has-dbus-vmstate") and self._takes_connections(target)
@@ -409,11 +410,6 @@ def _unavailable(guest: Named, storages: Sequence[str]) -> Finding:
     return guest.finding("node", f"storage {listed(storages)} is not available on {guest.item['node']}", hint)
 
 
-def _cloned(guest: Named, name: str, storage: str) -> Finding:
-    hint = "Back it up, and restore it on another node"
-    return guest.finding("", f"{name} is a linked clone on the local storage {storage}", hint)
-
-
 def _of_devices(guest: Named, answer: Mapping[str, Any]) -> Iterator[Finding]:
     """A stopped VM can take devices with a hardware mapping along."""
     mapped = answer.get("mapped-resource-info") or {name: {} for name in answer.get("mapped-resources") or ()}
@@ -425,23 +421,3 @@ def _of_devices(guest: Named, answer: Mapping[str, Any]) -> Iterator[Finding]:
         )
     if fixed:
         yield guest.finding("", f"{listed(fixed)} of {guest.title} cannot be migrated live", "Shut the VM down first")
-
-
-def _of_disks(guest: Named, disks: Sequence[Mapping[str, Any]], replicated: bool) -> Iterator[Finding]:
-    """Volumes that only the guest's node has. C(replicated): to the target, which also copies snapshots."""
-    for disk in sorted(disks, key=lambda disk: str(disk["volid"])):
-        volume, name = str(disk["volid"]), str(disk.get("drivename") or "a disk")
-        if read_bool(disk.get("cdrom", 0)):
-            if "cloudinit" not in volume:
-                hint = "Eject it, or put it on a shared storage"
-                yield guest.finding("", f"{name} has the local image {volume}", hint)
-        elif _CLONE.search(volume):
-            yield _cloned(guest, name, volume.partition(":")[0])
-        elif (
-            guest.running
-            and disk.get("referenced_in_snapshot")
-            and not (replicated and read_bool(disk.get("replicate", 1)))
-        ):
-            names = listed(sorted(disk["referenced_in_snapshot"]))
-            problem = f"{name} is on local storage and has snapshots ({names}), which live migration does not copy"
-            yield guest.finding("", problem, "Remove the snapshots, or shut the VM down first")

@@ -19,7 +19,7 @@ from ...core import wording
 from ...core.changes import judge
 from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, listed, missing
-from ...core.kinds import read_bool
+from .. import storage_types
 from ..replication import runs
 from .actions import Named, each, named
 from .rollback_start import await_start
@@ -124,7 +124,8 @@ def _in_the_way(api: Api, guest: Named, later: Sequence[str], storages: Mapping[
 
 
 def _in_a_row(storage: Mapping[str, Any]) -> bool:
-    return storage.get("type") == "zfspool" or read_bool(storage.get("snapshot-as-volume-chain", 0))
+    able = storage_types.abilities(storage)
+    return able.only_latest if able else storage_types.has_volume_chains(storage)
 
 
 def _settings(api: Api, guest: Named, snapshot: str | None = None) -> dict[str, Any]:

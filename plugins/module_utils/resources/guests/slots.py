@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import math
 import re
 from collections.abc import Mapping
 from dataclasses import replace
@@ -15,6 +14,7 @@ from typing import Any
 from ...core.findings import Invalid, expected
 from ...core.kinds import Kind, option_name, parse_property_string
 from ...core.parsers import KIB, read_bytes, size_text
+from ..storage_types import UNITS, rounded_up
 
 GIB = 2**30
 
@@ -32,9 +32,13 @@ def read_size(value: Any) -> str:
 
 
 def is_rounded(actual: str, wanted: str) -> bool:
-    """Return whether a storage has only rounded a size up: ZFS to 1 MiB, or LVM to its extents of 4 MiB."""
+    """Return whether a storage has only rounded a size up. The volume may have moved to another type since."""
     size = number_of_bytes(wanted)
-    return any(number_of_bytes(actual) == math.ceil(size / unit) * unit for unit in (2**20, 2**22))
+    return any(number_of_bytes(actual) == rounded_up(size, unit) for unit in UNITS)
+
+
+def is_unlimited(entry: Entry) -> bool:
+    return "size" in entry and number_of_bytes(entry["size"]) == 0
 
 
 def device(name: str, entry: Kind, short: str | None = None) -> Kind:

@@ -12,7 +12,7 @@ from dataclasses import replace
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding, listed, missing
-from ..content_types import takes
+from ..content_types import of_guests, takes
 from ..storage import Storage
 from .needs import GuestNeeds
 
@@ -23,18 +23,14 @@ _ON_DEBIAN = "local"
 def _hint(guest: GuestNeeds, names: Collection[str]) -> str:
     if names:
         return f"Storages that take {guest.name}s: {listed(sorted(names))}"
-    return f"No storage has the content type {_content(guest)}. Add one"
-
-
-def _content(guest: GuestNeeds) -> str:
-    return "rootdir" if guest.type == "lxc" else "images"
+    return f"No storage has the content type {of_guests(guest.type)}. Add one"
 
 
 def advised(guest: GuestNeeds, api: Api, findings: Iterable[Finding]) -> Iterator[Finding]:
     for finding in findings:
         if finding.absent.startswith(f"{Storage.name} "):
             rows = [row for row in api.get(Storage.path) if not row.get("disable")]
-            names = [row["storage"] for row in rows if takes(row.get("content"), _content(guest))]
+            names = [row["storage"] for row in rows if takes(row.get("content"), of_guests(guest.type))]
             yield replace(finding, hint=_hint(guest, names))
         else:
             yield finding

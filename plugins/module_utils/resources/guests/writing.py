@@ -59,6 +59,8 @@ class GuestWriter(GuestGoal):
         if "is locked" in reason:
             tool = "pct" if self.type == "lxc" else "qm"
             return f"Wait until its task has ended. If none is running, remove the lock with '{tool} unlock {item['vmid']}'."
+        if "Linked clone feature" in reason:
+            return "Set full: true. The storage of its source cannot make this linked clone."
         if _FULL.search(reason):
             return "Free space on the storage, or choose another one."
         return None

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 
 from ...core.findings import Finding, listed
 from ...core.resource import Item
+from .. import storage_types
 from ..replicas import guest_of
 from ..storage import Storage
 from .equipment import Equipment, Volume
@@ -59,8 +60,8 @@ def _local_volumes(state: State, guest: Equipment) -> list[Volume]:
     return [one for one in guest.volumes() if _is_local(state.items(Storage).get(one.storage, {}))]
 
 
-def _on_zfs(state: State, volume: Volume) -> bool:
-    return state.items(Storage)[volume.storage].get("type") == "zfspool"
+def _replicates(state: State, volume: Volume) -> bool:
+    return storage_types.replicates(state.items(Storage)[volume.storage])
 
 
 def _lacking(state: State, storage: str, nodes: set[str]) -> list[str]:
@@ -83,7 +84,7 @@ def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, I
         return
     targets = {job.get("target") for name, job in jobs.items() if guest_of(name) == vmid and not job.get("disable")}
     local = _local_volumes(state, guest)
-    stranded = [one for one in local if not (targets and one.replicable and _on_zfs(state, one))]
+    stranded = [one for one in local if not (targets and one.replicable and _replicates(state, one))]
     if stranded:
         problem = "HA cannot recover the guest on another node, which lacks"
         yield from _by_storage("", problem, stranded, "Use a shared storage, or ZFS with a replication job")
@@ -126,7 +127,7 @@ def of_replication(state: State, jobs: Mapping[str, Item], places: Mapping[str, 
         if guest is None or jobs[name].get("disable"):
             continue
         volumes = [one for one in _local_volumes(state, guest) if one.replicable]
-        if unfit := [one for one in volumes if not _on_zfs(state, one)]:
+        if unfit := [one for one in volumes if not _replicates(state, one)]:
             problem = "the job fails, because only ZFS can be replicated:"
             yield from _by_storage(place, problem, unfit, "Move the volume, or set replicate: false for it")
         if absent := [one for one in volumes if one not in unfit and _lacking(state, one.storage, {target})]:

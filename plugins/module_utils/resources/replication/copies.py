@@ -19,6 +19,7 @@ from ...api.connection import Api
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding, listed
 from ...core.kinds import read_bool
+from .. import storage_types
 from ..backups.saved import Saved
 from . import runs
 
@@ -41,19 +42,13 @@ class Pools:
         found = []
         for name, row in sorted(self._storages.items()):
             nodes = str(row.get("nodes") or node).split(",")
-            if row["type"] == "zfspool" and node in nodes and not read_bool(row.get("disable", 0)):
+            if storage_types.replicates(row) and node in nodes and not read_bool(row.get("disable", 0)):
                 found.append(name)
         return found
 
     def may_hold(self, node: str, volume: str) -> bool:
         """A token does not see the storages for which it has no privilege."""
         return _storage(volume) not in self._storages or _storage(volume) in self.on(node)
-
-    def has_linked_clones(self, node: str, volume: str) -> bool:
-        if ":base" not in volume:
-            return False
-        rows = self._api.get(f"/nodes/{node}/storage/{_storage(volume)}/content")
-        return any(str(row["volid"]).startswith(f"{volume}/") for row in rows)
 
     def volumes(self, node: str, vmid: int) -> dict[str, set[str]]:
         """Return the volume IDs with a VMID by storage. A storage that cannot be listed is left out."""

@@ -13,6 +13,7 @@ from http import HTTPStatus
 from ...api.connection import Api
 from ...core.errors import ApiError
 from ...core.findings import Finding
+from .. import linked_clones
 from ..backups import gaps
 from . import copies, runs
 
@@ -44,7 +45,7 @@ class ReplicaRemoval:
         replicas = self._replicas()
         pools = copies.Pools(self.api)
         removable = [one for one in replicas if not one.kept]
-        if any(pools.has_linked_clones(self.node, volume) for one in removable for volume in one.volumes):
+        if any(linked_clones.of_template(self.api, self.node, one.volumes) for one in removable):
             # Proxmox refuses to remove this template
             return []
         marked = [one.job for one in removable if self._mark(one.job)]

@@ -312,9 +312,10 @@ def test_a_directory_has_no_linked_clones_of_containers(api: StandIn) -> None:
     golden = {**DNS, "vmid": "900", "hostname": "golden", "mounts": {}, "template": True}
     del golden["name"]
     run(api, {**golden, "rootfs": {"storage": "srv", "size": "8G"}})
-    result = api.module(Container, config=[{"vmid": "121", "clone": 900}])
+    result = api.module(Container, config=[{"vmid": "121", "clone": 900, "full": False}], check=True)
     assert "Set full: true." in result["msg"]
-    run(api, {"vmid": "121", "clone": 900, "full": True})
+    run(api, {"vmid": "121", "clone": 900})
+    assert ("POST", "/nodes/pve1/lxc/900/clone", {"newid": "121", "full": "1"}) in calls(api)
 
 
 def test_a_running_container_is_not_converted(api: StandIn) -> None:

@@ -145,8 +145,9 @@ def test_a_node_is_emptied(api: StandIn, monkeypatch: Any) -> None:
 
 
 def test_disks_can_change_their_storage(api: StandIn) -> None:
-    assert migrate(api, {"vmid": 110, "node": "pve2", "storage": "local"})["changed"]
-    assert api.writes == [("POST", "/nodes/pve1/qemu/110/migrate", {"target": "pve2", "targetstorage": "local"})]
+    api.write("nodes/pve1/qemu-server/110.conf", "name: web\nscsi0: fast:vm-110-disk-0,size=8G\n")
+    assert migrate(api, {"vmid": 110, "node": "pve2", "storage": "tank"})["changed"]
+    assert api.writes == [("POST", "/nodes/pve1/qemu/110/migrate", {"target": "pve2", "targetstorage": "tank"})]
     result = migrate(api, {"vmid": 120, "node": "pve2", "storage": "fast"})
     assert result["msg"] == "guests[120].storage: fast is not available on pve2. Nothing was changed."
 

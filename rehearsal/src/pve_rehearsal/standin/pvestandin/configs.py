@@ -13,7 +13,7 @@ from .errors import ApiError, Failure, bad_parameters
 from .filelock import file_lock
 from .guests import Guest
 from .storage import config as storage
-from .storage import placeholders, volumes
+from .storage import features, placeholders, volumes
 from .text import split_list, truth
 
 
@@ -135,7 +135,18 @@ def check_change(
     if "unprivileged" in settings:
         raise Failure("unable to modify read-only option: 'unprivileged'")
     check_storages(sort, settings, node)
+    if re.search(rf"(?m)^local: {vmid}-", pvefiles.read("replication.cfg")):
+        _require_replicable(sort, settings)
     return guest
+
+
+def _require_replicable(sort: Sort, settings: Config) -> None:
+    for key in filter(sort.volume.fullmatch, settings):
+        volid, given = devices.parse(str(settings[key]))
+        exempt = given.get("media") == "cdrom" or volid.endswith(":cloudinit") or not truth(given.get("replicate", 1))
+        if not (exempt or features.is_replicable(volid)):
+            what = "non-managed/pass-through" if sort is MACHINE and volid.startswith("/") else "non-replicatable"
+            raise Failure(f"cannot add {what} volume to a replicated VM")
 
 
 def change(
@@ -273,12 +284,10 @@ def destroy(of: str, node: str, vmid: str, unreferenced: bool = False) -> None:
 
 
 def _require_no_clones(node: str, vmid: str, of: str) -> None:
-    bases = {volid for volid in guests.read(node, vmid, of).volumes if "base-" in volid}
-    for other, known in pvefiles.guests().items():
-        used = guests.read(known["node"], other, known["type"]).volumes if other != vmid and bases else set()
-        for base in sorted(bases):
-            if any(volid.startswith(f"{base}/") for volid in used):
-                raise Failure(f"base volume '{base}' is still in use by linked cloned")
+    for base in filter(features.is_used_base, sorted(guests.read(node, vmid, of).volumes)):
+        if of == "lxc":
+            raise Failure(f"base volume '{base.partition(':')[2]}' is still in use by linked clones")
+        raise Failure(f"base volume '{base}' is still in use by linked cloned")
 
 
 def resize(of: str, node: str, vmid: str, slot: str, size: str) -> None:
@@ -288,12 +297,16 @@ def resize(of: str, node: str, vmid: str, slot: str, size: str) -> None:
     if slot == "tpmstate0" and guests.running(vmid):
         raise Failure("no block node inserted for drive 'tpmstate0'")
     volid, given = devices.parse(str(guest.current[slot]))
-    if volid.endswith(".subvol"):
+    if volid.endswith((".subvol", ".vmdk")):
         raise Failure("can't resize this image format")
-    now = devices.number_of_bytes(given.get("size", "0"))
+    now = features.real_size(volid, devices.number_of_bytes(given.get("size", "0")))
     new = devices.number_of_bytes(size.removeprefix("+")) + (now if size.startswith("+") else 0)
     if new < now:
-        raise Failure("shrinking disks is not supported")
+        raise Failure("shrinking disks is not supported" if of == "qemu" else "unable to shrink disk size")
+    if new == now:
+        if of == "lxc":
+            raise Failure("disk is already at specified size")
+        return
     guest.current[slot] = devices.join(volid, {**given, "size": devices.size(new / (1 << 30))})
     guests.write(node, vmid, guest, of)
 

@@ -7,7 +7,8 @@ import re
 from . import configs, containers, devices, guests, pvefiles, usercfg
 from .configs import SORTS
 from .devices import Config
-from .storage import volumes
+from .errors import Failure
+from .storage import features, volumes
 
 _MAC = re.compile(r"(?:[0-9A-F]{2}:){5}[0-9A-F]{2}")
 _LEFT_OUT = re.compile(
@@ -66,10 +67,23 @@ def _copied(of: str, value: str, new: str, taken: set[str], storage: str | None,
     if given.get("media") == "cdrom" or volid.startswith("/"):
         return value
     form = form or (path.rpartition(".")[2] if "." in path else None)
-    if full or "base" not in path:
+    if full and of == "lxc" and "size" in given:
+        features.require_size(storage or name, devices.size_of(value))
+    if full or "base" not in path or not features.names_base(volid):
         return devices.join(devices.allocated(of, storage or name, new, taken, form=form), given)
     copy = devices.allocated(of, name, new, taken, form="qcow2").partition(":")[2]
     return devices.join(f"{name}:{path}/{copy}", given)
+
+
+def unlinkable(of: str, settings: Config) -> dict[str, str]:
+    """Return by slot the volumes of which no linked clone can be made."""
+    found = {}
+    for key, value in sorted(settings.items()):
+        if SORTS[of].volume.fullmatch(key) and "media=cdrom" not in str(value):
+            volid = devices.parse(str(value))[0]
+            if not features.has_clones(of, volid):
+                found[key] = volid
+    return found
 
 
 def template(of: str, node: str, vmid: str) -> None:
@@ -78,6 +92,10 @@ def template(of: str, node: str, vmid: str) -> None:
     for key, value in guest.current.items():
         if SORTS[of].volume.fullmatch(key) and "media=cdrom" not in str(value):
             before = devices.parse(str(value))[0]
+            if not features.has_templates(before):
+                if of == "lxc":
+                    raise Failure(f"Template feature is not available for '{before}'")
+                continue
             # subvolumes in a directory keep their name
             value = re.sub(rf"(?<=[:/])vm-(?={vmid}-disk-)", "base-", str(value))
             guest.current[key] = re.sub(rf"(?<=:)subvol-(?={vmid}-disk-)", "basevol-", value)
@@ -90,6 +108,8 @@ def move(of: str, node: str, vmid: str, slot: str, storage: str, form: str | Non
     guest = guests.read(node, vmid, of)
     volid, given = devices.parse(str(guest.current[slot]))
     form = form or (volid.rpartition(".")[2] if "." in volid else None)
+    if of == "lxc" and "size" in given:
+        features.require_size(storage, devices.number_of_bytes(given["size"]))
     if "-cloudinit" in volid:
         moved = devices.cloudinit(storage, vmid)
     else:

@@ -14,7 +14,7 @@ from typing import Any
 
 from . import datacenter, paths, pvefiles, schema
 from .storage import config as storage
-from .storage import imports
+from .storage import features, imports
 from .text import split_list, truth
 
 Config = dict[str, Any]
@@ -118,6 +118,11 @@ def _volume(kind: str, vmid: str, key: str, value: str, taken: set[str]) -> str:
     gib = 4 / 1024 if key in ("efidisk0", "tpmstate0") else float(new[2])
     if key == "efidisk0" and not on_blocks(name):
         gib = (528 if given.get("efitype") == "4m" else 128) / (1 << 20)
+    if kind == "lxc":
+        gib = int(gib * 1024) / 1024
+        features.require_size(name, gib)
+    elif form and not source:
+        features.require_format(name, form)
     form = form or (kind == "lxc" and not gib and "subvol") or None
     if not form and source and not source.startswith("/") and source.endswith((".raw", ".qcow2", ".vmdk")):
         # resolve_dst_disk_format of PVE/QemuServer.pm
@@ -169,7 +174,7 @@ def size_of(value: str) -> int:
 def size(gib: float) -> str:
     if not gib:
         return "0T"
-    if gib < 1 / 1024:
+    if not (gib * 1024).is_integer():
         return f"{math.ceil(gib * (1 << 20))}K"
     return f"{int(gib)}G" if gib.is_integer() else f"{int(gib * 1024)}M"
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 import time
+from collections.abc import Iterator
 from typing import Any
 
 from . import containers, devices, guests, identities, paths, pvefiles, replicating
@@ -16,6 +17,7 @@ from .errors import Failure
 from .guests import Guest
 from .section import Sections
 from .storage import config as storage
+from .storage import features
 from .text import truth
 
 HA_COMMANDS = "ha/crm_commands"
@@ -23,14 +25,14 @@ _DEVICE = re.compile(r"(usb|hostpci|serial|parallel|virtiofs)\d+")
 _MAPPINGS = {"usb": ("usb", "mapping"), "hostpci": ("pci", "mapping"), "virtiofs": ("directory", "dirid")}
 
 
-def local_disks(guest: Guest) -> dict[str, dict[str, Any]]:
+def local_disks(guest: Guest, of: str = "qemu") -> dict[str, dict[str, Any]]:
     """Volumes that only this node has, also of snapshots (foreach_volid of PVE/QemuServer.pm)."""
     found: dict[str, dict[str, Any]] = {}
     sections = storage.read()
     parts = [("", guest.current), ("pending", guest.pending), *guest.snapshots.items()]
     for part, settings in parts:
         for key, value in settings.items():
-            drive = devices.VOLUMES["qemu"].fullmatch(key)
+            drive = devices.VOLUMES[of].fullmatch(key)
             if not (drive or key == "vmstate" or key.startswith("unused")):
                 continue
             volid, given = devices.parse(str(value))
@@ -120,14 +122,31 @@ def _refusals(guest: Guest, running: bool, with_disks: bool, replicated: bool) -
     for volid, row in sorted(local_disks(guest).items()):
         if row["cdrom"] and not row["is_cloudinit"]:
             found.append(f"can't migrate local disk '{volid}': local cdrom image")
-        elif base := re.search(r"(base-\d+-disk-[^/]+)/", volid):
-            found.append(f"can't migrate '{volid}' as it's a clone of '{base[1]}'")
         elif running and row["is_attached"] and not row["cdrom"] and not with_disks:
             reason = "can't live migrate attached local disks without with-local-disks option"
             found.append(f"can't migrate local disk '{volid}': {reason}")
         elif running and row.get("referenced_in_snapshot") and not (replicated and row["replicate"]):
             found.append(f"can't migrate local disk '{volid}': it has a snapshot and is not replicated")
     return found
+
+
+def _storage_refusals(of: str, guest: Guest, live: bool, replicated: bool, storages: str | None) -> Iterator[str]:
+    for volid, row in sorted(local_disks(guest, of).items()):
+        start = f"can't migrate local {'disk' if of == 'qemu' else 'volume'} '{volid}'"
+        snapshots = "referenced_in_snapshot" in row and not (row["is_vmstate"] or row["cdrom"])
+        mirrored = live and row["is_attached"] and not (row["is_tpmstate"] or row["cdrom"])
+        if volid.startswith("/"):
+            yield f"{start}: local file/device"
+        elif base := features.base_of(volid):
+            yield f"{start}: clone of '{base}'"
+        elif of == "qemu" and features.is_used_base(volid):
+            yield f"{start}: referenced by linked clone(s)"
+        elif snapshots and not features.migrates_snapshots(volid):
+            yield f"{start}: non-migratable snapshot exists"
+        elif not (mirrored or (replicated and row["replicate"] and not row["cdrom"])):
+            target = _mapped(volid.partition(":")[0], storages or "1")
+            if error := features.transfer_error(volid, target, snapshots):
+                yield f"ERROR: storage migration for '{volid}' to storage '{target}' failed - {error}"
 
 
 def _job(vmid: str, target: str) -> re.Match[str] | None:
@@ -145,6 +164,7 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
         identities.require_support(target)
     job = _job(vmid, target)
     refusals = _refusals(guest, running, with_disks, bool(job)) if of == "qemu" else []
+    refusals += _storage_refusals(of, guest, running and of == "qemu", bool(job), storages)
     if of == "qemu" and not storages:
         for name in unavailable_storages(storage.read(), guest.current, target):
             raise Failure(f"storage '{name}' is not available on node '{target}'")
@@ -182,16 +202,20 @@ def _note_formats(guest: Guest) -> None:
             guest.current[row["drivename"]] = devices.join(volid, {**given, "format": form})
 
 
-def _rename(of: str, guest: Guest, storages: str) -> None:
+def _mapped(old: str, storages: str) -> str:
     """C(storages): the new one for all volumes, or pairs old:new."""
     pairs = dict(part.partition(":")[::2] for part in storages.split(","))
+    new = pairs.get(old) or next((name for name, to in pairs.items() if not to), old)
+    return old if new == "1" else new
+
+
+def _rename(of: str, guest: Guest, storages: str) -> None:
     shared = {name for name, section in storage.read().ids.items() if truth(section.get("shared"))}
     for key, value in guest.current.items():
         old, _colon, rest = str(value).partition(":")
         is_iso = "media=cdrom" in rest and "-cloudinit" not in rest
         if devices.VOLUMES[of].fullmatch(key) and rest and old not in shared and not is_iso:
-            new = pairs.get(old) or next((name for name, to in pairs.items() if not to), old)
-            guest.current[key] = f"{old if new == '1' else new}:{rest}"
+            guest.current[key] = f"{_mapped(old, storages)}:{rest}"
 
 
 def start(of: str, target: str, vmid: str) -> None:

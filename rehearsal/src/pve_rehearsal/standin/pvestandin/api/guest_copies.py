@@ -39,14 +39,11 @@ def _require_storage(name: str, node: str, target: str) -> None:
         raise Failure(f"can't clone to non-shared storage '{name}'")
 
 
-def _require_linked_clones(source: Config) -> None:
-    """File systems only have them as qcow2, which containers cannot use."""
-    ids = storage.read().ids
-    for key, value in sorted(source.items()):
-        volid = str(value).partition(",")[0]
-        kind = ids.get(volid.partition(":")[0], {}).get("type")
-        if CONTAINER.volume.fullmatch(key) and kind in ("dir", "nfs", "cifs", "cephfs", "lvm"):
+def _require_linked_clones(sort: Sort, source: Config) -> None:
+    for key, volid in copies.unlinkable(sort.kind, source).items():
+        if sort is CONTAINER:
             raise Failure(f"Linked clone feature for '{volid}' is not available")
+        raise Failure(f"Linked clone feature is not supported for '{volid}' ({key})")
 
 
 def _register(sort: Sort) -> None:
@@ -72,8 +69,8 @@ def _register(sort: Sort) -> None:
             _require_free(sort, new)
         if sort is CONTAINER and full and not snapshot and guests.running(vmid):
             raise Failure("Full clone of a running container is only possible from a snapshot")
-        if sort is CONTAINER and not full:
-            _require_linked_clones(guest.current)
+        if not full:
+            _require_linked_clones(sort, guest.current)
         if target != ctx.node:
             # of a container, only the storage of the copy counts
             if sort is MACHINE or not params.get("storage"):

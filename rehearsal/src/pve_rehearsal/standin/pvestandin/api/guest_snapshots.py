@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import configs, guests, pvefiles, snapshots, tasks
+from .. import configs, copies, guests, pvefiles, snapshots, tasks
 from ..configs import Sort
 from ..errors import Failure
 from ..registry import Context, endpoint
@@ -37,9 +37,14 @@ def _register(sort: Sort) -> None:
 
     @endpoint("GET", f"/nodes/{{node}}/{kind}/{{vmid}}/feature")
     def feature(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
-        possible = snapshots.possible(sort, guests.read(ctx.node, params["vmid"], kind).current)
+        settings = guests.read(ctx.node, params["vmid"], kind).current
+        possible = {
+            "snapshot": snapshots.possible(sort, settings),
+            "clone": not copies.unlinkable(kind, settings),
+            "copy": True,
+        }
         nodes = {"nodes": pvefiles.node_names()} if kind == "qemu" else {}
-        return {"hasFeature": int(possible or params["feature"] != "snapshot"), **nodes}
+        return {"hasFeature": int(possible[params["feature"]]), **nodes}
 
     @endpoint("GET", one)
     def subdirectories(ctx: Context, params: dict[str, Any]) -> list[dict[str, str]]:

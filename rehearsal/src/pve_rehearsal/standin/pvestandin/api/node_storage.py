@@ -107,7 +107,7 @@ def content(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
     allowed_types = {VOLUME_TYPES.get(one, one) for one in section["content"]}
     if wanted := allowed_types & {"images", "rootdir"} & ({kind} if kind else allowed_types):
         # list_volumes of PVE/Storage/Plugin.pm: without a container of its VMID, a volume counts as an image
-        for image in volumes.listed(name, section):
+        for image in volumes.with_linked_clones(name, volumes.listed(name, section)):
             own = "rootdir" if any(paths.at("/etc/pve/nodes").glob(f"*/lxc/{image['vmid']}.conf")) else "images"
             found += [{**image, "content": own}] if own in wanted else []
     if "backup" in section["content"] and kind in (None, "backup"):

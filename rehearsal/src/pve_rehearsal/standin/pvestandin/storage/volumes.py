@@ -17,7 +17,7 @@ from .. import paths, programs
 from ..ceph import images
 from ..errors import Failure
 from ..section import Section
-from . import config, datasets, extents
+from . import config, datasets, extents, features
 
 _SECONDS = 120
 _QCOW2 = b"QFI\xfb"
@@ -86,6 +86,16 @@ def listed(storage: str, section: Section) -> list[dict[str, Any]]:
         for one in found
         if one.suffix in (".raw", ".qcow2", ".vmdk", ".subvol")
     ]
+
+
+def with_linked_clones(storage: str, rows: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """A linked clone is listed behind the name of its base, also if it has no data here."""
+    found = {(row["vmid"], _name(row["volid"])): row for row in rows}
+    for volid in features.linked_clones(storage):
+        vmid = int(owner(volid) or 0)
+        row = found.setdefault((vmid, _name(volid)), {"vmid": vmid, "format": features.format_of(volid), "size": 0})
+        row["volid"] = volid
+    return list(found.values())
 
 
 def of_guest(vmid: str, content: str) -> set[str]:

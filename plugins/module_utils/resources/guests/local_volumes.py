@@ -1,0 +1,154 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a migration can copy the volumes that only the guest's node has.
+
+Proxmox finds that out in the task, after it has shut a container down (scan_local_volumes in PVE/QemuMigrate.pm, phase1 in
+PVE/LXC/Migrate.pm). Its preconditions list the volumes of a VM, but do not judge them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from ...core.findings import Finding, listed
+from ...core.kinds import read_bool
+from .. import linked_clones, storage_types
+from ..content_types import of_guests, takes
+from ..volume_ids import VolumeId
+from .actions import Named
+
+_MOUNT = re.compile(r"rootfs|(?:mp|unused)\d+")
+
+
+@dataclass
+class LocalVolume:
+    """C(name): its slot, if it has one. C(mirrored): QEMU copies it while the VM runs, to any type of storage."""
+
+    name: str
+    id: VolumeId
+    replicate: bool
+    mirrored: bool = False
+    snapshots: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Transfer:
+    """C(storages): the rows of C(/storage) by name. C(has_job): whether the guest is replicated to the target."""
+
+    guest: Named
+    storages: Mapping[str, Mapping[str, Any]]
+    has_job: bool
+
+    def of_vm(self, disks: Sequence[Mapping[str, Any]]) -> Iterator[Finding]:
+        """C(disks): C(local_disks) of the preconditions."""
+        volumes = []
+        for disk in sorted(disks, key=lambda disk: str(disk["volid"])):
+            text, name = str(disk["volid"]), str(disk.get("drivename") or "a disk")
+            if read_bool(disk.get("cdrom", 0)) and "cloudinit" not in text:
+                hint = "Eject it, or put it on a shared storage"
+                yield self.guest.finding("", f"{name} has the local image {text}", hint)
+            elif text.startswith("/"):
+                hint = "Add shared: true to the disk if the target has the same device"
+                yield self.guest.finding("", f"{name} is the device {text} of {self.guest.row['node']}", hint)
+            elif volume := VolumeId.parse(text):
+                volumes.append(_of_disk(volume, disk))
+        yield from self._obstacles(volumes)
+
+    def of_container(self) -> Iterator[Finding]:
+        guest = self.guest
+        volumes = {one.id: one for one in self._mounted(guest.config)}
+        if not volumes:
+            return
+        names = {row["name"] for row in guest.api.get(f"{guest.path}/snapshot")}
+        for name in sorted(names - {"current"}):
+            for one in self._mounted(guest.api.get(f"{guest.path}/config", snapshot=name)):
+                volumes.setdefault(one.id, one).snapshots.append(name)
+        yield from self._obstacles(list(volumes.values()))
+
+    def _mounted(self, settings: Mapping[str, Any]) -> Iterator[LocalVolume]:
+        for slot in sorted(filter(_MOUNT.fullmatch, settings)):
+            volume = VolumeId.in_setting(settings[slot])
+            if volume and volume.storage in self.storages and not read_bool(self._row(volume.storage).get("shared", 0)):
+                yield LocalVolume(slot, volume, replicate="replicate=0" not in settings[slot].split(","))
+
+    def _obstacles(self, volumes: Sequence[LocalVolume]) -> Iterator[Finding]:
+        guest = self.guest
+        storage, content = guest.item["storage"], of_guests(guest.row["type"])
+        if volumes and storage in self.storages and not takes(self._row(storage).get("content"), content):
+            yield guest.finding("storage", f"{storage} does not have the content type {content}")
+            return
+        yield from filter(None, map(self._obstacle, volumes))
+        # a container only fails when it frees its old volumes, which replication keeps
+        needed = [one.id.text for one in volumes if self._is_vm or not self._is_replicated(one)]
+        if clones := linked_clones.of_template(guest.api, guest.row["node"], needed):
+            problem = f"linked clones on {guest.row['node']} use the volumes of {guest.title}: {listed(clones)}"
+            yield guest.finding("", problem, "Make a full clone on the other node instead")
+
+    def _obstacle(self, volume: LocalVolume) -> Finding | None:
+        if volume.id.template:
+            problem = f"{volume.name} is a linked clone on the local storage {volume.id.storage}"
+            return self.guest.finding("", problem, "Back it up, and restore it on another node")
+        if self._is_replicated(volume):
+            return None
+        live = self._is_vm and self.guest.running
+        if live and volume.snapshots:
+            names, hint = listed(volume.snapshots), "Remove the snapshots"
+            if self._is_sent(volume, snapshots=True):
+                hint += ", or shut the VM down first"
+            problem = (
+                f"{volume.name} is on local storage and has snapshots ({names}), which live migration does not copy"
+            )
+            return self.guest.finding("", problem, hint)
+        if live and volume.mirrored:
+            return None
+        return self._offline_obstacle(volume)
+
+    def _offline_obstacle(self, volume: LocalVolume) -> Finding | None:
+        if self._is_sent(volume, snapshots=bool(volume.snapshots)):
+            return None
+        route = f"from {self._title(volume.id.storage)} to {self._title(self._target(volume))}"
+        if self._is_sent(volume, snapshots=False):
+            problem = f"{volume.name} has snapshots ({listed(volume.snapshots)}), which Proxmox cannot migrate {route}"
+            return self.guest.finding("", problem, "Remove the snapshots")
+        hint = "Move the volume with move_volumes"
+        if volume.mirrored and not (volume.snapshots or volume.id.is_base):
+            hint += ", or migrate the VM while it runs"
+        option = "storage" if self.guest.item["storage"] else ""
+        return self.guest.finding(option, f"Proxmox cannot migrate {volume.name} ({volume.id.format}) {route}", hint)
+
+    def _is_sent(self, volume: LocalVolume, *, snapshots: bool) -> bool:
+        source, target = self._row(volume.id.storage), self._row(self._target(volume))
+        return storage_types.migrates(volume.id.format, source, target, snapshots=snapshots)
+
+    def _is_replicated(self, volume: LocalVolume) -> bool:
+        return self.has_job and volume.replicate and not storage_types.breaks_replication(self._row(volume.id.storage))
+
+    @property
+    def _is_vm(self) -> bool:
+        return bool(self.guest.row["type"] == "qemu")
+
+    def _target(self, volume: LocalVolume) -> str:
+        return str(self.guest.item["storage"] or volume.id.storage)
+
+    def _row(self, storage: str) -> Mapping[str, Any]:
+        return self.storages.get(storage, {})
+
+    def _title(self, storage: str) -> str:
+        return f"{storage} ({self._row(storage)['type']})"
+
+
+def _of_disk(volume: VolumeId, disk: Mapping[str, Any]) -> LocalVolume:
+    name = str(disk.get("drivename") or volume.text)
+    if read_bool(disk.get("cdrom", 0)):
+        # the cloud-init drive
+        return LocalVolume(name, volume, replicate=False)
+    found = LocalVolume(name, volume, replicate=read_bool(disk.get("replicate", 1)))
+    if not read_bool(disk.get("is_vmstate", 0)):
+        found.snapshots = sorted(disk.get("referenced_in_snapshot") or ())
+        found.mirrored = read_bool(disk.get("is_attached", 1)) and not read_bool(disk.get("is_tpmstate", 0))
+    return found

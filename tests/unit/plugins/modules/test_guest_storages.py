@@ -1,0 +1,165 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Guests on a directory, LVM, LVM-thin and ZFS: what check mode lets pass, the run completes."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import fixture_site  # noqa: F401
+
+STORAGES = (
+    "dir: files\n\tpath /srv/files",
+    "lvm: thick\n\tvgname thick",
+    "lvmthin: local-lvm\n\tvgname pve\n\tthinpool data",
+    "zfspool: local-zfs\n\tpool tank",
+)
+RESOURCES = {"vm": VirtualMachine, "container": Container, "replication_job": ReplicationJob}
+OPERATIONS = {"guest_migrate": GuestMigrate}
+ZVOL, THIN = "scsi0: local-zfs:vm-300-disk-0,size=1G", "scsi0: local-lvm:vm-300-disk-0,size=1G"
+DATASET = "rootfs: local-zfs:subvol-300-disk-0,size=1G"
+
+
+@pytest.fixture(autouse=True)
+def _storages(site):
+    site.lose(110, 120)
+    for directory in ("tank", "srv/files"):
+        (site.root / directory).mkdir()
+    site.write(
+        "storage.cfg", site.read("storage.cfg") + "".join(f"\n{one}\n\tcontent images,rootdir\n" for one in STORAGES)
+    )
+
+
+def guest(site, *lines, vmid=300, node="pve1"):
+    """Write a configuration, and return the guest's path."""
+    kind, folder, title = ("lxc", "lxc", "hostname") if "rootfs" in lines[0] else ("qemu", "qemu-server", "name")
+    site.write(f"nodes/{node}/{folder}/{vmid}.conf", "\n".join([f"{title}: g{vmid}", *lines, ""]))
+    return f"/nodes/{node}/{kind}/{vmid}"
+
+
+def run(site, module, **arguments):
+    if module in RESOURCES:
+        return site.module(RESOURCES[module], **arguments)
+    return site.run(started(OPERATIONS[module]), **arguments)
+
+
+def refusal(site, module, **arguments):
+    predicted, result = run(site, module, check=True, **arguments), run(site, module, **arguments)
+    assert (predicted["failed"], result["failed"], site.writes) == (True, True, [])
+    return result["msg"]
+
+
+def applied(site, module, **arguments):
+    """Return the calls of a run, after which a second one has nothing to do."""
+    predicted, result = run(site, module, check=True, **arguments), run(site, module, **arguments)
+    writes = site.writes
+    assert not result["failed"], result["msg"]
+    assert predicted["changed"] == result["changed"] == bool(writes)
+    assert not run(site, module, **arguments)["changed"]
+    return writes
+
+
+def test_new_volume_of_a_container_is_rounded_up(site):
+    guest(site, DATASET)
+    mount = {"storage": "local-lvm", "size": "2.3G", "mp": "/srv"}
+    applied(site, "container", config=[{"vmid": 300, "mounts": {"mp0": mount}}])
+    assert "size=2356M" in site.guests()[300]
+
+
+@pytest.mark.parametrize(("size", "grows"), [("14M", False), ("16M", False), ("17M", True)])
+def test_disk_only_grows_beyond_its_extents(site, size, grows):
+    guest(site, THIN.replace("1G", "13M"))
+    assert bool(applied(site, "vm", config=[{"vmid": 300, "disks": {"scsi0": {"size": size}}}])) is grows
+
+
+def test_running_vm_changes_its_type_of_storage(site):
+    site.call("POST", f"{guest(site, ZVOL)}/status/start")
+    assert applied(site, "guest_migrate", guests=[{"vmid": 300, "node": "pve2", "storage": "thick"}])
+
+
+@pytest.mark.parametrize(
+    ("line", "storage", "reason"),
+    [
+        ("tpmstate0: local-zfs:vm-300-disk-1,size=4M", "thick", "cannot migrate tpmstate0"),
+        ("ide2: local-zfs:vm-300-cloudinit,media=cdrom", "thick", "cannot migrate ide2"),
+        ("unused0: local-zfs:vm-300-disk-1", "thick", "cannot migrate local-zfs:vm-300-disk-1"),
+        ("scsi1: /dev/sdx", None, "scsi1 is the device /dev/sdx"),
+        ("cores: 1", "backup", "does not have the content type images"),
+    ],
+)
+def test_live_migration_does_not_take_every_volume(site, line, storage, reason):
+    site.call("POST", f"{guest(site, ZVOL, line)}/status/start")
+    assert reason in refusal(site, "guest_migrate", guests=[{"vmid": 300, "node": "pve2", "storage": storage}])
+
+
+@pytest.mark.parametrize(("disk", "helps"), [(ZVOL, True), (THIN, False), (THIN.replace("scsi0", "rootfs"), False)])
+def test_shutdown_is_only_advised_where_snapshots_migrate(site, disk, helps):
+    path = guest(site, disk)
+    site.call("POST", f"{path}/snapshot", snapname="monday")
+    site.call("POST", f"{path}/status/start")
+    message = refusal(site, "guest_migrate", guests=[{"vmid": 300, "node": "pve2"}], restart=True)
+    assert "snapshots (monday)" in message and ("shut the VM down" in message) is helps
+
+
+def test_template_on_lvm_gets_a_full_clone_in_the_same_run(site):
+    template = {"vmid": 300, "template": True, "disks": {"scsi0": {"storage": "thick", "size": "1G"}}}
+    writes = applied(site, "vm", config=[template, {"vmid": 301, "clone": 300}])
+    assert ("POST", "/nodes/pve1/qemu/300/clone", {"newid": "301", "full": "1"}) in writes
+
+
+def test_template_is_not_removed_under_a_new_linked_clone(site):
+    site.call("POST", f"{guest(site, ZVOL)}/template")
+    config = [{"vmid": 300, "state": "absent"}, {"vmid": 301, "clone": 300}]
+    assert "which this run removes" in refusal(site, "vm", config=config, allow_remove=["300 g300"])
+
+
+@pytest.mark.parametrize(
+    ("module", "options", "reason"),
+    [
+        ("vm", {"disks": {"scsi1": {"storage": "local-zfs", "format": "qcow2"}}}, "cannot hold qcow2"),
+        ("vm", {"disks": {"scsi1": {"storage": "files"}}}, "replicate: false"),
+        ("vm", {"disks": {"scsi0": {"storage": "thick", "ssd": True}}, "move_volumes": True}, "replicate: false"),
+        ("vm", {"disks": {"scsi0": {"storage": "backup"}}, "move_volumes": True}, "content type images"),
+        ("vm", {"efidisk": {"storage": "thick"}}, "Choose a ZFS storage."),
+        ("container", {"mounts": {"mp0": {"source": "/srv", "mp": "/a"}}}, "replicate: false"),
+        ("container", {"mounts": {"mp0": {"source": "/srv", "mp": "/a"}}, "template": True}, "a template cannot have"),
+        ("container", {"mounts": {"mp0": {"storage": "thick", "size": "0G", "mp": "/a"}}}, "without a size limit"),
+    ],
+)
+def test_volumes_of_a_replicated_guest_are_checked(site, module, options, reason):
+    guest(site, ZVOL if module == "vm" else DATASET)
+    site.call("POST", "/cluster/replication", id="300-0", type="local", target="pve2")
+    assert reason in refusal(site, module, config=[{"vmid": 300, **options}])
+
+
+@pytest.mark.parametrize(
+    "disk",
+    [{"storage": "guests"}, {"storage": "thick", "replicate": False}, {"storage": "thick", "media": "cloudinit"}],
+)
+def test_replicated_vm_takes_what_its_job_skips(site, disk):
+    guest(site, ZVOL)
+    site.call("POST", "/cluster/replication", id="300-0", type="local", target="pve2")
+    assert applied(site, "vm", config=[{"vmid": 300, "disks": {"scsi1": disk}}])
+
+
+def test_job_for_a_guest_on_lvm_is_refused(site):
+    guest(site, THIN)
+    assert "scsi0 of guest 300" in refusal(
+        site, "replication_job", config=[{"id": "300-0", "type": "local", "target": "pve2"}]
+    )
+
+
+@pytest.mark.parametrize(
+    ("lines", "reason"), [([DATASET.replace("1G", "0T")], "no size limit"), ([DATASET, "template: 1"], "of a template")]
+)
+def test_restore_to_an_unfit_storage_is_refused(site, lines, reason):
+    guest(site, *lines)
+    site.backup(300)
+    result = site.restore({"vmid": 300, "new_vmid": 301}, storages={"*": "thick"}, check=True)
+    assert reason in result["msg"]
