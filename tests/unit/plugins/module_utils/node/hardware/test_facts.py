@@ -118,6 +118,11 @@ def test_the_wires_of_the_dell(read: Read) -> None:
     ]
 
 
+def test_the_name_of_the_cluster(tree: Tree, read: Read) -> None:
+    tree.write("/etc/corosync/corosync.conf", "totem {\n  cluster_name: north\n  config_version: 2\n}\n")
+    assert read(machines.dell)["cluster_name"] == "north"
+
+
 def test_the_default_gateway(tree: Tree, read: Read) -> None:
     rows = (
         "Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask",
