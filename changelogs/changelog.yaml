@@ -827,7 +827,8 @@ releases:
         address that was reserved for it is released.
       - Plans and runs name what happens, such as ``start the manager`` for a stopped
         one, ``remove`` for a file, and the return of an HA guest after an upgrade.
-        Approved plans of 0.3.0 still match.
+        Approved plans of 0.3.0 still match, unless you use alerts.
+        In that case, run ``alerts.yml`` first, or plan again.
       - The callback ``phases`` shows the value of ``debug`` with ``var``, and the
         whole output of a crashed module.
       - The heartbeat stops while the watch of any node cannot read.
