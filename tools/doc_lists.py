@@ -13,6 +13,7 @@ import site_order
 from generated import PLUGINS, ROOT, load
 
 Row = tuple[str, ...]
+_CONSUMERS = {"report": "the report", "verify": "`verify.yml`", "watch": "the health monitor"}
 
 
 def steps(role: Path) -> Iterator[Row]:
@@ -44,11 +45,12 @@ def _use(row: Any) -> str:
     without = [consumer.value for consumer in row.left_out]
     parts = []
     if "watch" not in without:
-        parts.append("Each round" if row.rounds == 1 else f"Every {row.rounds} rounds")
+        parts.append("Every interval" if row.rounds == 1 else f"Every {row.rounds} intervals")
         if row.quiet.name != "NEVER":
-            parts.append(f"Held back {row.quiet.value}")
+            parts.append(f"Alerts are normally suppressed {row.quiet.value}")
     if without:
-        parts += [f"Not in {' and '.join(without)}", *dict.fromkeys(row.left_out.values())]
+        consumers = " or ".join(_CONSUMERS[name] for name in without)
+        parts += [f"Not checked by {consumers}", *dict.fromkeys(row.left_out.values())]
     return ". ".join(parts)
 
 

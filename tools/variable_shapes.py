@@ -67,7 +67,9 @@ def variables(configs: Mapping[Any, Option], generated: Mapping[str, str]) -> di
     for path in sorted(ROOT.glob("roles/*/meta/argument_specs.yml")):
         entries = load(read(str(path.relative_to(ROOT))))["argument_specs"]
         for entry in entries.values():
-            found |= {name: _of_option(option) for name, option in (entry.get("options") or {}).items()}
+            for name, option in (entry.get("options") or {}).items():
+                # another entry point may repeat a variable of the main one
+                found.setdefault(name, _of_option(option))
     details = {resource.variable: _of_resource(resource, config) for resource, config in configs.items()}
     for name, module in _CONFIGS.items():
         documentation = read(f"plugins/modules/{module}.py").split('"""')[1]

@@ -6,8 +6,8 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_upgrade_reboot
-        question_description: auto reboots the node if the upgrade requires it. never only says so. Without an answer, the
-          inventory decides.
+        question_description: auto reboots the node if the upgrade requires it. never only reports that a reboot is required.
+          Without an answer, the inventory decides.
         variable: pve_upgrade_reboot
         required: false
         type: multiplechoice
@@ -65,7 +65,7 @@ awx_surveys:
     spec:
       - question_name: pve_verify_notifications
         question_description: Have each node and backup server send a test message to all targets in use, and fail if one
-          does not accept it. Not in site.yml. Without an answer, the inventory decides.
+          does not accept it. site.yml skips this check. Without an answer, the inventory decides.
         variable: pve_verify_notifications
         required: false
         type: multiplechoice
@@ -77,13 +77,14 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_restore_guests
-        question_description: Guests to restore. A VMID or a name may stand for an item. Node and state default to what
-          pve_guests says. Without this variable, the whole site is restored. Without an answer, the inventory decides.
+        question_description: Guests to restore. An item can be just a VMID or a name. The node and the state default to
+          the values in pve_guests. Without this variable, the whole site is restored. Without an answer, the inventory
+          decides.
         variable: pve_restore_guests
         required: false
         type: text
       - question_name: pve_restore_before
-        question_description: Take the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. Without
+        question_description: Use the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. Without
           a zone, it is UTC. Without an answer, the inventory decides.
         variable: pve_restore_before
         required: false
@@ -99,20 +100,20 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_restore_confirm
-        question_description: Name of the cluster, or of a node without one. If it is empty or another name, the whole site
-          is not restored. The template in AWX requires it, except in check mode.
+        question_description: Name of the cluster, or of a standalone node. If it is empty or does not match, a restore
+          of the whole site is refused. A new AWX template requires it, except in check mode.
         variable: pve_restore_confirm
         required: false
         type: text
       - question_name: pve_restore_before
-        question_description: Take the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. Without
+        question_description: Use the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. Without
           a zone, it is UTC. Without an answer, the inventory decides.
         variable: pve_restore_before
         required: false
         type: text
       - question_name: pve_restore_exclude
-        question_description: VMIDs that a restore of the whole site leaves out. Those of the inventory are then created
-          empty. Without an answer, the inventory decides.
+        question_description: VMIDs that a restore of the whole site leaves out. If these guests are in the inventory, they
+          are created empty. Without an answer, the inventory decides.
         variable: pve_restore_exclude
         required: false
         type: text
@@ -127,13 +128,13 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_accept_confirm
-        question_description: The name of the cluster. It allows the stage failure, which takes links down and resets a
-          node. Without an answer, the inventory decides.
+        question_description: The name of the cluster. Setting it enables the failure stage, which takes links down and
+          resets a node. Without an answer, the inventory decides.
         variable: pve_accept_confirm
         required: false
         type: text
       - question_name: pve_accept_with_guests
-        question_description: Put load on networks and disks although guests are running, and reset a node although it has
+        question_description: Put load on networks and disks even if guests are running, and reset a node even if it has
           guests. Without an answer, the inventory decides.
         variable: pve_accept_with_guests
         required: false
@@ -142,7 +143,7 @@ awx_surveys:
           - 'true'
           - 'false'
       - question_name: pve_accept_burn_in_minutes
-        question_description: Duration of the burn-in of memory, and of that of the empty disks. 0 leaves both out. Without
+        question_description: Duration of each burn-in test, for memory and for empty disks. 0 skips both tests. Without
           an answer, the inventory decides.
         variable: pve_accept_burn_in_minutes
         required: false
@@ -158,7 +159,7 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_drill_guests
-        question_description: VMIDs or names of the guests to test. By default, those that were tested longest ago. Without
+        question_description: VMIDs or names of the guests to test. By default, the least recently tested guests. Without
           an answer, the inventory decides.
         variable: pve_drill_guests
         required: false
@@ -179,8 +180,7 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pbs_server_recover
-        question_description: 'For playbooks/backup_server_recovery.yml: inventory name of the backup server that gets its
-          backups back.'
+        question_description: 'For playbooks/backup_server_recovery.yml: inventory name of the backup server to recover.'
         variable: pbs_server_recover
         required: false
         type: text
@@ -189,7 +189,7 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_power_confirm
-        question_description: Name of the cluster, or of a node without one. A shutdown requires it as an extra variable.
+        question_description: Name of the cluster, or of a standalone node. A shutdown requires it as an extra variable.
         variable: pve_power_confirm
         required: false
         type: text
@@ -205,8 +205,8 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_power_ceph_accept
-        question_description: Health checks of Ceph that do not matter, such as POOL_NO_REDUNDANCY. Without an answer, the
-          inventory decides.
+        question_description: Ceph health checks to ignore, such as POOL_NO_REDUNDANCY. Without an answer, the inventory
+          decides.
         variable: pve_power_ceph_accept
         required: false
         type: text
@@ -226,8 +226,8 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_power_ceph_accept
-        question_description: Health checks of Ceph that do not matter, such as POOL_NO_REDUNDANCY. Without an answer, the
-          inventory decides.
+        question_description: Ceph health checks to ignore, such as POOL_NO_REDUNDANCY. Without an answer, the inventory
+          decides.
         variable: pve_power_ceph_accept
         required: false
         type: text

@@ -41,7 +41,7 @@ class Quiet(Enum):
 
     NEVER = "never"
     NODE = "during work on that node"
-    RUN = "during a run"
+    RUN = "during a playbook run"
 
 
 @dataclass(frozen=True)
@@ -165,7 +165,7 @@ class Rows(list[Check]):
         return register
 
 
-NEEDS_INVENTORY = {Consumer.WATCH: "It needs the inventory"}
+NEEDS_INVENTORY = {Consumer.WATCH: "The check requires the inventory"}
 SENT_BY_PROXMOX = {Consumer.WATCH: "Proxmox sends its own notification"}
 
 

@@ -22,7 +22,9 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Addresses that the guest shares with others. One of them has the address, another one takes over if it fails.
+        description: >-
+          Addresses that the guest shares with other guests. One guest holds the address, and another takes over if that guest
+          fails.
         options:
           address:
             type: str
@@ -36,7 +38,7 @@ argument_specs:
           check:
             type: dict
             version_added: 0.3.0
-            description: A guest only has the address while all of these succeed in it.
+            description: Health checks. A guest only holds the address while all checks succeed inside it.
             options:
               service:
                 type: str

@@ -47,7 +47,7 @@ argument_specs:
       pbs_server_media:
         type: str
         version_added: 0.3.0
-        description: Its URL for the BMC, if that cannot fetch it from the controller. See C(pve_install_media).
+        description: URL of the prepared image, for a BMC that cannot fetch it from the controller. See C(pve_install_media).
       pbs_server_subscription_key:
         type: str
         no_log: true
@@ -59,7 +59,7 @@ argument_specs:
         default: []
         version_added: 0.3.0
         description: >-
-          Network interfaces, as C(pve_network_interfaces) of a node. A change that cuts the server off is rolled back.
+          Network interfaces, in the same format as C(pve_network_interfaces). A change that cuts the server off is rolled back.
       pbs_server_network_state:
         type: str
         choices: [merged, overridden]
@@ -74,7 +74,7 @@ argument_specs:
         type: list
         elements: str
         version_added: 0.3.0
-        description: NTP servers for chrony, optionally followed by chrony options. They replace all others.
+        description: NTP servers for chrony, optionally followed by chrony options. They replace all configured servers.
       pbs_server_kernel:
         type: str
         version_added: 0.3.0
@@ -137,7 +137,7 @@ argument_specs:
         type: int
         default: 30
         version_added: 0.3.0
-        description: Days before expiry at which an ACME certificate is renewed, and your own causes a warning.
+        description: Days before expiry at which an ACME certificate is renewed. For your own certificate, the role warns instead.
       pbs_server_certificate_absent:
         type: bool
         default: false
@@ -157,12 +157,12 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Failures of C(pbs3to4) that do not matter, each as a part of its text.
+        description: C(pbs3to4) failures to ignore. Each entry is a substring of the message.
       pbs_server_recover:
         type: str
         version_added: 0.3.0
         description: >-
-          For C(playbooks/backup_server_recovery.yml): inventory name of the backup server that gets its backups back.
+          For C(playbooks/backup_server_recovery.yml): inventory name of the backup server to recover.
       pbs_server_recover_datastores:
         type: list
         elements: str
@@ -181,7 +181,7 @@ argument_specs:
             description: Datastore on the recovered server.
           ns:
             type: str
-            description: Namespace, without those below it. Defaults to the root namespace.
+            description: Namespace, excluding nested namespaces. Defaults to the root namespace.
           group:
             type: str
             description: A single group, such as C(vm/100). Defaults to all groups of the namespace.
@@ -194,8 +194,8 @@ argument_specs:
         elements: dict
         default: []
         description: >-
-          Disks to mount below C(/mnt/datastore). An empty one is formatted, one with a datastore is taken over, and any other
-          is refused, never wiped. See the module M(baremetal.proxmox.pbs_disk).
+          Disks to mount below C(/mnt/datastore). An empty disk is formatted, and a disk with a datastore is reused. Any other
+          disk is refused, never wiped. See the module M(baremetal.proxmox.pbs_disk).
         options:
           name:
             type: str

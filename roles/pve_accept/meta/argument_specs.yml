@@ -8,15 +8,15 @@ argument_specs:
     options:
       pve_accept_confirm:
         type: str
-        description: The name of the cluster. It allows the stage C(failure), which takes links down and resets a node.
+        description: The name of the cluster. Setting it enables the C(failure) stage, which takes links down and resets a node.
       pve_accept_with_guests:
         type: bool
         default: false
-        description: Put load on networks and disks although guests are running, and reset a node although it has guests.
+        description: Put load on networks and disks even if guests are running, and reset a node even if it has guests.
       pve_accept_known:
         type: dict
         default: {}
-        description: Findings to accept, each with a reason. The key is its ID, in which V(*) stands for anything.
+        description: Findings to accept, each with a reason. Each key is the ID of a finding, with V(*) as a wildcard.
       pve_accept_limits:
         type: dict
         default: {}
@@ -24,18 +24,19 @@ argument_specs:
         options:
           network_share:
             type: float
-            description: The part of the link speed that a network has to carry, by default 0.7. Of a bond, one member counts.
+            description: >-
+              Minimum throughput as a fraction of the link speed, by default 0.7. For a bond, the speed of one member counts.
           network_load:
             type: float
-            description: The most to send, as a part of the link speed. The default of 1 sends all that a bond takes.
+            description: Maximum test traffic as a fraction of the link speed. The default of 1 saturates a bond.
           link_mbit:
             type: float
             version_added: 0.4.0
-            description: The slowest link in Mbit/s, by default 1000. The C(speed) of a network has precedence.
+            description: Minimum link speed in Mbit/s, by default 1000. The C(speed) of a network has precedence.
           storage_link_mbit:
             type: float
             version_added: 0.4.0
-            description: The slowest link for Ceph or storage on a card that supports this speed, by default 10000.
+            description: Minimum speed in Mbit/s of a Ceph or storage link whose NIC supports this speed, by default 10000.
           link_factor:
             type: float
             version_added: 0.4.0
@@ -43,7 +44,7 @@ argument_specs:
           frame_loss:
             type: float
             version_added: 0.4.0
-            description: The part of its frames that a port may lose, by default 0.005.
+            description: Fraction of frames that a port may lose, by default 0.005.
           nic_errors:
             type: float
             version_added: 0.4.0
@@ -51,35 +52,36 @@ argument_specs:
           nic_error_share:
             type: float
             version_added: 0.4.0
-            description: The part of its packets with errors at which a NIC fails, by default 0.0001.
+            description: Fraction of packets with errors at which a NIC fails, by default 0.0001.
           retransmit_share:
             type: float
             version_added: 0.4.0
             description: Highest allowed share of TCP retransmissions, by default 0.05.
           corosync_ms:
             type: float
-            description: Latency of each link of corosync under load, and of each idle network, by default 5.
+            description: Maximum latency in ms of each corosync link under load, and of each idle network, by default 5.
           corosync_stop_ms:
             type: float
-            description: Latency at which all load stops, by default 100.
+            description: Corosync latency in ms at which the load tests stop, by default 100.
           disk_factor:
             type: float
             description: How many times slower than the median of its kind a disk may be, by default 3.
           disk_noise_ms:
             type: float
-            description: A disk that is this close to the median always passes, by default 0.2.
+            description: A disk whose latency is within this many ms of the median always passes, by default 0.2.
           disk_nvme_ms:
             type: float
             version_added: 0.4.0
-            description: Median latency of an NVMe disk or its OSD, by default 2. A file system may take twice as long.
+            description: >-
+              Maximum median latency in ms of an NVMe disk or its OSD, by default 2. A file system may take twice as long.
           disk_ssd_ms:
             type: float
             version_added: 0.4.0
-            description: The same for a SATA or SAS SSD, by default 5.
+            description: Maximum median latency in ms of a SATA or SAS SSD, by default 5.
           disk_hdd_ms:
             type: float
             version_added: 0.4.0
-            description: The same for a hard disk, by default 50.
+            description: Maximum median latency in ms of a hard disk, by default 50.
           disk_stall_ms:
             type: float
             version_added: 0.4.0
@@ -91,7 +93,7 @@ argument_specs:
           disk_worn_percent:
             type: float
             version_added: 0.4.0
-            description: The part of its rated life that an SSD may have used, by default 90.
+            description: Percentage of its rated life that an SSD may have used, by default 90.
           pool_mib:
             type: float
             version_added: 0.4.0
@@ -99,22 +101,22 @@ argument_specs:
           canary_seconds:
             type: float
             version_added: 0.4.0
-            description: Duration of each step of the canary, such as a migration, by default 120.
+            description: Time limit for each operation on the test guest (canary), such as a migration, by default 120.
           memory_share:
             type: float
-            description: The part of the available memory that a burn-in uses, by default 0.75.
+            description: Fraction of the available memory that a burn-in uses, by default 0.75.
           link_seconds:
             type: float
-            description: The longest pause when a link fails, by default 10.
+            description: Maximum interruption when a link fails, by default 10.
           ceph_seconds:
             type: float
-            description: The longest pause of Ceph and of the cluster's file system after the reset, by default 60.
+            description: Maximum interruption of Ceph and of the cluster's file system after the reset, by default 60.
           ha_seconds:
             type: float
-            description: Time until the HA canary runs again, by default 300.
+            description: Time limit for HA to restart the test guest, by default 300.
           boot_seconds:
             type: float
-            description: Time until the node is back, by default 900.
+            description: Time limit for the reset node to come back, by default 900.
       pve_accept_seconds:
         type: int
         default: 10
@@ -122,7 +124,7 @@ argument_specs:
       pve_accept_burn_in_minutes:
         type: int
         default: 0
-        description: Duration of the burn-in of memory, and of that of the empty disks. V(0) leaves both out.
+        description: Duration of each burn-in test, for memory and for empty disks. V(0) skips both tests.
       pve_accept_files:
         type: list
         elements: str
@@ -140,13 +142,15 @@ argument_specs:
         description: TCP port for iperf3. By default 60050, and 7300 in a network of Ceph that is not for management.
       pve_accept_storage:
         type: str
-        description: Storage for the disk of the canary. By default, one that all nodes have, and a shared one first.
+        description: Storage for the disk of the test guest. By default, a storage that all nodes have, preferably shared.
       pve_accept_backup_storage:
         type: str
-        description: Storage for its backup, which has to allow its removal. By default, one that is not a backup server.
+        description: >-
+          Storage for the backup of the test guest. It must allow deleting backups. By default, a storage that is not a backup
+          server.
       pve_accept_reset_node:
         type: str
-        description: The host to reset. By default, the last of those with the fewest guests.
+        description: The host to reset. By default, the node with the fewest guests, or the last such node if there is a tie.
       pve_accept_spare_vmid:
         type: int
         default: 9000000

@@ -11,7 +11,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Mail addresses that get the messages.
+        description: Email addresses that receive alerts.
       pve_alerts_relay:
         type: dict
         description: The server through which Postfix sends all mail of the machine.
@@ -57,22 +57,23 @@ argument_specs:
             type: str
             required: true
             no_log: true
-            description: URL. Its path is stored as a secret, and can contain templates of Proxmox.
+            description: URL. Its path is stored as a secret, and can contain Proxmox notification templates.
           header:
             type: dict
             no_log: true
             description: >-
-              HTTP headers. Their values are stored as secrets, and can contain templates of Proxmox.
-              C(Content-Type) defaults to C(application/json).
+              HTTP headers. Their values are stored as secrets, and can contain Proxmox notification templates. C(Content-Type)
+              defaults to C(application/json).
           body:
             type: str
-            description: A template of Proxmox. Defaults to JSON with C(title), C(text), C(severity) and C(fields).
+            description: >-
+              Request body as a Proxmox notification template. Defaults to JSON with C(title), C(text), C(severity) and C(fields).
       pve_alerts_severities:
         type: list
         elements: str
         choices: [info, notice, warning, error, unknown]
         default: [warning, error, unknown]
-        description: The severities to send. Root's mail, smartd and ZED have V(unknown).
+        description: The severities to send. Mail to root and messages from smartd and ZED have the severity V(unknown).
       pve_alerts_mail_to_root:
         type: bool
         default: false
@@ -84,7 +85,7 @@ argument_specs:
       pve_alerts_syslog:
         type: list
         elements: dict
-        description: Servers that rsyslog forwards the logs to. An empty list ends that.
+        description: Servers that rsyslog forwards the logs to. An empty list disables forwarding.
         options:
           server:
             type: str
@@ -111,23 +112,23 @@ argument_specs:
       pve_alerts_watch:
         type: bool
         description: >-
-          Whether nodes and backup servers run the watch. By default, they do if there are recipients, webhooks or a heartbeat.
-          V(false) removes the watch.
+          Whether nodes and backup servers run the health monitor (watch). By default, they do if there are recipients, webhooks
+          or a heartbeat. V(false) removes the monitor.
       pve_alerts_watch_interval:
         type: int
         default: 60
-        description: Seconds between two rounds of the watch. A problem is reported when it has lasted for two of them.
+        description: Check interval of the health monitor in seconds. An alert fires when a problem persists for two intervals.
       pve_alerts_full_percent:
         type: int
         default: 85
-        description: Usage from which a storage counts as full.
+        description: Usage in percent at which a storage counts as full.
       pve_alerts_backup_max_age:
         type: str
         default: 8d
-        description: Age from which the latest backup of a guest in a backup job is too old.
+        description: Age at which the latest backup of a guest in a backup job is too old.
       pve_alerts_heartbeat:
         type: str
         no_log: true
         description: >-
-          URL that one node requests in each round, as long as the cluster has quorum. An empty text removes it. A backup server
-          only requests a URL that no node has.
+          URL that one node requests in each check interval, as long as the cluster has quorum. An empty string removes it. A
+          backup server only sends a heartbeat if no node uses the same URL.

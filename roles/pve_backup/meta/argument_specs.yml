@@ -124,7 +124,9 @@ argument_specs:
             type: list
             elements: str
             default: []
-            description: Directories to back up, with tar also files. File systems that are mounted below them are left out.
+            description: >-
+              Directories to back up. Tar archives can also include single files. File systems that are mounted below them are
+              left out.
           node_configuration:
             type: bool
             default: false
@@ -145,16 +147,15 @@ argument_specs:
           server:
             type: str
             version_added: 0.3.0
-            description: Address or name under which the guests reach the backup server. Defaults to that of the storage.
+            description: Address or name under which the guests reach the backup server. Defaults to the storage's setting.
           port:
             type: int
             version_added: 0.3.0
-            description: Port on which the guests reach the backup server. Defaults to that of the storage.
+            description: Port on which the guests reach the backup server. Defaults to the storage's setting.
           test:
             type: bool
             version_added: 0.3.0
-            description: >-
-              Prove a new or changed job of a guest with a small backup to the backup server. Defaults to V(true).
+            description: Test a new or changed job of a guest with a small backup to the backup server. Defaults to V(true).
           encryption_key:
             type: raw
             no_log: true
@@ -177,7 +178,7 @@ argument_specs:
             type: list
             elements: str
             default: []
-            description: Public keys of age or SSH for which tar archives are encrypted.
+            description: Public age or SSH keys to encrypt tar archives with.
           unencrypted:
             type: bool
             default: false

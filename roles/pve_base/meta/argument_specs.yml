@@ -9,7 +9,7 @@ argument_specs:
     options:
       pve_base_proxy:
         type: str
-        description: URL of the proxy for APT, such as C(http://proxy.example.org:3128). An empty text removes it.
+        description: URL of the proxy for APT, such as C(http://proxy.example.org:3128). An empty string removes it.
       pve_base_proxy_username:
         type: str
         description: User name at the proxy.
@@ -21,11 +21,11 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Hosts that APT connects to directly, as they stand in the URLs of their repositories.
+        description: Hosts that APT connects to directly, as they appear in the repository URLs.
       pve_base_ca_certificates:
         type: list
         elements: str
-        description: PEM certificates of the authorities to trust. One that is no longer listed is removed.
+        description: PEM certificates of the authorities to trust. A certificate that is no longer listed is removed.
       pve_base_guests:
         type: bool
         default: true

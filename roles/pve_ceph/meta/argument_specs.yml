@@ -184,8 +184,8 @@ argument_specs:
       pve_ceph_rgw_address:
         type: str
         description: >-
-          IPv4 address that the object gateways share. One of them has it, and another one takes over if that fails. Its last
-          octet is the VRRP router ID.
+          IPv4 address that the object gateways share. One gateway holds the address, and another takes over if that gateway
+          fails. Its last octet is the VRRP router ID.
       pve_ceph_rgw_port:
         type: int
         default: 7480

@@ -20,8 +20,8 @@ argument_specs:
       pve_cluster_first_node:
         type: str
         description: >-
-          Inventory name of the node that creates the cluster, keeps the files of tokens, and passes its proxy and CAs on to
-          guests. Defaults to the first one of the inventory.
+          Inventory name of the node that creates the cluster, stores the token files, and passes its proxy and CAs on to guests.
+          Defaults to the first node in the inventory.
       pve_cluster_links:
         type: list
         elements: dict

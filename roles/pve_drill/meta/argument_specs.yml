@@ -9,7 +9,7 @@ argument_specs:
       pve_drill_guests:
         type: list
         elements: str
-        description: VMIDs or names of the guests to test. By default, those that were tested longest ago.
+        description: VMIDs or names of the guests to test. By default, the least recently tested guests.
       pve_drill_count:
         type: int
         default: 3
@@ -28,11 +28,11 @@ argument_specs:
       pve_drill_storages:
         type: dict
         default: {}
-        description: Storages for the copies, by the storages of their guests. V(*) stands for all others.
+        description: Maps the storages of the original guests to the storages for their copies. V(*) matches all other storages.
       pve_drill_check_space:
         type: bool
         default: true
-        description: Require that the storages have room for the whole disks of a VM, even if they are thin.
+        description: Require that the storages have room for the full size of a VM's disks, even with thin provisioning.
       pve_drill_spare_vmid:
         type: int
         default: 9000000
@@ -41,4 +41,5 @@ argument_specs:
         type: int
         default: 1
         description: >-
-          Number of nodes that have a copy at the same time. On a shared storage, they do not know of each other's needs.
+          Number of nodes that run a drill at the same time. The space check on a shared storage does not account for the other
+          nodes.

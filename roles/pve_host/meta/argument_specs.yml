@@ -70,7 +70,7 @@ argument_specs:
       pve_host_ntp_servers:
         type: list
         elements: str
-        description: NTP servers for chrony, optionally followed by chrony options. They replace all others.
+        description: NTP servers for chrony, optionally followed by chrony options. They replace all configured servers.
       pve_host_kernel:
         type: str
         version_added: 0.3.0

@@ -30,13 +30,13 @@ argument_specs:
         description: Whether to validate the certificate of the BMC.
       pve_install_bmc_ca_path:
         type: path
-        description: File on the controller with the CA certificates of the BMCs. The default is that of the system.
+        description: File on the controller with the CA certificates of the BMCs. By default, the system's trust store is used.
       pve_install_method:
         type: str
         choices: [media, pxe, http, stick]
         description: >-
           How the machine gets the installer: from the virtual drive of its BMC, over the network by PXE or UEFI HTTP boot, or
-          from a stick. Only V(media) needs a BMC. The default is V(media), and V(pxe) with IPMI.
+          from a USB stick. Only V(media) needs a BMC. The default is V(media), and V(pxe) with IPMI.
       pve_install_serial:
         type: str
         description: Serial number or Dell service tag of the machine. Required unless C(pve_install_mac) is set.
@@ -54,7 +54,7 @@ argument_specs:
         type: str
         choices: [zfs, btrfs, ext4, xfs]
         default: zfs
-        description: File system of the system. V(ext4) and V(xfs) are on LVM and take one disk.
+        description: Root file system. V(ext4) and V(xfs) are on LVM and take one disk.
       pve_install_dns:
         type: str
         description: IP address of the DNS server. Defaults to the gateway.

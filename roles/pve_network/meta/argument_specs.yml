@@ -29,8 +29,8 @@ argument_specs:
         type: bool
         default: true
         description: >-
-          Roll back a change that cuts a working corosync link or the connection to Ceph. Disable it only for a change that has to
-          separate the nodes until all of them have it.
+          Roll back a change that cuts a working corosync link or the connection to Ceph. Disable it only for a change that
+          disconnects the nodes from each other until it is applied to all of them.
       pve_network_confirm_pings:
         type: list
         elements: dict

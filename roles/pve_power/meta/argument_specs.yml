@@ -9,7 +9,7 @@ argument_specs:
     options:
       pve_power_confirm:
         type: str
-        description: Name of the cluster, or of a node without one. A shutdown requires it as an extra variable.
+        description: Name of the cluster, or of a standalone node. A shutdown requires it as an extra variable.
       pve_power_force:
         type: list
         elements: int
@@ -32,7 +32,7 @@ argument_specs:
         description: Hosts that are off and stay off, such as a broken node.
       pve_power_bmc:
         type: dict
-        description: BMC of the machine. By default, that of C(pve_install_bmc_address), if any.
+        description: BMC of the machine. By default, the BMC at C(pve_install_bmc_address), if any.
         options:
           address:
             type: str
@@ -56,7 +56,7 @@ argument_specs:
             description: Whether to validate the certificate of the BMC. It is validated by default.
           ca_path:
             type: path
-            description: File on the controller with the CA certificates to trust, instead of those of the system.
+            description: File on the controller with the CA certificates to trust, instead of the system's trust store.
           serial:
             type: str
             description: Serial number or Dell service tag of the machine. Required if the BMC manages several.
@@ -64,8 +64,9 @@ argument_specs:
         type: list
         elements: str
         default: "{{ pve_ceph_health_accept | default([]) }}"
-        description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY).
+        description: Ceph health checks to ignore, such as V(POOL_NO_REDUNDANCY).
       pve_power_timeout:
         type: int
         default: 900
-        description: Seconds for each wait, such as for a machine to boot or go off, for Ceph, or for a guest to start.
+        description: >-
+          Timeout in seconds for each wait, such as for a machine to boot or power off, for Ceph, or for a guest to start.

@@ -29,4 +29,4 @@ argument_specs:
       pve_preflight_artifact:
         type: str
         default: ""
-        description: JSON file on the controller to write the results to, also in check mode.
+        description: JSON file on the controller to write the results to, even in check mode.

@@ -15,8 +15,8 @@ argument_specs:
         type: dict
         version_added: 0.4.0
         description: >-
-          Where to keep a copy of each report and of the files of C(accept.yml), if the controller does not keep its own,
-          as in AWX.
+          Where to keep a copy of each report and of the files of C(accept.yml), if the controller has no persistent storage, as
+          in AWX.
         options:
           host:
             type: str

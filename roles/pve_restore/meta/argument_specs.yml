@@ -11,8 +11,8 @@ argument_specs:
         type: list
         elements: dict
         description: >-
-          Guests to restore. A VMID or a name may stand for an item. Node and state default to what C(pve_guests) says. Without
-          this variable, the whole site is restored.
+          Guests to restore. An item can be just a VMID or a name. The node and the state default to the values in C(pve_guests).
+          Without this variable, the whole site is restored.
         options:
           vmid:
             type: int
@@ -25,7 +25,7 @@ argument_specs:
             description: Volume ID of the backup. By default, the latest one.
           before:
             type: str
-            description: Take the last backup before this time, instead of O(pve_restore_before).
+            description: Use the last backup before this time, instead of O(pve_restore_before).
           new_vmid:
             type: int
             description: Restore it under this VMID.
@@ -45,8 +45,8 @@ argument_specs:
         type: str
         version_added: 0.4.0
         description: >-
-          Name of the cluster, or of a node without one. If it is empty or another name, the whole site is not restored. The
-          template in AWX requires it, except in check mode.
+          Name of the cluster, or of a standalone node. If it is empty or does not match, a restore of the whole site is refused.
+          A new AWX template requires it, except in check mode.
       pve_restore_site:
         type: bool
         description: >-
@@ -55,11 +55,12 @@ argument_specs:
         type: list
         elements: int
         default: []
-        description: VMIDs that a restore of the whole site leaves out. Those of the inventory are then created empty.
+        description: >-
+          VMIDs that a restore of the whole site leaves out. If these guests are in the inventory, they are created empty.
       pve_restore_before:
         type: str
         description: >-
-          Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). Without a zone, it is UTC.
+          Use the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). Without a zone, it is UTC.
       pve_restore_replace:
         type: list
         elements: str
@@ -71,15 +72,15 @@ argument_specs:
       pve_restore_storages:
         type: dict
         default: {}
-        description: New storages for the volumes, by the names of the old ones. V(*) stands for all others.
+        description: Maps the original storages to the storages to restore to. V(*) matches all other storages.
       pve_restore_check_space:
         type: bool
         default: true
-        description: Require that the storages have room. One that compresses may need less than is reckoned.
+        description: Require that the storages have room. A storage with compression may need less space than estimated.
       pve_restore_spare_vmid:
         type: int
         default: 9000000
-        description: First VMID for the trial that precedes a replacement.
+        description: First VMID for the trial restore that precedes a replacement.
       pve_restore_parallel:
         type: int
         default: 4

@@ -11,17 +11,17 @@ argument_specs:
         type: list
         elements: str
         no_log: false
-        description: Public keys that may log in as root. One that is no longer listed is removed.
+        description: Public keys that may log in as root. A key that is no longer listed is removed.
       pve_security_revoked_ssh_keys:
         type: list
         elements: str
         no_log: false
-        description: Public keys that nobody can log in with, in whichever file they are.
+        description: Public keys that are denied login, regardless of which file authorizes them.
       pve_security_hardening:
         type: bool
         description: >-
-          V(true) refuses root's password in SSH, has fail2ban watch SSH and the web login, and sets the TLS options of
-          pveproxy. V(false) takes that back.
+          V(true) disables SSH password login for root, enables fail2ban for SSH and the web interface, and sets the TLS options
+          of pveproxy. V(false) reverts these changes.
       pve_security_trusted:
         type: list
         elements: str
@@ -31,7 +31,7 @@ argument_specs:
         type: str
         choices: ["1.2", "1.3"]
         default: "1.2"
-        description: Oldest version of TLS that pveproxy accepts with the profile.
+        description: Oldest version of TLS that pveproxy accepts when hardening is enabled.
       pve_security_tls_ciphers:
         type: str
         default: ECDHE+AESGCM:ECDHE+CHACHA20

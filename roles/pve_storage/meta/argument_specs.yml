@@ -35,7 +35,8 @@ argument_specs:
           raidlevel:
             type: str
             choices: [single, mirror, raid10, raidz, raidz2, raidz3, draid, draid2, draid3]
-            description: RAID level of a ZFS pool or Btrfs, which only has the first three. Defaults to V(single).
+            description: >-
+              RAID level of a ZFS pool or Btrfs file system. Btrfs only supports the first three choices. Defaults to V(single).
           vdevs:
             type: int
             description: Number of mirror or RAIDZ vdevs. C(devices) is split into as many equal groups. Defaults to V(1).
@@ -59,7 +60,7 @@ argument_specs:
           log:
             type: list
             elements: str
-            description: Log devices (SLOG) of a ZFS pool. Several are a mirror.
+            description: Log devices (SLOG) of a ZFS pool. Multiple devices are mirrored.
           cache:
             type: list
             elements: str
@@ -67,7 +68,7 @@ argument_specs:
           special:
             type: list
             elements: str
-            description: Disks for the metadata of a ZFS pool. They must be as redundant as the others, and cannot be removed.
+            description: Disks for the metadata of a ZFS pool. They must be as redundant as the data vdevs, and cannot be removed.
           replace_healthy:
             type: bool
             default: false

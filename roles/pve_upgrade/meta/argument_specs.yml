@@ -15,7 +15,7 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          Findings of C(pve8to9) that do not matter, each as a part of its text, such as V(VM.Monitor). See
+          C(pve8to9) findings to ignore. Each entry is a substring of the message, such as V(VM.Monitor). See
           O(baremetal.proxmox.node_upgrade#module:accept).
       pve_upgrade_guests:
         type: dict
@@ -33,7 +33,7 @@ argument_specs:
         type: str
         choices: [auto, never]
         default: auto
-        description: V(auto) reboots the node if the upgrade requires it. V(never) only says so.
+        description: V(auto) reboots the node if the upgrade requires it. V(never) only reports that a reboot is required.
       pve_upgrade_reboot_timeout:
         type: int
         default: 900
@@ -42,7 +42,7 @@ argument_specs:
         type: list
         elements: str
         default: "{{ pve_ceph_health_accept | default([]) }}"
-        description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY).
+        description: Ceph health checks to ignore, such as V(POOL_NO_REDUNDANCY).
       pve_upgrade_patience:
         type: int
         default: 600
@@ -52,4 +52,6 @@ argument_specs:
         description: C(upgrade.yml) requires that every running guest has a backup younger than this, such as V(1d).
       pve_upgrade_backup_storage:
         type: str
-        description: With O(pve_upgrade_backup_max_age), only backups on this storage count, and missing ones are taken first.
+        description: >-
+          With O(pve_upgrade_backup_max_age), only backups on this storage count. The playbook first backs up any guest without a
+          recent backup.

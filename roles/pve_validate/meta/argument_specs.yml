@@ -16,7 +16,7 @@ argument_specs:
       pbs_hosts:
         type: str
         default: pbs
-        description: The same for the backup servers.
+        description: Group or host pattern of the backup servers. Set it with C(-e), like C(pve_hosts).
       pve_plan_file:
         type: str
         description: File on the controller to which C(plan.yml) writes its plan as JSON.
@@ -66,11 +66,11 @@ argument_specs:
               - security
               - guest_system
               - upgrade_node
-            description: The phase before which they run.
+            description: The phase before which the tasks run.
           after:
             type: str
             choices: *phases
-            description: The phase after which they run, in place of C(before).
+            description: The phase after which the tasks run, in place of C(before).
       pve_networks:
         type: dict
         description: >-

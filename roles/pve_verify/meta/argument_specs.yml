@@ -42,8 +42,8 @@ argument_specs:
         default: {}
         version_added: 0.4.0
         description: >-
-          Problems that the verification, the watch and the report accept, each with a reason. The key is its ID, such as
-          V(inactive/nas), in which V(*) stands for anything after the first slash.
+          Problems that the verification, the health monitor and the report accept, each with a reason. Each key is the ID of a
+          problem, such as V(inactive/nas). V(*) is a wildcard after the first slash.
       pve_verify_checks:
         type: list
         elements: dict
@@ -64,21 +64,21 @@ argument_specs:
             description: Expected result of the query.
           message:
             type: str
-            description: What a different result means.
+            description: Message to show if the result differs.
       pve_verify_backup_max_age:
         type: str
         description: >-
-          Fail if a guest of a backup job has no intact backup younger than this, such as V(2d), or has a mount point without
-          the setting C(backup). Not in C(site.yml), whose new guests have none.
+          Fail if a guest of a backup job has no intact backup younger than this, such as V(2d), or has a mount point without the
+          setting C(backup). C(site.yml) skips this check, because new guests have no backups yet.
       pve_verify_drill_max_age:
         type: str
         description: >-
           Fail if a guest of a backup job has no successful drill younger than this, such as V(5w), or if its last drill has
-          failed. Not in C(site.yml).
+          failed. C(site.yml) skips this check.
       pve_verify_notifications:
         type: bool
         default: false
         version_added: 0.3.0
         description: >-
           Have each node and backup server send a test message to all targets in use, and fail if one does not accept it.
-          Not in C(site.yml).
+          C(site.yml) skips this check.

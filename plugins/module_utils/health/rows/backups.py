@@ -101,7 +101,7 @@ def first_of(names: Iterable[str], most: int) -> str:
     title="No backup job includes a guest",
     advice="Add it to pve_backup_jobs",
     severity=Severity.WARNING,
-    left_out={Consumer.WATCH: "It is a setting, not an event"},
+    left_out={Consumer.WATCH: "This is a setting, not an event"},
 )
 def no_job(reading: Guests, _context: Context) -> Faults:
     for guest in reading.all:
@@ -140,7 +140,7 @@ def late(reading: Guests, context: Context) -> Faults:
     title="The latest backup of a guest is damaged",
     advice="Make a new backup",
     severity=Severity.WARNING,
-    left_out={Consumer.WATCH: "It reports each backup as `damaged`"},
+    left_out={Consumer.WATCH: "The monitor reports each backup as `damaged`"},
 )
 def latest(reading: Guests, _context: Context) -> Faults:
     for guest in reading.all:
@@ -155,7 +155,7 @@ def latest(reading: Guests, _context: Context) -> Faults:
     advice="Make a new backup, remove this one, and check the server's disks",
     severity=Severity.CRITICAL,
     rounds=SELDOM,
-    left_out=dict.fromkeys((Consumer.VERIFY, Consumer.REPORT), "They ask the server: `datastore-damage`"),
+    left_out=dict.fromkeys((Consumer.VERIFY, Consumer.REPORT), "Both report `datastore-damage` instead"),
 )
 def damaged(reading: DamagedBackup, _context: Context) -> Faults:
     text = f"The backup {reading.volume} is damaged"
@@ -185,7 +185,7 @@ def future(reading: FutureBackups, context: Context) -> Faults:
     title="A guest of a backup job has no intact backup of its own within `pve_verify_backup_max_age`",
     advice="Make a new backup",
     explained_by=["backup/{vmid}"],
-    left_out={Consumer.WATCH: "It opens a backup of each guest"},
+    left_out={Consumer.WATCH: "The check has to open a backup of each guest"},
 )
 def intact(reading: Guests, context: Context) -> Faults:
     age = context.policy.intact_backup_age
@@ -202,7 +202,7 @@ def intact(reading: Guests, context: Context) -> Faults:
     title="Backups leave out a volume. With `pve_verify_backup_max_age`, a failure if nobody has excluded it",
     advice="Set 'backup' on the volume",
     severity=Severity.WARNING,
-    left_out={Consumer.WATCH: "It is a setting, not an event"},
+    left_out={Consumer.WATCH: "This is a setting, not an event"},
 )
 def gap(reading: Gap, context: Context) -> Faults:
     guest = reading.guest

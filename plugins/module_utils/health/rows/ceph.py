@@ -28,7 +28,7 @@ _PASSING = {
     r"SLOW_OPS": ["node", "osd", "mon"],
 }
 _TITLES = {"mons": "monitor", "mgrs": "manager", "mds": "metadata server", "rgw": "running object gateway"}
-_HAS_HEALTH_CHECK = {Consumer.WATCH: "Ceph raises a health check if it lasts"}
+_HAS_HEALTH_CHECK = {Consumer.WATCH: "Ceph raises a health check if the problem persists"}
 
 
 @dataclass
@@ -113,7 +113,7 @@ def readings(
     NoAnswer,
     title="Ceph is not installed on a node, or does not answer there",
     advice="Check the monitors and Ceph's public network",
-    left_out={Consumer.WATCH: "It reports this as `unread/ceph`"},
+    left_out={Consumer.WATCH: "The monitor reports `unread/ceph` instead"},
 )
 def answer(reading: NoAnswer, _context: Context) -> Faults:
     yield Fault(reading.reason)
@@ -177,7 +177,7 @@ def osd_down(reading: Osd, _context: Context) -> Faults:
     Osd,
     title="An OSD is up and out",
     advice="Remove it, or mark it in",
-    left_out={Consumer.WATCH: "Somebody is emptying it"},
+    left_out={Consumer.WATCH: "Such an OSD is being drained on purpose"},
 )
 def osd_out(reading: Osd, _context: Context) -> Faults:
     if reading.up and not reading.is_in:
@@ -220,7 +220,7 @@ def cephfs(reading: CephFs, _context: Context) -> Faults:
     "ceph/{check}",
     HealthCheck,
     title="A health check of Ceph. [Some](ceph.md#health-warnings) are only warnings. Errors and inaccessible data are"
-    " critical, and never explained or held back",
+    " critical, and never explained or suppressed",
     advice="Check 'ceph health detail'",
     quiet=Quiet.RUN,
     explained_by=["node", "osd", "mon"],

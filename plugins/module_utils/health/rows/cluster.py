@@ -95,7 +95,7 @@ class Releases:
     Shutdown,
     title="The cluster has not been started completely after `shutdown.yml`",
     advice=shutdown_record.REMEDY,
-    left_out={Consumer.WATCH: "It is silent during a shutdown"},
+    left_out={Consumer.WATCH: "No alerts are sent during a shutdown"},
 )
 def shutdown(reading: Shutdown, context: Context) -> Faults:
     if reading.is_open:
@@ -205,7 +205,7 @@ def qdevice(reading: Corosync, context: Context) -> Faults:
     Releases,
     title="The nodes have different major releases",
     advice="Finish the upgrade",
-    left_out={Consumer.WATCH: "Only an upgrade causes it"},
+    left_out={Consumer.WATCH: "Releases only differ during an upgrade"},
 )
 def releases(reading: Releases, _context: Context) -> Faults:
     majors = {(release or "").partition(".")[0] for release in reading.by_host.values()}

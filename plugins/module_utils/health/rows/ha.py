@@ -54,7 +54,7 @@ class Ha:
 @ROWS.add(
     "ha-missing/{sid}",
     Ha,
-    title="A guest of `pve_verify_ha_guests` is no HA resource",
+    title="A guest in `pve_verify_ha_guests` is not an HA resource",
     advice="Run site.yml",
     left_out=NEEDS_INVENTORY,
 )
@@ -68,7 +68,7 @@ def missing(reading: Ha, _context: Context) -> Faults:
 @ROWS.add(
     "ha/{sid}",
     Ha,
-    title="An HA resource is in the state `error`, `recovery`, `fence` or `freeze`",
+    title="An HA resource is in the state `fence`, `freeze`, `error` or `recovery`. The last two are never suppressed",
     advice="Check 'ha-manager status' and the guest's last task",
     severity=Severity.CRITICAL,
     quiet=Quiet.NODE,

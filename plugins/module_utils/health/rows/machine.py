@@ -103,7 +103,7 @@ def with_reason(text: str, reason: str | None) -> str:
     title="The controller cannot read a host",
     advice="Check its SSH login",
     explained_by=["node/{node}"],
-    left_out={Consumer.WATCH: "It runs on the host itself"},
+    left_out={Consumer.WATCH: "The monitor runs on the host itself"},
 )
 def unreachable(reading: Unreachable, _context: Context) -> Faults:
     yield Fault(reading.reason)
@@ -112,7 +112,7 @@ def unreachable(reading: Unreachable, _context: Context) -> Faults:
 @ROWS.add(
     "unread/{part}",
     Unread,
-    title="A reading fails or hangs",
+    title="Collecting health data fails or hangs",
     advice="Look for a dead mount, disk or daemon. Problems in this part go unnoticed",
     severity=Severity.WARNING,
     quiet=Quiet.RUN,
@@ -138,7 +138,7 @@ def unread(reading: Unread, _context: Context) -> Faults:
     limit=10,
     quiet=Quiet.NODE,
     explained_by=["node/{node}"],
-    left_out=dict.fromkeys((Consumer.VERIFY, Consumer.REPORT), "The plan shows a stopped watch as drift"),
+    left_out=dict.fromkeys((Consumer.VERIFY, Consumer.REPORT), "The plan shows a stopped monitor as drift"),
 )
 def watch(reading: Watch, context: Context) -> Faults:
     if reading.rounds_missed > context.check.limit:

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from ..check import Consumer, Context, Fault, Faults, Rows, Severity
 
 ROWS = Rows()
-_PLANNING = dict.fromkeys((Consumer.VERIFY, Consumer.WATCH), "It is advice for planning")
+_PLANNING = dict.fromkeys((Consumer.VERIFY, Consumer.WATCH), "This is planning advice")
 
 
 @dataclass
