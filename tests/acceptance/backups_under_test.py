@@ -92,7 +92,7 @@ class Demo(Site):
             "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
         }
         done = subprocess.run(
-            shlex.split(line),
+            [*shlex.split(line), "-i", "inventories/rack"],
             cwd=ROOT,
             env=environment,
             stdin=subprocess.DEVNULL,

@@ -130,7 +130,8 @@ def silent_servers(inventory: Inventory) -> Iterator[Finding]:
     for host in (one for one in inventory.servers.values() if one.name in inventory.installed_servers):
         if not (host.broken or _hears(host, ServerTarget(), ServerMatcher(), {"type": "verify"})):
             problem = "not set for this backup server, so nobody would hear of its failed jobs"
-            yield host.place("pve_alerts_mailto").finding(problem, "Move pve_alerts_* to the group all", warning=True)
+            hint = "Move pve_alerts_* to a group that contains the nodes and the backup servers"
+            yield host.place("pve_alerts_mailto").finding(problem, hint, warning=True)
 
 
 def known_problems(inventory: Inventory) -> Iterator[Finding]:
