@@ -20,8 +20,9 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - 'A file that exists under its name is never downloaded again or replaced, whatever its content: Proxmox does not tell
-    the checksum of existing files. Give a new version a new name.'
+  - A file that exists under its name is never downloaded again or replaced. Give a new version a new name.
+  - Without O(api_host), the module records each download, and warns if a file has another checksum or URL than its item.
+    It reads a file without a record once, outside check mode.
   - The file appears on the storage when it is complete and its checksum is correct. If a download fails, nothing remains.
   - Nodes download through the proxy in the datacenter options.
   - Requires the privilege C(Datastore.AllocateTemplate) on the storage and C(Sys.AccessNetwork) on the nodes, to remove
@@ -134,14 +135,20 @@ gathered:
   returned: with O(state=gathered)
   type: list
   elements: dict
+outdated:
+  description: A sentence for each file that is not the listed one.
+  returned: if there are any
+  type: list
+  elements: str
+  version_added: 0.5.0
 """
 
+from ..module_utils.resources.guests.image_module import ImageModule
 from ..module_utils.resources.guests.images import GuestImage
-from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:
-    ResourceModule(GuestImage).run()
+    ImageModule(GuestImage).run()
 
 
 if __name__ == "__main__":

@@ -259,7 +259,8 @@ def _changes(
             result = batch.Batch(others, given, connections).survey(failures)
             yield from map(Line, changes_in(result))
             parts = result["modules"].values()
-            notes = (text for part in parts for key in ("restorable", "not_backed_up") for text in part.get(key, ()))
+            keys = ("restorable", "not_backed_up", "outdated")
+            notes = (text for part in parts for key in keys for text in part.get(key, ()))
             yield from (Line(Change("", text), "unknown", "note") for text in notes)
             for finding, prepared in result["pending"]:
                 change = Change("", str(finding), new={"absent": finding.absent} if finding.absent else {})

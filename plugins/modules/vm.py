@@ -78,6 +78,11 @@ options:
           is added. The C(size) of a volume is also the minimum for one that a new guest copies.
         type: list
         elements: str
+      rebuild:
+        description: Destroy the guest and create it again if it was built before this time, such as V(2026-05-04 14:30)
+          in UTC. It also has to be in O(allow_rebuild). It keeps its node, MAC addresses, pool, permissions, firewall,
+          HA resource and jobs. Not available with O(api_host).
+        type: str
       source:
         description:
           - 'VM of another hypervisor to import: a C(volume) with an OVA or OVF file, or on a storage of type V(esxi). Its
@@ -445,6 +450,11 @@ options:
     description: 'For the warnings about options that have no effect: by VMID, the key that the user has written for the
       path of an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it.'
     type: dict
+  allow_rebuild:
+    description: Guests whose data O(config[].rebuild) may destroy, each by VMID and name, such as V(110 web).
+    type: list
+    elements: str
+    default: []
   keep:
     description: VMIDs that O(state=overridden) does not remove, because another task manages these guests.
     type: list
@@ -466,7 +476,8 @@ options:
     type: bool
     default: false
   require_backup:
-    description: Only remove a guest that has a backup of all its volumes that is younger than this, such as V(12h).
+    description: Only remove or rebuild a guest that has a backup of all its volumes that is younger than this, such as
+      V(12h).
     type: str
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
@@ -584,6 +595,18 @@ created:
   elements: int
   sample:
     - 120
+rebuilt:
+  description: VMIDs of the guests whose rebuild this run has completed. They are in RV(created), too.
+  returned: if there are any
+  type: list
+  elements: int
+  version_added: 0.5.0
+outdated:
+  description: Sentences about guests that were created from another image or source than their items name.
+  returned: if there are any
+  type: list
+  elements: str
+  version_added: 0.5.0
 restorable:
   description: With O(protect_backups), a sentence for each new guest that could be restored instead.
   returned: if there are any

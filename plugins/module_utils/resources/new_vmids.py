@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ..api.connection import Api
 from ..core.kinds import parse_property_string, read_bool
@@ -21,10 +21,11 @@ _USED = "/etc/pve/virtual-guest/used-guest-ids"
 
 @dataclass(frozen=True)
 class NewVmids:
-    """C(spent): VMIDs that guests had before, if they cannot be used again."""
+    """C(spent): VMIDs that guests had before, if they cannot be used again (C(unique))."""
 
     allowed: range = VMIDS
     spent: tuple[range, ...] = ()
+    unique: bool = field(default=False, compare=False)
 
     @classmethod
     def read(cls, api: Api, machine: Machine) -> NewVmids:
@@ -37,6 +38,7 @@ class NewVmids:
         return cls(
             range(max(int(option.get("lower", 100)), 100), int(option.get("upper", 1_000_000))),
             tuple(range(int(first), int(last or first) + 1) for first, last in lines),
+            read_bool(option.get("unique", 0)),
         )
 
     def objection(self, vmid: int) -> str | None:

@@ -19,6 +19,7 @@ from ..api.connection import Api, failure_reason
 from ..core import errors
 from ..core.changes import Change, Present, Wanted, declared, judge, null, outcome, read_present, read_wanted, refuse
 from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
+from ..core.findings import Finding
 from ..core.grouping import Sentence, collecting
 from ..core.masking import Module
 from ..core.options import Options
@@ -184,7 +185,10 @@ class ResourceModule:
         return api
 
     def result(self, module: Options, api: Api, wanted: Any, **limits: Any) -> dict[str, Any]:
-        return Run(self.resource, module, api).result(self._state(module.params["state"]), wanted, **limits)
+        return self.flow(module, api).result(self._state(module.params["state"]), wanted, **limits)
+
+    def flow(self, module: Options, api: Api) -> Run:
+        return Run(self.resource, module, api)
 
 
 class Run:
@@ -230,8 +234,7 @@ class Run:
             left = [one for one in changes if (one.action == "delete" and not one.wanted) is not unlisted]
         changes = self._without_used([one for one in changes if one not in left])
         if changes:
-            problems = self.resource.problems if self.api.installed else self.resource.early_problems
-            judge(self.module, problems(self.api, changes))
+            judge(self.module, self.problems(changes))
         after = self.predict(changes, present)
         if changes and not self.module.check_mode:
             self._apply(wanted, changes)
@@ -249,6 +252,10 @@ class Run:
             **self.api.results,
             **({"left": len(left)} if unlisted is not None else {}),
         }
+
+    def problems(self, changes: Sequence[Change]) -> Iterable[Finding]:
+        problems = self.resource.problems if self.api.installed else self.resource.early_problems
+        return problems(self.api, changes)
 
     def _left_behind(self, changes: Sequence[Change], after: Mapping[str, Present]) -> dict[str, Item]:
         """An item that is still to be created also has the options that say how, such as the node of a guest."""

@@ -22,11 +22,14 @@ from ansible.plugins.action import ActionBase
 from ...module_utils.lease.identity import VARIABLE, Run
 from ...module_utils.operations import locking
 
+# These take the lock to rebuild a guest
+_REBUILDING = ("vm", "container", "resources")
+
 
 class PartOfRun(ActionBase):
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         execute, environment = super()._execute_module, self._task.environment
-        if self._task.action.rpartition(".")[2] not in locking.NAMES:
+        if self._task.action.rpartition(".")[2] not in (*locking.NAMES, *_REBUILDING):
             return dict(execute(*args, **kwargs))
 
         def attempt(run: Run) -> dict[str, Any]:

@@ -83,6 +83,18 @@ def _skipping(host: Host) -> dict[str, str]:
     return _offline(host) | ({"missing": "skip"} if blind else {})
 
 
+def _rebuilding(host: Host) -> dict[str, object]:
+    if not host.values.get("pve_guest_rebuild"):
+        return {}
+    return dict(host.values.pick(allow_rebuild="pve_guest_rebuild", require_backup="pve_guest_remove_backup_max_age"))
+
+
+def rebuilt(host: Host) -> list[int]:
+    """The VMIDs of the VMs that this run has rebuilt."""
+    made = host.result("__pve_guest_result") or host.result("pve_access_result")
+    return list(made.get("modules", {}).get("vm", {}).get("rebuilt", []))
+
+
 def modules(host: Host) -> Data:
     values, found = host.values, items(host)
     how = values.pick(
@@ -91,7 +103,7 @@ def modules(host: Host) -> Data:
         require_backup="pve_guest_remove_backup_max_age",
         protect_backups="pve_guest_protect_backups",
     )
-    how |= _skipping(host)
+    how |= _skipping(host) | _rebuilding(host)
     guests = {
         kind: {
             "config": [*found.first[kind], *values[f"pve_guest_{kind}s"]],
@@ -198,6 +210,6 @@ def finish(host: Host) -> Work:
     if any(late.values()) and not host.run.planning and (host.run.limited or not host.run.check_mode):
         late = _items(host, ready=list(_ready(host))).late
     if any(late.values()):
-        how = host.values.pick(protect_backups="pve_guest_protect_backups") | _skipping(host)
+        how = host.values.pick(protect_backups="pve_guest_protect_backups") | _skipping(host) | _rebuilding(host)
         guests = {kind: {"config": late[kind], **_written_as(items(host), kind), **how} for kind in KINDS}
         yield Call({"config": {**guests, **_firewalls(host, late)}})

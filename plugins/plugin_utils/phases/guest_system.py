@@ -10,7 +10,7 @@ import re
 
 from . import base, guest
 from .context import SEEN, Data, Host
-from .model import Call, Phase, Problem, Work
+from .model import Call, Note, Phase, Problem, Work
 
 DISCOVERY = Phase("guests", tags=["guest"], asks=lambda host: {"guests": vmids(host)})
 PHASE = Phase("guest_system", hosts="guests", tags=["guest"])
@@ -47,6 +47,19 @@ def answered(host: Host) -> Work:
         node = host.run.host(name).result(_FOUND).get("node")
         if node and node["proxmox"]["installed"] and node["api"]["error"]:
             yield Problem(f"{name}: {node['api']['error']}")
+    rebuilt, known = guest.rebuilt(host), _host_keys(host)
+    for one in guest.items(host).hosts:
+        if one["vmid"] in rebuilt and not known.get(one["vmid"]):
+            yield Note(
+                f"{one['name']} is rebuilt, and no guest agent tells its new SSH host key. If SSH refuses that key, run"
+                f" 'ssh-keygen -R {one['address']}' on the controller."
+            )
+
+
+def _host_keys(host: Host) -> dict[int, str | None]:
+    """Those of the running guests, by VMID."""
+    answers = [one.result(_FOUND) or one.result(SEEN) for one in map(host.run.host, host.run.play)]
+    return {one["vmid"]: one["host_key"] for answer in answers for one in answer.get("node", {}).get("guest_keys", ())}
 
 
 @DISCOVERY.decision
@@ -55,8 +68,7 @@ def running(host: Host) -> list[Data]:
     systems = guest.items(host).hosts
     if not systems:
         return []
-    answers = [one.result(_FOUND) or one.result(SEEN) for one in map(host.run.host, host.run.play)]
-    known = {one["vmid"]: one["host_key"] for answer in answers for one in answer.get("node", {}).get("guest_keys", ())}
+    known = _host_keys(host)
     ssh = host.values.evaluate(
         "lookup('ansible.builtin.config', 'ssh_args', plugin_type='connection', plugin_name='ssh')"
     )

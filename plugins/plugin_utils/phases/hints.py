@@ -16,6 +16,7 @@ from .context import Data
 SWITCHES = {
     "allow_disconnect": "pve_firewall_allow_disconnect",
     "allow_lockout": "pve_firewall_allow_lockout",
+    "allow_rebuild": "pve_guest_rebuild",
     "allow_replace": "pve_restore_replace",
     "apply_pending": "pve_sdn_apply_pending",
 }

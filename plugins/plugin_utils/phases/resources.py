@@ -14,7 +14,7 @@ from ansible.release import __version__
 
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
-from . import alerts, backup, certificate, firewall, guest, ha, storage
+from . import alerts, backup, certificate, firewall, guest, ha, removed_guests, storage
 from .context import Data, Host
 from .model import Call, Phase, Unknown, Work
 
@@ -124,6 +124,7 @@ def cluster(host: Host) -> Work:
     may_postpone = host.run.postponed or host.run.limited
     parts = _OF_RECORDS if only_records_differ and not may_postpone else OF_CLUSTER
     config = dict(_selected(host, parts))
+    yield from removed_guests.still_named(host, config)
     if "token" in config and _owner(host) in host.run.postponed:
         del config["token"]
     elif host.run.planning and "token" in config and keeper(host) != host.name:

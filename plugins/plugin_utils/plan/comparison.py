@@ -23,6 +23,7 @@ from . import approval, pending, postponement, releases
 from .lines import Kind, Line, complete, line, remark
 from .schedule import PLAN, Schedule
 
+_CREATING = ("create", "recreate", "rebuild")
 PHASE = Phase("compare")
 _COMPARED = "__pve_compared"
 POSTPONE = "postpone"
@@ -235,9 +236,9 @@ def _only_for_changes(run: Run, one: Line) -> bool:
 
 def _with_conversions(lines: list[Line]) -> Iterator[Line]:
     """In check mode, a new template does not exist when its phase comes. In the run, it is a running guest by then."""
-    created = {one["subject"] for one in lines if (one["id"], one["action"]) == ("resources.cluster", "create")}
+    created = {one["subject"] for one in lines if one["id"] == "resources.cluster" and one["action"] in _CREATING}
     for one in lines:
-        if (one["id"], one["action"]) == ("templates.finish", "create") and one["subject"] in created:
+        if one["id"] == "templates.finish" and one["action"] in _CREATING and one["subject"] in created:
             new = {"running": False, "template": True}
             change = Change(
                 "update", one["subject"], (DESTROYS, INTERRUPTS), {"running": True}, new, tuple(new), one["name"]
@@ -265,7 +266,7 @@ def _of_host(host: Host, step: Step, kind: Kind) -> list[Line]:
 
 def _of_guests(first: Host, lines: list[Line]) -> Iterator[Line]:
     step = registry.STEPS["guest_system.system"]
-    starting = {one["subject"] for one in lines if one["action"] in ("create", "recreate") or one["new"].get("running")}
+    starting = {one["subject"] for one in lines if one["action"] in _CREATING or one["new"].get("running")}
     for system in guest.items(first).hosts:
         name = guest.host_name(system)
         if starting & {f"{kind} {system['vmid']}" for kind in guest.KINDS}:

@@ -29,6 +29,8 @@ def covers(approved: Line, now: Line) -> bool:
         return _completes_creation(approved, now)
     if approved["action"] != now["action"]:
         return False
+    if now["action"] == "rebuild" and now["new"] and not _is_same_creation(approved, now):
+        return False
     if now["action"] in _CREATING:
         return _is_same_creation(approved, now)
     return _is_part_of_change(approved, now)

@@ -84,6 +84,10 @@ def _details(one: Line) -> Iterator[str]:
     """What is created or removed has all its values in the JSON."""
     if one["action"] in ("update", "change", "recreate", "apply"):
         yield from _differences(one["old"], one["new"], guest=one["subject"].startswith(("vm ", "container ")))
+    elif one["action"] == "rebuild":
+        # its title has the volumes and snapshots
+        old = {key: value for key, value in one["old"].items() if key not in ("volumes", "snapshots")}
+        yield from _differences(old, {key: one["new"].get(key) for key in old}, guest=True)
 
 
 def _differences(

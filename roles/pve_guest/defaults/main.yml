@@ -12,4 +12,5 @@ pve_guest_firewalls: []
 pve_guest_firewall_state: merged
 pve_guest_state: merged
 pve_guest_remove: []
+pve_guest_rebuild: []
 pve_guest_protect_backups: true

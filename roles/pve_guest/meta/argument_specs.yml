@@ -99,9 +99,17 @@ argument_specs:
         default: []
         description: >-
           Guests that may be removed with their data, each by VMID and host name, such as V(120 dns).
+      pve_guest_rebuild:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.5.0
+        description: >-
+          Guests whose data the key C(rebuild) may destroy, each by VMID and host name, such as V(120 dns).
       pve_guest_remove_backup_max_age:
         type: str
-        description: Only remove a guest that has a backup of all its volumes that is younger than this, such as V(12h) or V(7d).
+        description: >-
+          Only remove or rebuild a guest that has a backup of all its volumes that is younger than this, such as V(12h) or V(7d).
       pve_guest_protect_backups:
         type: bool
         default: true

@@ -199,6 +199,10 @@ class Cloning:
     def _active(self) -> ActiveStorages:
         return ActiveStorages(self._api, self._rows)
 
+    def is_full(self, source: Item, wanted: Item) -> bool:
+        """Return whether a clone gets copies of the volumes. C(source) has its C(node)."""
+        return self._route(source["node"], source, wanted).full
+
     def _route(self, node: str, source: Item, wanted: Item) -> Route:
         route = Route(self._guest.type, self._original(node, source), wanted, self._storages, self._active)
         if not route.full:

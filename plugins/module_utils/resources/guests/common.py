@@ -19,11 +19,17 @@ from ...core.grouping import Sentence, collecting
 from ..backups import guards
 from ..run import ResourceModule
 from .checks import GuestChecks
+from .rebuild.run import GuestApi, GuestRun
 from .writing import GuestWriter
 
 
 class GuestModule(ResourceModule):
     """Warns of settings that wait for a restart, and of guests that wait for the end of a maintenance."""
+
+    access = GuestApi
+
+    def flow(self, module: Any, api: Any) -> GuestRun:
+        return GuestRun(self.resource, module, api)
 
     def result(self, module: Any, api: Any, wanted: Any, **limits: Any) -> dict[str, Any]:
         self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
@@ -67,6 +73,13 @@ class ManagedGuest(GuestChecks, GuestWriter):
             "type": "dict",
             "version_added": "0.5.0",
         },
+        "allow_rebuild": {
+            "description": "Guests whose data O(config[].rebuild) may destroy, each by VMID and name, such as V(110 web).",
+            "type": "list",
+            "elements": "str",
+            "default": [],
+            "version_added": "0.5.0",
+        },
         "keep": {
             "description": "VMIDs that O(state=overridden) does not remove, because another task manages these guests.",
             "type": "list",
@@ -94,7 +107,10 @@ class ManagedGuest(GuestChecks, GuestWriter):
             "default": False,
         },
         "require_backup": {
-            "description": "Only remove a guest that has a backup of all its volumes that is younger than this, such as V(12h).",
+            "description": (
+                "Only remove or rebuild a guest that has a backup of all its volumes that is younger than this,"
+                " such as V(12h)."
+            ),
             "type": "str",
         },
     }
@@ -113,6 +129,20 @@ class ManagedGuest(GuestChecks, GuestWriter):
             "type": "list",
             "elements": "int",
             "sample": [120],
+        },
+        "rebuilt": {
+            "description": "VMIDs of the guests whose rebuild this run has completed. They are in RV(created), too.",
+            "returned": "if there are any",
+            "type": "list",
+            "elements": "int",
+            "version_added": "0.5.0",
+        },
+        "outdated": {
+            "description": "Sentences about guests that were created from another image or source than their items name.",
+            "returned": "if there are any",
+            "type": "list",
+            "elements": "str",
+            "version_added": "0.5.0",
         },
         "restorable": {
             "description": "With O(protect_backups), a sentence for each new guest that could be restored instead.",

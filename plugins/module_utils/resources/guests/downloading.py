@@ -95,6 +95,7 @@ class Downloads:
             return False
 
 
-def file_names(api: Api, node: str, storage: str, kind: str | None) -> set[str]:
+def file_names(api: Api, node: str, storage: str, kind: str | None) -> dict[str, str]:
+    """Return the names of the files, each with its size and time."""
     rows = api.get(f"/nodes/{node}/storage/{storage}/content", content=kind)
-    return {str(row["volid"]).rpartition("/")[2] for row in rows}
+    return {str(row["volid"]).rpartition("/")[2]: f"{row.get('size')} {row.get('ctime')}" for row in rows}

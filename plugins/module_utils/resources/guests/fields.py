@@ -14,6 +14,7 @@ from ...core.identifiers import GUEST, NODE
 from ...core.kinds import BOOL, INT, NOTES, NUMBER, SET, TAGS, VMIDS, Kind, properties, within
 from ...core.parsers import read_address
 from ...core.resource import Field
+from .rebuild import request
 from .slots import Entry, keyed
 
 # What is above is stored as the most that there is (clamp_cpu_shares in PVE/CGroup.pm)
@@ -89,6 +90,7 @@ CREATION = (
         SET,
         transient=True,
     ),
+    request.FIELD,
 )
 FIELDS = (
     Field(

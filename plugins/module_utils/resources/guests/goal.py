@@ -56,6 +56,11 @@ class GuestGoal(GuestNeeds):
         self._rows = {row["vmid"]: row for row in super().named(api, identities)}
         return self._rows.values()
 
+    @property
+    def settled(self) -> Mapping[str, Any]:
+        """The items of this run by VMID, before they are combined with their guests."""
+        return self._given
+
     def waiting(self) -> dict[str, str]:
         """The nodes of the guests that had pending changes when they were last read."""
         return {vmid: row["location"] for vmid, row in self._rows.items() if row["waiting"]}

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, ClassVar
 
 from ...core.errors import ApiError
 from ...core.findings import Finding, listed, missing
@@ -24,6 +24,7 @@ from ..storage import Storage
 from . import active_storages, unpacking
 from .downloading import Downloads, file_names
 from .image_names import COMPRESSIONS, stored_name
+from .image_versions import SHARED, Copy, ImageVersions
 
 # How the names of each content type end (PVE/Storage.pm)
 _ENDINGS = {
@@ -79,11 +80,16 @@ class Storages:
         folders = {**_FOLDERS, **(DIRECTORIES.read(row.get("content-dirs") or {}) or {})}
         return f"{row['path']}/{folders.get(kind, kind).strip('/')}/{name}"
 
+    def copy(self, node: str, storage: str, name: str, stamp: str) -> Copy:
+        place = SHARED if self.shared(storage) else node
+        return Copy(node, place, self.path(storage, str(content_type(name)), name), stamp)
+
 
 class GuestImage(Resource):
     name = "image"
     plural = "images"
     module = "guest_image"
+    runner = "resources.guests.image_module.ImageModule"
     variable = "pve_guest_images"
     # Nobody can tell where an existing file came from, so an inventory that is gathered has none
     part = "files"
@@ -92,8 +98,9 @@ class GuestImage(Resource):
         "The nodes download the files themselves: to a shared storage once, to a local storage on each node.",
     )
     notes = (
-        "A file that exists under its name is never downloaded again or replaced, whatever its content: Proxmox does not tell the"
-        " checksum of existing files. Give a new version a new name.",
+        "A file that exists under its name is never downloaded again or replaced. Give a new version a new name.",
+        "Without O(api_host), the module records each download, and warns if a file has another checksum or URL than its item."
+        " It reads a file without a record once, outside check mode.",
         "The file appears on the storage when it is complete and its checksum is correct. If a download fails, nothing remains.",
         "Nodes download through the proxy in the datacenter options.",
         "Requires the privilege C(Datastore.AllocateTemplate) on the storage and C(Sys.AccessNetwork) on the nodes, to remove a"
@@ -193,9 +200,20 @@ class GuestImage(Resource):
     recreatable = False
     # For a large image over a slow line. What takes longer goes on, and the next run waits for it.
     patience = 2 * 3600
+    returns: ClassVar[Mapping[str, Any]] = {
+        "outdated": {
+            "description": "A sentence for each file that is not the listed one.",
+            "returned": "if there are any",
+            "type": "list",
+            "elements": "str",
+            "version_added": "0.5.0",
+        },
+    }
 
     def __init__(self) -> None:
         self._inactive: set[tuple[str, str]] = set()
+        # the files that have been listed, by identity and node
+        self.copies: dict[str, dict[str, Copy]] = {}
 
     def canonical(self, item: Mapping[Any, Any]) -> Item:
         result = super().canonical(item)
@@ -218,14 +236,15 @@ class GuestImage(Resource):
                 continue
             places: dict[str, list[str]] = {}
             for node, names in self._by_node(api, storages, storage, kind).items():
-                for name in names:
+                for name, stamp in names.items():
                     places.setdefault(name, []).append(node)
+                    self.copies.setdefault(f"{storage} {name}", {})[node] = storages.copy(node, storage, name, stamp)
             for name, nodes in places.items():
                 if identities is None or f"{storage} {name}" in identities:
                     row = {"storage": storage, "name": name, "type": kind, "places": nodes}
                     yield row if storages.shared(storage) else {**row, "nodes": nodes}
 
-    def _by_node(self, api: Any, storages: Storages, storage: str, kind: str) -> dict[str, set[str]]:
+    def _by_node(self, api: Any, storages: Storages, storage: str, kind: str) -> dict[str, dict[str, str]]:
         """A node on which the storage is not active does not keep the others from their files."""
         found = {}
         for node in storages.nodes(storage):
@@ -346,18 +365,27 @@ class GuestImage(Resource):
     def update(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         storage, name = change.key.split(" ")
         storages = Storages(api, self._inactive)
-        Downloads(api, change, storages.path(storage, change.label, name)).run(_lacking(change, storages))
+        nodes, versions = _lacking(change, storages), ImageVersions(api)
+        Downloads(api, change, storages.path(storage, change.label, name)).run(nodes)
+        if not versions.records.available:
+            return
+        for node in nodes:
+            stamp = file_names(api, node, storage, change.label).get(name, "")
+            versions.record_download(change.goal, storages.copy(node, storage, name, stamp))
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         storage = change.key.split(" ")[0]
         for node in change.present.raw["places"]:
             api.delete(f"/nodes/{node}/storage/{storage}/content/{volume_id(change.key)}")
+        ImageVersions(api).forget(change.key)
 
 
-def _files(api: Any, node: str, storage: str, kind: str) -> set[str]:
+def _files(api: Any, node: str, storage: str, kind: str) -> dict[str, str]:
     """Those with a name that this module could have given them."""
     names = file_names(api, node, storage, kind)
-    return {one for one in names if re.fullmatch(str(GuestImage.key.pattern), one) and content_type(one) == kind}
+    return {
+        one: names[one] for one in names if re.fullmatch(str(GuestImage.key.pattern), one) and content_type(one) == kind
+    }
 
 
 def _lacking(change: Any, storages: Storages) -> list[str]:

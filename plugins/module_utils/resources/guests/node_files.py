@@ -42,6 +42,10 @@ class NodeFiles:
         """Return the first sector of a file."""
         return bytes.fromhex(self._run(node, 'od -An -v -tx1 -N512 "$1"', path))
 
+    def checksum(self, node: str, path: str, algorithm: str) -> str:
+        """C(algorithm): such as V(sha256)."""
+        return self._run(node, '"$2sum" <"$1"', path, algorithm, seconds=self._api.patience).split()[0]
+
     def work(self, node: str, script: str, path: str, *arguments: str) -> None:
         """Run a script on a large file, with the time that a task has."""
         self._run(node, script, path, *arguments, seconds=self._api.patience)

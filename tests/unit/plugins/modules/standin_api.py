@@ -124,7 +124,7 @@ class StandIn:
 
     # -- what a test does with it
 
-    def call(self, method: str, path: str, **params: Any) -> Any:
+    def call(self, method: str, path: str, /, **params: Any) -> Any:
         """A call of somebody else."""
         answer = dispatch.answer(dispatch.Call(method, path, params, "root@pam"))
         assert answer.status == 200, f"{method} {path}: {answer}"

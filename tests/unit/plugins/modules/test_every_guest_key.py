@@ -139,7 +139,7 @@ EXCEPTIONS = {
         s.key == "full" and (s.existing or (s.default and s.origin != "clone"))
     ),
     "the API neither shows nor changes the login of a container": lambda s: (
-        s.existing and s.kind == "container" and s.key in ("password", "ssh_keys", "ssh_public_keys")
+        s.existing and s.kind == "container" and (s.key == "password" or (s.copied and "ssh" in s.key))
     ),
     "the default storage is that for new volumes": lambda s: s.default and s.existing and s.key == "storage",
     "the entry names its own source": lambda s: s.default and s.key in SOURCES and s.origin != "iso",

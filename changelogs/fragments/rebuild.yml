@@ -1,0 +1,14 @@
+---
+minor_changes:
+  - >-
+    vm, container, pve_guest - ``rebuild`` replaces a guest with a new one from its image or template in one run. The guest keeps
+    its VMID, node, MAC addresses, pool, permissions, firewall, HA resource and jobs. Confirm it in ``pve_guest_rebuild`` or
+    ``allow_rebuild``.
+  - vm, container, pve_guest - The plan names guests and templates that were created from another source than their entries name.
+  - >-
+    guest_image, pve_guest - The plan says if a file is not the listed one. An existing, uncompressed image with a ``checksum`` is
+    read once for that, outside check mode.
+bugfixes:
+  - >-
+    pve_guest - If a pool, a replication job or an HA list still names a guest that the run removes, the run stops before the
+    removal instead of failing after it. It points out backup jobs and ACLs that name the guest.

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A rebuild that has begun. It is recorded before the first change, so that the next run can complete it."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass, field
+
+from ....core.changes import Present, Wanted
+from ....core.errors import ProxmoxError
+from ..records import Records
+from .ties import Ties
+
+
+@dataclass
+class Entry:
+    """The old guest. C(removed): it is destroyed, so that a guest with its VMID is the new one.
+
+    C(request): the time that its item had as C(rebuild).
+    """
+
+    kind: str
+    name: str
+    node: str
+    running: bool
+    template: bool
+    marks: list[str]
+    ties: Ties
+    request: int
+    removed: bool = False
+
+    @classmethod
+    def read(cls, records: Records, vmid: str) -> Entry:
+        data = records.read(vmid)
+        try:
+            return cls(**{**data, "ties": Ties(**data["ties"])})
+        except (KeyError, TypeError):
+            hint = f"Remove it, and check the pool, permissions, firewall, HA resource and jobs of guest {vmid}."
+            raise ProxmoxError(f"{records.path(vmid)} is damaged.", hint=hint) from None
+
+    def write(self, records: Records, vmid: str) -> None:
+        records.write(vmid, asdict(self))
+
+
+@dataclass
+class Rebuild:
+    """C(old): the guest, if it has yet to be destroyed, with its C(volumes), C(snapshots) and the VMIDs of its linked C(clones).
+
+    C(withdrawn): the old guest still exists and stays, so that it only gets back what an interrupted run has taken.
+    """
+
+    item: Wanted
+    entry: Entry
+    old: Present | None = None
+    withdrawn: bool = False
+    volumes: list[str] = field(default_factory=list)
+    snapshots: list[str] = field(default_factory=list)
+    clones: list[str] = field(default_factory=list)
+
+    @property
+    def starts(self) -> bool:
+        """Whether the guest runs afterwards. A default for new guests does not start one that was stopped."""
+        values = self.item.values
+        if values.get("template"):
+            return False
+        stated = values.get("running") is not None and "running" not in (values.get("create_only") or ())
+        if stated or self.entry.template:
+            return bool(values.get("running"))
+        return self.entry.running

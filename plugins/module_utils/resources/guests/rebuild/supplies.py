@@ -1,0 +1,241 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the node has all that the new guest needs. For any other new guest, Proxmox's own error comes in time."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from ....api import guest_locks
+from ....api.connection import Api
+from ....core import units
+from ....core.changes import Change, read_present
+from ....core.errors import ApiError, ProxmoxError
+from ....core.findings import Finding, missing
+from ....core.kinds import read_bool
+from ....core.resource import Item
+from ...content_types import takes
+from ...mappings import HardwareMapping
+from ...replication import copies, runs
+from ...sdn.objects import Vnet
+from ...storage import Storage
+from ...storage_types import Abilities, abilities
+from .. import foreign, located
+from ..cloning import Cloning
+from ..goal import GuestGoal
+from ..hardware import media
+from ..node_files import NodeFiles
+from ..slots import given, is_rounded, number_of_bytes, read_size
+from ..snippets import GuestSnippet
+from .journal import Rebuild
+
+
+@dataclass
+class Volume:
+    """Sizes are in bytes, and 0 if unknown. C(original): the size of its source. C(data): what that takes at least."""
+
+    storage: str
+    size: int = 0
+    original: int = 0
+    data: int = 0
+    linked: bool = False
+    replicated: bool = True
+
+
+class Supplies:
+    """Counts down the space that the rebuilds of one run take. C(new): the guests that the run creates, by VMID."""
+
+    def __init__(self, guest: GuestGoal, api: Api, new: Mapping[str, Change]) -> None:
+        self._guest = guest
+        self._api = api
+        self._new = new
+        self._taken: Counter[tuple[str, str]] = Counter()
+
+    def obstacles(self, rebuild: Rebuild) -> Iterator[Finding]:
+        values, node = self._new[rebuild.item.key].goal.values, rebuild.entry.node
+        source = self._clone_source(values)
+        if source.get("lock") not in (None, guest_locks.BACKUP):
+            yield Finding("clone", f"its source is locked ({source['lock']})")
+        volumes = self._volumes(node, values, source)
+        yield from _shrinking(volumes)
+        yield from self._storages(rebuild, volumes)
+        yield from self._bridges(rebuild, values, source)
+        yield from self._snippets(node, source | values)
+        yield from self._paths(node, values)
+        yield from self._mappings(node, source | values)
+        replicated = {place: volume.storage for place, volume in volumes.items() if volume.replicated}
+        for finding in copies.Pools(self._api).unfit(runs.configured(self._api, int(rebuild.item.key)), replicated):
+            yield replace(finding, warning=False)
+
+    def _clone_source(self, values: Item) -> Item:
+        """Return its options, with C(node) and C(lock). The checks of a new guest name one that cannot be read."""
+        vmid = str(values.get("clone"))
+        if vmid in self._new:
+            return self._new[vmid].goal.values
+        row = located.guests(self._api).get(vmid)
+        if row is None or row["type"] != self._guest.type or located.offline(self._api, [row]):
+            return {}
+        settings = dict(self._api.get(f"{located.path(row)}/config", current=True))
+        settings.pop("lxc", None)
+        found = read_present(self._guest, [self._guest.parsed(settings) | {"vmid": vmid}])[vmid]
+        return {**found.values, "node": row["node"], "lock": settings.get("lock")}
+
+    def _volumes(self, node: str, values: Item, source: Item) -> dict[str, Volume]:
+        """Return the volumes of the new guest by the options that describe them."""
+        found = self._imported(node, values)
+        linked = self._is_linked(node, values, source)
+        for place, entry in self._guest.volumes(source):
+            if "storage" in entry:
+                storage = entry["storage"] if linked else values.get("storage") or entry["storage"]
+                found[place] = Volume(storage, original=_size(entry), linked=linked, replicated=_is_replicated(entry))
+        for place, entry in self._guest.volumes(values):
+            if place not in found and "storage" in entry:
+                found[place] = Volume(entry["storage"])
+                self._measure(node, entry.get("import_from", ""), found[place])
+            if place in found and place not in ("efidisk", "tpmstate"):
+                found[place].size = _size(entry)
+                found[place].replicated &= _is_replicated(entry)
+        return found
+
+    def _is_linked(self, node: str, values: Item, source: Item) -> bool:
+        return bool(source.get("node")) and not Cloning(self._guest, self._api).is_full(
+            source, {**values, "node": node}
+        )
+
+    def _imported(self, node: str, values: Item) -> dict[str, Volume]:
+        if not values.get("source"):
+            return {}
+        try:
+            disks = foreign.described(self._api, node, values["source"]["volume"]).get("disks") or {}
+        except ApiError:
+            return {}
+        found = {}
+        for slot, disk in disks.items():
+            storage = given(values.get("disks")).get(slot, {}).get("storage") or values["source"]["storage"]
+            size = int(disk.get("size") or 0) if isinstance(disk, Mapping) else 0
+            found[f"disks.{slot}"] = Volume(storage, original=size)
+        return found
+
+    def _measure(self, node: str, image: str, volume: Volume) -> None:
+        if not re.match(r"[^/:]+:", image):
+            return
+        try:
+            about = self._api.get(f"/nodes/{node}/storage/{image.partition(':')[0]}/content/{image}")
+        except ApiError:
+            # in check mode, it may not be downloaded yet
+            return
+        volume.original, volume.data = int(about.get("size") or 0), int(about.get("used") or 0)
+
+    def _storages(self, rebuild: Rebuild, volumes: Mapping[str, Volume]) -> Iterator[Finding]:
+        node = rebuild.entry.node
+        rows = {row["storage"]: row for row in self._api.get(f"/nodes/{node}/storage", enabled=True)}
+        content = "rootdir" if self._guest.type == "lxc" else "images"
+        for storage, place in {volume.storage: place for place, volume in volumes.items()}.items():
+            if storage in self._api.expected(Storage):
+                continue
+            row = rows.get(storage)
+            if row is None or not read_bool(row.get("active", 0)):
+                problem = f"storage {storage} is not available on {node}"
+                yield Finding(place, problem, pending=True, absent=f"storage {storage}")
+            elif not takes(row.get("content"), content):
+                yield Finding(place, f"storage {storage} does not take the content type {content}")
+            elif row.get("total"):
+                yield from self._space(rebuild, row, [one for one in volumes.values() if one.storage == storage])
+
+    def _space(self, rebuild: Rebuild, row: Item, volumes: list[Volume]) -> Iterator[Finding]:
+        node, storage = rebuild.entry.node, row["storage"]
+        reserves = self._abilities(storage).reserves_for(self._guest.type)
+        needed = sum(volume.data for volume in volumes)
+        if reserves:
+            needed = sum(max(volume.size, volume.original) for volume in volumes if not volume.linked)
+        key = (storage, "" if read_bool(row.get("shared", 0)) else node)
+        for old in self._api.get(f"/nodes/{node}/storage/{storage}/content", vmid=rebuild.item.key):
+            if old["volid"] in rebuild.volumes:
+                self._taken[key] -= int(old.get("size" if reserves else "used") or old.get("size") or 0)
+        free = max(0, int(row.get("avail") or 0) - self._taken[key])
+        self._taken[key] += needed
+        if needed > free:
+            problem = f"it needs {units.size(needed)} on the storage {storage} of {node}"
+            yield Finding("", f"{problem}, which has {units.size(free)} without the old volumes", "Free some space")
+
+    def _abilities(self, storage: str) -> Abilities:
+        return abilities(self._definitions.get(storage, {})) or Abilities()
+
+    @cached_property
+    def _definitions(self) -> dict[str, Item]:
+        return {row["storage"]: row for row in self._api.get("/storage")}
+
+    def _bridges(self, rebuild: Rebuild, values: Item, source: Item) -> Iterator[Finding]:
+        """Only those that the old guest does not use."""
+        node = rebuild.entry.node
+        wanted = _bridges_of(source) | _bridges_of(values)
+        if (values.get("source") or {}).get("bridge") and not wanted:
+            wanted["source.bridge"] = values["source"]["bridge"]
+        known = self._api.expected(Vnet) | set(_bridges_of(rebuild.old.values if rebuild.old else {}).values())
+        if not known.issuperset(wanted.values()):
+            known |= {row["iface"] for row in self._api.get(f"/nodes/{node}/network", type="any_bridge")}
+        for place, bridge in wanted.items():
+            if bridge not in known:
+                yield Finding(place, f"{missing('bridge', bridge, known)} on {node}", pending=True)
+
+    def _snippets(self, node: str, values: Item) -> Iterator[Finding]:
+        for option in ("hookscript", "cicustom"):
+            for storage, name in re.findall(r"([\w.-]+):snippets/([^,]+)", values.get(option) or ""):
+                if f"{storage} {name}" in self._api.expected(GuestSnippet):
+                    continue
+                rows = self._api.get(f"/nodes/{node}/storage/{storage}/content", content="snippets")
+                names = [row["volid"].partition("/")[2] for row in rows]
+                if name not in names:
+                    yield Finding(option, f"{missing('snippet', name, names)} on {node}", pending=True)
+
+    def _paths(self, node: str, values: Item) -> Iterator[Finding]:
+        """Images, disks, directories and devices of the node."""
+        entries = dict(self._guest.volumes(values))
+        entries |= {f"devices.{slot}": entry for slot, entry in given(values.get("devices")).items()}
+        for place, entry in entries.items():
+            path = entry.get("import_from") or entry.get("source") or entry.get("path") or ""
+            if not path.startswith("/"):
+                continue
+            try:
+                NodeFiles(self._api).work(node, 'stat -L "$1"', path)
+            except ProxmoxError as error:
+                yield Finding(place, error.message.removesuffix("."), pending=True)
+
+    def _mappings(self, node: str, values: Item) -> Iterator[Finding]:
+        for option, kind, key in (("pci", "pci", "mapping"), ("usb", "usb", "mapping"), ("virtiofs", "dir", "dirid")):
+            for slot, device in given(values.get(option)).items():
+                if key not in device or f"{kind}:{device[key]}" in self._api.expected(HardwareMapping):
+                    continue
+                rows = self._api.get(f"/cluster/mapping/{kind}")
+                names = [row["id"] for row in rows if f"node={node}" in ",".join(row.get("map", ())).split(",")]
+                if device[key] not in names:
+                    problem = f"{missing('hardware mapping', device[key], names)} on {node}"
+                    yield Finding(f"{option}.{slot}.{key}", problem, pending=True)
+
+
+def _shrinking(volumes: Mapping[str, Volume]) -> Iterator[Finding]:
+    for place, volume in volumes.items():
+        if not 0 < volume.size < volume.original:
+            continue
+        size, original = (read_size(f"{one // 1024}K") for one in (volume.size, volume.original))
+        if size != original and not is_rounded(original, size):
+            yield Finding(f"{place}.size", f"{size} is less than the {original} of its source")
+
+
+def _size(entry: Item) -> int:
+    return number_of_bytes(entry.get("size") or "0G")
+
+
+def _is_replicated(entry: Item) -> bool:
+    return media(entry) == "disk" and entry.get("replicate") is not False
+
+
+def _bridges_of(values: Item) -> dict[str, str]:
+    networks = given(values.get("networks"))
+    return {f"networks.{slot}.bridge": network["bridge"] for slot, network in networks.items() if "bridge" in network}

@@ -1,0 +1,174 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which guests a run rebuilds, and what they lose. Nothing here changes anything."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+
+from ....api.connection import Api
+from ....core.changes import Present, Wanted, read_present
+from ....core.errors import TaskError
+from ....core.findings import Finding
+from ... import linked_clones
+from ...volume_ids import VolumeId
+from .. import hardware, origins
+from ..goal import GuestGoal
+from ..records import Build, Records
+from . import request
+from .journal import Entry, Rebuild
+from .ties import TiedGuest
+
+_VOLUME = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)\d+|rootfs|vmstate")
+
+
+class Survey:
+    """C(findings): about requests that lead to no rebuild."""
+
+    def __init__(self, guest: GuestGoal, api: Api, warn: Callable[[str], None]) -> None:
+        self._guest = guest
+        self._api = api
+        self._warn = warn
+        self._builds = Records(api, "guests")
+        self.journal = Records(api, "rebuilds")
+        self.findings: list[Finding] = []
+
+    def tied(self, vmid: str) -> TiedGuest:
+        return TiedGuest(self._api, self.journal.machine, self._guest.type, vmid, self._warn)
+
+    def rebuilds(self, wanted: Sequence[Wanted]) -> dict[str, Rebuild]:
+        self.findings = []
+        begun = self.journal.names()
+        items = [item for item in wanted if not self._guest.gone(item.values)]
+        items = [item for item in items if self._is_open(item) or item.key in begun]
+        if not items:
+            return {}
+        later = self._guest.postponed(self._api, items)
+        items = [item for item in items if item.key not in later]
+        entries = {item.key: Entry.read(self.journal, item.key) for item in items if item.key in begun}
+        for vmid, entry in entries.items():
+            self._await_tasks(entry.node, vmid)
+        present = read_present(self._guest, self._guest.named(self._api, [item.key for item in items]))
+        found = {}
+        for item in items:
+            guest = present.get(item.key)
+            if item.key in entries and entries[item.key].kind == self._guest.type:
+                found[item.key] = self._resumed(item, entries[item.key], guest)
+            elif guest and self._is_due(item, guest):
+                found[item.key] = self._begun(item, guest)
+        return found
+
+    def _is_open(self, item: Wanted) -> bool:
+        """Return whether an item has a request that is newer than the one that its guest was built with."""
+        moment = request.seconds(item.values)
+        if not moment:
+            return False
+        if moment > time.time():
+            problem = f"{request.text(moment)} UTC is in the future"
+            self.findings.append(item.finding(request.OPTION, problem, f"Set {request.renewal()}"))
+            return False
+        if not self.journal.available:
+            hint = "Run the task as root on a node, without api_host"
+            self.findings.append(
+                item.finding(request.OPTION, "ignored, because the API cannot rebuild a guest", hint, warning=True)
+            )
+            return False
+        return moment > Build.read(self._builds, item.key).request
+
+    def _is_due(self, item: Wanted, guest: Present) -> bool:
+        """It takes proof that the guest is older than the request. Whatever creates a guest writes its configuration."""
+        build = Build.read(self._builds, item.key)
+        if build.time and set(build.marks).intersection(origins.marks(guest)):
+            moment, reason = build.time, "it was built"
+        else:
+            moment, reason = self._last_change(guest), "its age is unknown, and its configuration was written"
+        if moment < request.seconds(item.values):
+            return True
+        problem = f"the {self._guest.name} is not rebuilt, because {reason} at {request.text(moment)} UTC"
+        hint = "To rebuild it, set a later time. Otherwise, remove this key"
+        self.findings.append(item.finding(request.OPTION, problem, hint, warning=True))
+        return False
+
+    def _last_change(self, guest: Present) -> int:
+        directory = "lxc" if self._guest.type == "lxc" else "qemu-server"
+        status = self.journal.machine.lstat(f"/etc/pve/nodes/{guest.raw['location']}/{directory}/{guest.key}.conf")
+        return int(status.st_mtime if status else time.time())
+
+    def _begun(self, item: Wanted, guest: Present) -> Rebuild:
+        ties = self.tied(item.key).read(guest)
+        # the first interface of the item stands for the first one of the old guest
+        for slot, actual in hardware.actual_slots(item.values, guest.values).items():
+            if actual in ties.macs:
+                ties.macs[slot] = ties.macs.pop(actual)
+        stated = origins.mac_addresses(item.values)
+        ties.macs = {slot: mac for slot, mac in ties.macs.items() if mac not in stated.values()} | stated
+        entry = Entry(
+            kind=self._guest.type,
+            name=guest.values.get(self._guest.title, ""),
+            node=guest.raw["location"],
+            running=guest.raw["running"],
+            template=bool(guest.values.get("template")),
+            marks=origins.marks(guest),
+            ties=ties,
+            request=request.seconds(item.values),
+        )
+        path = f"/nodes/{entry.node}/{entry.kind}/{item.key}"
+        rebuild = Rebuild(item, entry, guest, volumes=self._volumes(path, item.key))
+        rebuild.snapshots = sorted(row["name"] for row in self._api.get(f"{path}/snapshot") if row["name"] != "current")
+        rebuild.clones = linked_clones.of_template(self._api, entry.node, rebuild.volumes)
+        return rebuild
+
+    def _resumed(self, item: Wanted, entry: Entry, guest: Present | None) -> Rebuild:
+        if (
+            entry.name
+            and item.values.get(self._guest.title, entry.name) != entry.name
+            and not item.values.get("rename")
+        ):
+            hint = f"Complete it, or give it up by removing {self.journal.path(item.key)}"
+            self.findings.append(item.finding("vmid", f"belongs to the unfinished rebuild of {entry.name}", hint))
+        moment = request.seconds(item.values)
+        if guest is None:
+            return Rebuild(item, entry)
+        if entry.removed and moment > entry.request:
+            # the new guest is replaced before it has got back what the old one had
+            return replace(self._begun(item, guest), entry=entry)
+        if entry.removed:
+            return Rebuild(item, entry)
+        is_another = origins.marks(guest) not in ([], entry.marks)
+        if is_another or moment < entry.request:
+            return Rebuild(item, entry, withdrawn=True)
+        rebuild = self._begun(item, guest)
+        if not rebuild.entry.name:
+            # all that a killed removal leaves of the configuration is its lock
+            rebuild.entry = entry
+            return rebuild
+        rebuild.entry.running = entry.running
+        rebuild.entry.ties.ha = entry.ties.ha or rebuild.entry.ties.ha
+        jobs = {job["id"]: job for job in (*rebuild.entry.ties.replication, *entry.ties.replication)}
+        rebuild.entry.ties.replication = list(jobs.values())
+        return rebuild
+
+    def _await_tasks(self, node: str, vmid: str) -> None:
+        """The task of a killed run goes on. The state tells how it has ended."""
+        for task in self._api.get(f"/nodes/{node}/tasks", source="active", vmid=vmid):
+            if task["type"] in self._guest.workers and not task.get("endtime"):
+                with contextlib.suppress(TaskError):
+                    self._api.client.task(task["upid"], self._api.patience)
+
+    def _volumes(self, path: str, vmid: str) -> list[str]:
+        """Return those that the guest owns, also unused and pending ones."""
+        found = set()
+        for row in self._api.get(f"{path}/pending"):
+            if not _VOLUME.fullmatch(row["key"]):
+                continue
+            for side in ("value", "pending"):
+                volume = VolumeId.in_setting(row.get(side, ""))
+                if volume and volume.owner == vmid:
+                    found.add(volume.text)
+        return sorted(found)

@@ -1,0 +1,323 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Rebuilding guests: what stays, what refuses, that it happens once, and that the next run completes it."""
+
+import datetime
+import itertools
+import os
+import shutil
+import time
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import request
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
+
+STORAGES = """\
+dir: local
+\tpath /var/lib/vz
+\tcontent images,rootdir,iso,vztmpl,import,snippets
+
+zfspool: tank
+\tpool tank
+\tcontent images,rootdir
+
+dir: isos
+\tpath /var/lib/vz
+\tcontent iso
+
+dir: far
+\tpath /srv/far
+\tcontent images
+\tnodes pve1
+"""
+FILES = ("import/one.raw", "import/two.raw", "template/iso/setup.iso", "template/cache/os.tar.zst")
+ASKED = "2024-03-01 12:00"
+FIREWALL = "[OPTIONS]\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) # by hand\n"
+BASE = {"name": "base", "kind": "vm", "vmid": 800, "template": True, "image": "local:import/one.raw", "disk": "2G"}
+SHOP = {"name": "shop", "kind": "vm", "vmid": 310}
+WAYS = {
+    "image": SHOP | {"image": "local:import/one.raw", "disk": "3G"},
+    "iso": SHOP | {"iso": "local:iso/setup.iso", "disk": "2G"},
+    "clone": SHOP | {"clone": 800},
+    "container": SHOP | {"kind": "container", "image": "local:vztmpl/os.tar.zst"},
+}
+VM = WAYS["image"]
+MODULES = {"vm": VirtualMachine, "container": Container}
+
+
+class Site(Cluster):
+    def __init__(self, base, monkeypatch, release="9.2"):
+        super().__init__(base, monkeypatch, STORAGES, ("pve1", "pve2"), release)
+        for node, name in itertools.product(self.nodes, FILES):
+            file = base / node / "var/lib/vz" / name
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_text(name)
+            (base / node / "tank").mkdir(exist_ok=True)
+
+    def attempt(self, *entries, allow=("310 shop", "800 base"), **arguments):
+        kind = entries[0]["kind"]
+        items = guest_items(entries, defaults={"storage": "tank", "node": "pve2"})[kind]
+        return self.module(MODULES[kind], config=items, allow_rebuild=list(allow), **arguments)
+
+    def converge(self, *entries, **arguments):
+        result = self.attempt(*entries, **arguments)
+        assert not result["failed"], result["msg"]
+        return result
+
+    def lose_records(self):
+        shutil.rmtree(self.pve / "priv/baremetal-proxmox-guests")
+
+    def age(self):
+        """Turn the guests into old ones that somebody else has created."""
+        self.lose_records()
+        for file in self.pve.glob("nodes/*/*/*.conf"):
+            os.utime(file, (10**9, 10**9))
+
+    def in_service(self, entry):
+        if "clone" in entry:
+            self.converge(BASE)
+        self.converge(entry)
+        sid = "vm:310" if entry["kind"] == "vm" else "ct:310"
+        self.task("POST", f"{self.path(310)}/snapshot", snapname="monday")
+        self.call("POST", "/pools", poolid="sales")
+        self.call("PUT", "/pools", poolid="sales", vms="310")
+        self.call("POST", "/access/groups", groupid="clerks")
+        self.call("PUT", "/access/acl", path="/vms/310", roles="PVEVMUser", groups="clerks", propagate="0")
+        self.call("POST", "/cluster/backup", id="nightly", vmid="310", schedule="02:00")
+        self.call("POST", "/cluster/replication", id="310-0", type="local", target="pve1", rate="5")
+        # the stand-in then runs the job
+        self.call("GET", "/nodes/pve2/replication")
+        # no HA manager runs here
+        self.call("POST", "/cluster/ha/resources", sid=sid, state="ignored", max_restart="3")
+        if self.release != "8.4":
+            self.call("POST", "/cluster/ha/rules", rule="near", type="node-affinity", resources=sid, nodes="pve2")
+        self.write("firewall/310.fw", FIREWALL)
+        self.write("firewall/800.fw", "[OPTIONS]\nenable: 0\n")
+        self.age()
+
+    def kept(self):
+        files = [file for name in ("*.cfg", "ha/*.cfg", "firewall/*") for file in self.pve.glob(name)]
+        config = self.config(310)
+        settings = [config.get(name) for name in ("net0", "description", "scsi0", "rootfs", "memory")]
+        return {file.name: file.read_text() for file in files}, settings, self.node_of(310), self.runs(310)
+
+    def snapshots(self):
+        return [row["name"] for row in self.call("GET", f"{self.path(310)}/snapshot") if row["name"] != "current"]
+
+    def calls(self):
+        return [f"{method} {path}" for method, path, _form in self.writes]
+
+
+@pytest.fixture
+def site(tmp_path, monkeypatch):
+    return Site(tmp_path, monkeypatch)
+
+
+def asked(entry, **more):
+    return entry | {"rebuild": ASKED} | more
+
+
+@pytest.mark.parametrize(("way", "release"), [*((way, "9.2") for way in WAYS), ("container", "8.4")])
+def test_rebuild_keeps_all_but_the_data(tmp_path, monkeypatch, way, release):
+    site = Site(tmp_path, monkeypatch, release)
+    site.in_service(WAYS[way])
+    before, entry = site.kept(), asked(WAYS[way], node="pve1")
+    plan = site.converge(entry, check=True)
+    assert site.writes == []
+    result = site.converge(entry)
+    assert (result["changes"], result["rebuilt"], result.get("warnings") or []) == (plan["changes"], [310], [])
+    assert (site.kept(), site.snapshots()) == (before, [])
+    assert site.converge(entry)["changes"] == []
+
+
+def test_calls_and_losses(site):
+    site.in_service(VM | {"disks": {"scsi1": "1G"}})
+    result = site.converge(asked(VM))
+    assert result["done"] == [
+        "rebuild vm 310: loses tank:vm-310-cloudinit, tank:vm-310-disk-0, tank:vm-310-disk-1, snapshot monday"
+    ]
+    assert site.calls() == [
+        "POST /nodes/pve2/qemu/310/status/shutdown",
+        "DELETE /cluster/ha/resources/vm:310",
+        "PUT /cluster/replication/310-0",
+        "DELETE /nodes/pve1/storage/tank/content/tank:vm-310-disk-0",
+        "DELETE /nodes/pve1/storage/tank/content/tank:vm-310-disk-1",
+        "DELETE /cluster/replication/310-0",
+        "DELETE /nodes/pve2/qemu/310",
+        "POST /nodes/pve2/qemu",
+        "PUT /nodes/pve2/qemu/310/resize",
+        "PUT /nodes/pve2/qemu/310/config",
+        "PUT /pools",
+        "PUT /access/acl",
+        "POST /nodes/pve2/qemu/310/status/start",
+        "POST /cluster/replication",
+        "POST /nodes/pve2/replication/310-0/schedule_now",
+        "POST /cluster/ha/resources",
+    ]
+
+
+@pytest.mark.parametrize("way", ["image", "clone", "container"])
+def test_next_run_completes_a_rebuild_killed_after_any_write(tmp_path, monkeypatch, way):
+    for done in itertools.count(1):
+        site = Site(tmp_path / str(done), monkeypatch)
+        site.in_service(WAYS[way])
+        before, site.fuse = site.kept(), done
+        try:
+            site.converge(asked(WAYS[way]))
+        except Killed:
+            calls = site.calls()
+        else:
+            break
+        site.converge(asked(WAYS[way]))
+        assert (site.kept(), site.snapshots()) == (before, []), calls
+        assert [*calls, *site.calls()].count(f"DELETE {site.path(310)}") == 1
+        assert site.converge(asked(WAYS[way]))["changes"] == []
+    assert done > 12
+
+
+@pytest.mark.parametrize("done", [1, 3, 5])
+def test_withdrawn_request_puts_the_old_guest_back(site, done):
+    before = interrupted(site, done)
+    assert site.converge(VM)["changed"]
+    assert (site.kept(), site.snapshots()) == (before, ["monday"])
+
+
+def interrupted(site, done):
+    site.in_service(VM)
+    before, site.fuse = site.kept(), done
+    with pytest.raises(Killed):
+        site.converge(asked(VM))
+    return before
+
+
+def test_later_request_starts_an_unfinished_rebuild_again(site):
+    before = interrupted(site, 8)
+    site.converge(asked(VM, rebuild="2024-04-01", image="local:import/two.raw"))
+    assert ("two.raw" in str(site.writes), site.kept()) == (True, before)
+
+
+def test_another_guest_inherits_nothing_from_an_unfinished_rebuild(site):
+    interrupted(site, 6)
+    assert "unfinished rebuild of shop" in site.attempt(VM | {"name": "mail"})["msg"]
+    shutil.rmtree(site.pve / "priv/baremetal-proxmox-rebuilds")
+    site.converge(VM | {"name": "mail"})
+    assert "310" not in site.read("user.cfg")
+
+
+@pytest.mark.parametrize("way", ["image", "container"])
+@pytest.mark.parametrize("records", [True, False])
+def test_request_rebuilds_only_once(site, way, records):
+    entry = WAYS[way] | {"running": False}
+    site.converge(entry)
+    site.age()
+    (file,) = site.pve.glob("nodes/pve2/*/310.conf")
+    backup = file.read_text()
+    assert site.converge(asked(entry))["rebuilt"] == [310]
+    if not records:
+        site.lose_records()
+    for event in (
+        lambda: site.converge(entry),
+        lambda: file.write_text(backup),
+        lambda: site.task("POST", f"{site.path(310)}/migrate", target="pve1"),
+    ):
+        event()
+        for moment in ("2023-01-01", ASKED):
+            result = site.converge(asked(entry, rebuild=moment))
+            assert (result["changes"], "is not rebuilt" in str(result.get("warnings"))) == ([], not records)
+
+
+def test_new_guest_is_only_rebuilt_by_a_later_request(site, monkeypatch):
+    site.converge(asked(VM), allow=())
+    assert not site.converge(asked(VM))["changed"]
+    assert "because it was built at" in str(site.converge(asked(VM, rebuild="2024-04-01"))["warnings"])
+    site.task("POST", f"{site.path(310)}/status/stop")
+    clock = time.time
+    monkeypatch.setattr(time, "time", lambda: clock() + 60)
+    # a backup after the request does not outdate it
+    os.utime(site.pve / "nodes/pve2/qemu-server/310.conf", (clock() + 50, clock() + 50))
+    assert site.converge(asked(VM, rebuild=request.text(clock() + 30)))["rebuilt"] == [310]
+    assert not site.runs(310)
+
+
+@pytest.mark.parametrize(
+    ("line", "keys", "arguments", "message"),
+    [
+        ("", {}, {"allow": ["310"], "allow_remove": ["310 shop"]}, "set allow_rebuild: ['310 shop']"),
+        ("", {}, {"require_backup": "1d"}, "Back it up"),
+        ("protection: 1\n", {"protection": False}, {}, "is protected"),
+        ("lock: snapshot\n", {}, {}, "is locked (snapshot)"),
+        ("", {"name": "mail"}, {}, "belongs to the VM shop"),
+        ("", {"rebuild": "2999-01-01"}, {}, "is in the future"),
+        ("", {"rebuild": True}, {}, "expected the time of the request"),
+        ("", {"rebuild": "2024-13-01"}, {}, "expected the time of the request"),
+        ("", {"image": None}, {}, "would be empty"),
+        ("", {"image": "local:import/three.raw"}, {}, "no volume `local:import/three.raw`"),
+        ("", {"image": "tank:vm-310-disk-0"}, {}, "its own source"),
+        ("", {"image": None, "clone": 801}, {}, "no VM `801`"),
+        ("", {"image": None, "clone": 800, "disk": "1G"}, {}, "2G"),
+        ("", {"storage": "far"}, {}, "far is not available on pve2"),
+        ("", {"storage": "isos"}, {}, "content type images"),
+        ("", {"storage": "local"}, {}, "replication job 310-0 will fail"),
+        ("", {"disk": "900T"}, {}, "without the old volumes"),
+        ("", {"bridge": "vmbr9"}, {}, "no bridge `vmbr9`"),
+        ("", {"cicustom": "user=local:snippets/u.yml"}, {}, "no snippet `u.yml`"),
+        ("", {"pci": {"hostpci0": {"mapping": "gpu"}}}, {}, "no hardware mapping `gpu`"),
+        ("", {"template": True}, {}, "cannot be an HA resource"),
+    ],
+)
+def test_refusal_comes_before_any_change(site, line, keys, arguments, message):
+    site.converge(BASE)
+    site.in_service(VM)
+    file = site.pve / "nodes/pve2/qemu-server/310.conf"
+    file.write_text(line + file.read_text())
+    os.utime(file, (10**9, 10**9))
+    plan, result = (site.attempt(asked(VM, **keys), check=check, **arguments) for check in (True, False))
+    assert (result["failed"], site.writes) == (True, [])
+    assert message in result["msg"]
+    assert message in f"{plan.get('msg')} {plan.get('warnings')}"
+
+
+def test_replica_on_an_offline_node_refuses(site):
+    site.converge(VM | {"node": "pve1"})
+    site.call("POST", "/cluster/replication", id="310-0", type="local", target="pve2")
+    site.age()
+    site.set_offline("pve2")
+    assert "its replica on pve2 cannot be deleted" in site.attempt(asked(VM))["msg"]
+    assert site.writes == []
+
+
+def test_template_is_only_rebuilt_with_its_linked_clones(site):
+    site.in_service(WAYS["clone"])
+    before, base = site.kept(), asked(BASE, image="local:import/two.raw")
+    assert "has linked clones: 310" in site.attempt(base, WAYS["clone"])["msg"]
+    assert site.writes == []
+    assert site.converge(asked(WAYS["clone"]), base)["rebuilt"] == [310, 800]
+    assert (site.kept(), str(site.config(800)["template"])) == (before, "1")
+
+
+@pytest.mark.parametrize("value", [datetime.date(2024, 3, 1), "2024-03-01T02:00:00+02:00", "2024-03-01 00:00 UTC"])
+def test_forms_of_a_time(value):
+    assert request.FIELD.read(value) == "2024-03-01 00:00:00"
+
+
+def test_another_source_is_reported_once_with_its_guests(site):
+    site.converge(BASE, VM)
+    assert "outdated" not in site.converge(BASE, VM)
+    newer = [entry | {"image": "local:import/two.raw"} for entry in (BASE, VM)]
+    result = site.converge(*newer, check=True)
+    assert result["changes"] == []
+    assert result["outdated"] == [
+        "template 800 base, VM 310 shop: created from local:import/one.raw, but image (import_from) is now"
+        " local:import/two.raw. That takes a rebuild, see docs/rebuild.md"
+    ]
+    assert "but clone is now 800" in site.converge(WAYS["clone"])["outdated"][0]
+    # another VM with this VMID
+    site.call("PUT", f"{site.path(310)}/config", smbios1="uuid=00000000-0000-0000-0000-000000000001")
+    assert "outdated" not in site.converge(newer[1])
+    site.lose_records()
+    assert "outdated" not in site.converge(*newer)
