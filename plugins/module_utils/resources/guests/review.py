@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -15,11 +14,12 @@ from ...core.changes import Change, Present, Wanted, read_present
 from ...core.errors import ApiError
 from ...core.findings import Finding, Invalid
 from ...core.resource import Item
+from ..volume_ids import VolumeId
 from . import boot_order, cloud_init_data, creation, foreign, ineffective, used_addresses
 from .cloning import Cloning
 from .goal import GuestGoal
 from .outlook import Outlook
-from .rewriting import volume_of
+from .volume_checks import VolumeChecks
 from .written import Written
 
 
@@ -50,6 +50,7 @@ class Review:
     def new(self, changes: Sequence[Change], cloning: Cloning) -> Iterator[Finding]:
         """Also refuses what a copy would only reject once it exists."""
         planned = {change.key: change for change in changes}
+        volumes = VolumeChecks(self._api, self._guest.type, self._guest.parts)
         for change in changes:
             if change.action != "create":
                 continue
@@ -58,7 +59,9 @@ class Review:
                 yield from self._judge(item, {}, change.goal.values, new=True)
             elif before := self._inherited(change, planned, cloning):
                 try:
-                    yield from self._judge(item, before, self._applied(item, before), new=True)
+                    after = self._applied(item, before)
+                    yield from self._judge(item, before, after, new=True)
+                    yield from volumes.between(change, before, after)
                 except Invalid as error:
                     yield error.finding.inside(change.where)
 
@@ -85,8 +88,8 @@ class Review:
         for part in self._guest.parts:
             for slot, entry in part.by_slot(present.values.get(part.option)).items():
                 if part.volume and "storage" in entry:
-                    ending = re.search(r"\.(qcow2|vmdk)$", volume_of(present.raw["texts"][slot]))
-                    entry.setdefault("format", ending[1] if ending else "raw")
+                    volume = VolumeId.in_setting(present.raw["texts"][slot])
+                    entry.setdefault("format", volume.format if volume else "raw")
         return present.values
 
     def _inherited(self, change: Change, planned: Mapping[str, Change], cloning: Cloning) -> Item | None:

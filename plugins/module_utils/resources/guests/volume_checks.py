@@ -6,13 +6,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding, listed
+from ...core.resource import Item
 from .. import linked_clones, storage_types
 from ..content_types import of_guests, takes
 from ..replication import runs
@@ -53,23 +54,25 @@ class VolumeChecks:
 
     def findings(self, change: Change) -> Iterator[Finding]:
         """Judge an update, or the creation of a guest that is not a copy."""
-        for disk in self._disks(change):
-            yield from (one.inside(disk.place).inside(change.where) for one in self._of_disk(change, disk))
-        if change.to_set.get("template"):
-            yield from self._of_template(change)
+        before = change.present.values if change.present else {}
+        return self.between(change, before, {**before, **change.to_set, **dict.fromkeys(change.to_unset)})
 
-    def _disks(self, change: Change) -> Iterator[Disk]:
-        values, texts = {}, {}
-        if change.present:
-            values, texts = change.present.values, change.present.raw["texts"]
-        goal = {**values, **change.to_set, **dict.fromkeys(change.to_unset)}
+    def between(self, change: Change, before: Item, after: Item) -> Iterator[Finding]:
+        """C(before): the existing guest, or what a new one inherits from its source."""
+        disks = list(self._disks(before, after, change.present.raw["texts"] if change.present else {}))
+        for disk in disks:
+            yield from (one.inside(disk.place).inside(change.where) for one in self._of_disk(change, disk))
+        if after.get("template") and not before.get("template"):
+            yield from self._of_template(change, disks)
+
+    def _disks(self, before: Item, after: Item, texts: Mapping[str, str]) -> Iterator[Disk]:
         for part in self._parts:
-            now = part.by_slot(values.get(part.option))
-            for slot, entry in given(part.by_slot(goal.get(part.option))).items():
+            now = given(part.by_slot(before.get(part.option)))
+            for slot, entry in given(part.by_slot(after.get(part.option))).items():
                 if media(entry) != "disk":
                     continue
                 if slot in now and not replaces(part, entry, now[slot]):
-                    yield Disk(part.place(slot), entry, now[slot], VolumeId.in_setting(texts[slot]))
+                    yield Disk(part.place(slot), entry, now[slot], VolumeId.in_setting(texts.get(slot, "")))
                 else:
                     yield Disk(part.place(slot), entry, {}, None)
 
@@ -136,7 +139,7 @@ class VolumeChecks:
                 hint += ", or set replicate: false for it"
             yield Finding("", problem, hint)
 
-    def _of_template(self, change: Change) -> Iterator[Finding]:
+    def _of_template(self, change: Change, disks: Sequence[Disk]) -> Iterator[Finding]:
         if change.present:
             rows = self._api.get(f"/nodes/{change.present.raw['location']}/{self._kind}/{change.key}/snapshot")
             if names := sorted(row["name"] for row in rows if row["name"] != "current"):
@@ -144,7 +147,7 @@ class VolumeChecks:
                 yield change.finding("template", problem, "Remove them first")
         if self._kind != "lxc":
             return
-        for disk in self._disks(change):
+        for disk in disks:
             able = self._storages.abilities(disk.storage)
             if str(disk.entry.get("source")).startswith("/"):
                 problem = f"{disk.place} is a path of the node, which a template cannot have"

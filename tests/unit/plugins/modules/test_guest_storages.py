@@ -113,6 +113,12 @@ def test_template_on_lvm_gets_a_full_clone_in_the_same_run(site):
     assert ("POST", "/nodes/pve1/qemu/300/clone", {"newid": "301", "full": "1"}) in writes
 
 
+def test_clone_of_a_container_on_lvm_cannot_become_a_template(site):
+    guest(site, DATASET)
+    config = [{"vmid": 301, "clone": 300, "storage": "thick", "template": True}]
+    assert "has no container templates" in refusal(site, "container", config=config)
+
+
 def test_template_is_not_removed_under_a_new_linked_clone(site):
     site.call("POST", f"{guest(site, ZVOL)}/template")
     config = [{"vmid": 300, "state": "absent"}, {"vmid": 301, "clone": 300}]
