@@ -35,7 +35,7 @@ dir: far
 \tcontent images
 \tnodes pve1
 """
-FILES = ("import/one.raw", "import/two.raw", "template/iso/setup.iso", "template/cache/os.tar.zst")
+FILES = ("import/one.raw", "import/two.raw", "import/erp.ova", "template/iso/setup.iso", "template/cache/os.tar.zst")
 ASKED = "2024-03-01 12:00"
 FIREWALL = "[OPTIONS]\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) # by hand\n"
 BASE = {"name": "base", "kind": "vm", "vmid": 800, "template": True, "image": "local:import/one.raw", "disk": "2G"}
@@ -43,6 +43,7 @@ SHOP = {"name": "shop", "kind": "vm", "vmid": 310}
 WAYS = {
     "image": SHOP | {"image": "local:import/one.raw", "disk": "3G"},
     "iso": SHOP | {"iso": "local:iso/setup.iso", "disk": "2G"},
+    "import": SHOP | {"source": "local:import/erp.ova"},
     "clone": SHOP | {"clone": 800},
     "container": SHOP | {"kind": "container", "image": "local:vztmpl/os.tar.zst"},
 }
@@ -58,6 +59,11 @@ class Site(Cluster):
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(name)
             (base / node / "tank").mkdir(exist_ok=True)
+
+    def send(self, method, path, params, timeout):
+        if not path.endswith("/import-metadata"):
+            return super().send(method, path, params, timeout)
+        return {"disks": {"scsi0": {"volid": "local:import/erp.ova/disk1.vmdk"}}, "net": {"net0": {"model": "vmxnet3"}}}
 
     def attempt(self, *entries, allow=("310 shop", "800 base"), **arguments):
         kind = entries[0]["kind"]
