@@ -110,7 +110,7 @@ def describe(guests: Sequence[object], site: Site) -> Described:
 
 
 def _without(guest: Mapping[str, Any], keys: Collection[str]) -> dict[str, Any]:
-    return {option_name(key): value for key, value in guest.items() if str(key) not in keys}
+    return {option_name(str(key)): value for key, value in guest.items() if str(key) not in keys}
 
 
 def _addresses(entry: Entry) -> dict[str, IPAddress | str]:

@@ -87,6 +87,8 @@ def merge(entry: Mapping[str, Any], site: Site) -> Guest:
             del values[key]
     guest = Guest(str(entry["name"]), kind, preset, values)
     _check_tables(guest.data, kind)
+    if isinstance(guest.get("clone"), (list, Mapping)):
+        raise expected("a VMID or a name", guest.get("clone")).inside("clone")
     return guest
 
 

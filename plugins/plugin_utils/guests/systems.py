@@ -45,12 +45,16 @@ class System:
         return [one for one in self.entry.unused if not (one.path == "timezone" and self.managed)]
 
     def written_as(self) -> dict[str, str]:
-        """An address that somebody has configured by hand still serves for the login, the IP filter or the VMID."""
+        """What somebody has configured by hand still serves for the login, the IP filter, NetBox or the VMID."""
         found = dict(self.entry.written_as)
-        if self.managed or (self.entry.firewall or {}).get("ipfilter") or self.item.get("unique_name"):
+        if self.managed and "ciuser" in self.item:
+            found.setdefault("ciuser", f"{DESCRIPTIVE}ciuser")
+        filtered = (self.entry.firewall or {}).get("ipfilter")
+        reserved = self.entry.connection.pool is not None
+        if self.managed or filtered or reserved or self.item.get("unique_name"):
             for path, key in found.items():
                 if path.startswith("ipconfig.") and key.startswith("address"):
-                    found[path] = DESCRIPTIVE
+                    found[path] = f"{DESCRIPTIVE}{key}"
         return found
 
     def host(self, created: Collection[int] | None) -> dict[str, Any]:

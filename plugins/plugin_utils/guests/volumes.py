@@ -85,7 +85,7 @@ def _volume(guest: Guest, own: Value, below: Mapping[str, Value]) -> Value | Opt
         own = own.becomes({"size": own.data})
     if "source" in own.data:
         return own
-    if "media" not in own.data:
+    if "media" not in own.data or (own.data["media"] == "disk" and not guest.copied):
         return Options.of(_storage(guest), below, own.parts())
     # the source of a copy may have this drive already, on a cluster without the built-in storage
     knows_storage = guest.in_inventory("storage") or not guest.copied

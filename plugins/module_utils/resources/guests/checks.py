@@ -44,12 +44,14 @@ from .startup import in_startup_order
 class GuestChecks(GuestGoal):
     """The part of a guest's definition that judges a plan before its first change."""
 
+    gathers = False
     _review: Review
 
     def ignored(self, api: Api, items: Sequence[Any]) -> Iterable[Finding]:
         yield from super().ignored(api, items)
         self._review = Review(self, api, items)
-        yield from self._review.existing(self._rows)
+        if not self.gathers:
+            yield from self._review.existing(self._rows)
 
     def advice(self, item: Item) -> Iterator[Finding]:
         """Warnings about a whole item."""

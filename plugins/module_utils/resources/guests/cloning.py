@@ -9,7 +9,6 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator, Mapping, Sequence
 from copy import deepcopy
-from dataclasses import replace
 from functools import cached_property
 
 from ...api import guest_locks
@@ -25,8 +24,10 @@ from ..storage import Storage
 from . import cloud_init, creation, located
 from .active_storages import ActiveStorages
 from .clone_routes import Original, Route
+from .clone_volumes import CloneVolumes
 from .drained import own_tags
 from .reading import ExistingGuests
+from .rewriting import with_formats
 from .slots import Entry, given
 
 
@@ -72,43 +73,22 @@ class Cloning:
                 return None
             source = self._as_planned(vmid, planned)
         route = self._route(source["node"], source, values)
-        storages = self._destinations(route)
+        volumes = CloneVolumes(route, self._guest.parts)
         copy = deepcopy({name: value for name, value in source.items() if value is not None})
-        wanted = self._volumes(values)
         for part in self._guest.parts:
             for slot, entry in part.by_slot(copy.get(part.option)).items():
                 entry.pop("import_from", None)
-                if slot in storages:
-                    entry["storage"] = storages[slot]
-                    entry["format"] = wanted.get(slot, {}).get("format")
+                if slot in route.original.volumes:
+                    entry["storage"] = volumes.storage(slot)
+                    entry["format"] = volumes.format(slot) or entry.get("format", "qcow2")
         return {**copy, "node": route.target}
-
-    def _destinations(self, route: Route) -> dict[str, str]:
-        """Return by slot the storages that the item names for the volumes of a full clone."""
-        found: dict[str, str] = {}
-        if route.storage:
-            found = dict.fromkeys(route.original.volumes, route.storage)
-        if not route.full:
-            return found
-        values = route.wanted
-        for part in self._guest.parts:
-            for slot, entry in given(part.by_slot(values.get(part.option))).items():
-                stated = f"{part.place(slot)}.storage" not in (values.get("create_only") or ())
-                if stated and "storage" in entry and slot in route.original.volumes:
-                    found[slot] = entry["storage"]
-        return found
-
-    def _scatters(self, route: Route) -> bool:
-        """Return whether volumes have to move after the call that clones, which takes only one storage."""
-        first = route.original.volumes
-        return any(name != (route.storage or first[slot]) for slot, name in self._destinations(route).items())
 
     def _as_planned(self, vmid: str, planned: Mapping[str, Change]) -> Item:
         """Return the options of a guest after its own change, with its C(node) if that is known."""
         change, home = planned.get(vmid), self._homes.get(vmid)
         if home is None:
             return change.goal.values if change else {}
-        values = self._read(vmid, home).values
+        values = with_formats(self._read(vmid, home), self._guest.parts)
         if change:
             values |= {**change.to_set, **dict.fromkeys(change.to_unset)}
         return {**values, "node": home}
@@ -128,7 +108,7 @@ class Cloning:
             options["full"] = True
         if not route.detour:
             options["target"] = values.get("node")
-        if route.detour or self._scatters(route):
+        if route.detour or CloneVolumes(route, self._guest.parts).scattered:
             options["description"] = creation.sent(source.raw.get("description"), name)
         elif values.get("create_only") or values.get("cipassword"):
             options["description"] = creation.marked(source.raw.get("description"), name)
@@ -156,16 +136,16 @@ class Cloning:
 
     def _move_volumes(self, clone: Present, route: Route) -> None:
         """The volumes that they leave are this run's own copies."""
-        node, storages = route.target, self._destinations(route)
+        node, volumes = route.target, CloneVolumes(route, self._guest.parts)
         path = self._path(node, clone.key)
         for slot, now in self._original(node, clone.values).volumes.items():
-            storage = storages.get(slot, now)
+            storage = volumes.storage(slot)
             if now == storage:
                 continue
             if self._guest.type == "lxc":
                 self._api.post(f"{path}/move_volume", volume=slot, storage=storage, delete=True)
             else:
-                chosen = replace(route, wanted={**route.wanted, "storage": storage}).moved_format(slot)
+                chosen = volumes.moved_format(slot)
                 self._api.post(f"{path}/move_disk", disk=slot, storage=storage, format=chosen, delete=True)
 
     def _after_tasks(self, vmid: str) -> str:

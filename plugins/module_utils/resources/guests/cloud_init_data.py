@@ -28,6 +28,7 @@ def findings(outlook: Outlook) -> Iterator[Finding]:
     yield from _second_drive(outlook)
     yield from _hidden_by_snippets(outlook)
     yield from _without_interface(outlook)
+    yield from _not_in_format(outlook)
 
 
 def _drives(values: Item) -> list[str]:
@@ -59,20 +60,33 @@ def _second_drive(outlook: Outlook) -> Iterator[Finding]:
 
 def _hidden_by_snippets(outlook: Outlook) -> Iterator[Finding]:
     after = outlook.after
-    if not after.get("cicustom"):
-        return
-    if after.get("citype") == "opennebula":
-        yield from outlook.without_effect("cicustom", "the format opennebula has no place for snippets")
+    if not after.get("cicustom") or after.get("citype") == "opennebula":
         return
     hidden: dict[str, tuple[str, ...]] = {"user": _USER, "network": _NETWORK}
-    if str(after.get("ostype")).startswith("w") and after.get("citype") != "nocloud":
+    if _has_cloudbase(after):
         # Cloudbase-Init finds them in the metadata
         hidden |= {"user": ("ciuser", "ciupgrade"), "meta": ("cipassword", "sshkeys")}
     for pair in str(after["cicustom"]).split(","):
         data = pair.partition("=")[0].strip()
         hint = "Put the setting into the snippet, or pass the snippet as vendor data" if data == "user" else ""
         for path in _paths(outlook, hidden.get(data, ())):
-            yield from outlook.without_effect(path, f"the snippet in cicustom replaces the {data} data", hint)
+            if path != "ciuser" or not outlook.describes(path):
+                yield from outlook.without_effect(path, f"the snippet in cicustom replaces the {data} data", hint)
+
+
+def _has_cloudbase(values: Item) -> bool:
+    return str(values.get("ostype")).startswith("w") and values.get("citype") in (None, "configdrive2")
+
+
+def _not_in_format(outlook: Outlook) -> Iterator[Finding]:
+    after = outlook.after
+    if after.get("citype") == "opennebula":
+        for path in _paths(outlook, ["cicustom", "ciupgrade"]):
+            yield from outlook.without_effect(path, "the format opennebula has no place for it")
+    # only a fixed address has a prefix
+    if _has_cloudbase(after) and "/" not in str(after.get("ipconfig")):
+        for path in _paths(outlook, ["nameserver"]):
+            yield from outlook.own_without_effect(path, "Windows only gets it together with a fixed address")
 
 
 def _without_interface(outlook: Outlook) -> Iterator[Finding]:

@@ -33,6 +33,7 @@ class GuestModule(ResourceModule):
 
     def result(self, module: Any, api: Any, wanted: Any, **limits: Any) -> dict[str, Any]:
         self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
+        self.resource.gathers = module.params["state"] == "gathered"
         self.resource.reads_raw = module.params["state"] == "gathered" or any("lxc" in one.values for one in wanted)
         self.resource.predecessors = guards.Predecessors()
         with collecting(module.warn) as warn:

@@ -80,9 +80,11 @@ def with_least_size(device: Entry, size: str | None, old: Entry | None) -> Entry
 
 
 def fit_memory(values: Item, present: Item, paths: Collection[str]) -> None:
-    """Proxmox refuses less memory than the balloon that a copy has inherited."""
-    balloon = values.get("balloon", present.get("balloon")) or 0
-    if "memory" in paths and (values.get("memory") or balloon) < balloon:
+    """A copy keeps its memory if its balloon or its NUMA nodes depend on it (PVE/QemuServer/Memory.pm)."""
+    if "memory" not in paths or not values.get("memory"):
+        return
+    settings = {**present, **values}
+    if settings.get("numa_nodes") or values["memory"] < (settings.get("balloon") or 0):
         del values["memory"]
 
 

@@ -31,10 +31,31 @@ def findings(outlook: Outlook, parts: Sequence[Part]) -> Iterator[Finding]:
     slots = actual_slots(outlook.item.values, outlook.before)
     for part in volumes:
         after = part.by_slot(outlook.after.get(part.option))
-        for slot, wanted in given(part.by_slot(outlook.item.values.get(part.option))).items():
-            actual = after.get(slots.get(slot, slot))
-            if actual and "storage" in actual:
-                yield from _volume(outlook, part.place(slot), wanted, actual)
+        stated = given(part.by_slot(outlook.item.values.get(part.option)))
+        for slot, wanted in stated.items():
+            found = slots.get(slot, slot)
+            # what names the actual slot wins
+            winning = {key: stated.get(found, {}).get(key, value) for key, value in wanted.items()}
+            if "storage" in after.get(found, ()):
+                yield from _volume(outlook, part.place(slot), winning, after[found])
+
+
+def of_vm(outlook: Outlook) -> Iterator[Finding]:
+    """Find what does not fit the hardware that a VM has or inherits (PVE/API2/Qemu.pm)."""
+    before, after = outlook.before, outlook.after
+    resized = any(after.get(name) not in (None, before.get(name)) for name in ("memory", "balloon"))
+    memory = after.get("memory") or _MEMORY
+    if before and resized and isinstance(memory, int) and (after.get("balloon") or 0) > memory:
+        yield outlook.item.finding("memory", f"{memory} MiB is less than balloon, {after['balloon']} MiB")
+    if before.get("tpmstate") and after.get("tpmstate"):
+        version = before["tpmstate"].get("version", "v1.2")
+        if after["tpmstate"].get("version", "v1.2") != version:
+            yield outlook.item.finding("tpmstate.version", f"cannot change, because the TPM state is for {version}")
+    if before.get("efidisk") and after.get("efidisk"):
+        for key, unset in (("pre_enrolled_keys", False), ("efitype", "2m")):
+            if after["efidisk"].get(key, unset) != before["efidisk"].get(key, unset):
+                hint = "Remove the EFI disk in one run, and add it again in the next"
+                yield from outlook.without_effect(f"efidisk.{key}", "the existing EFI disk keeps its content", hint)
 
 
 def _way_of_creation(outlook: Outlook) -> Iterator[Finding]:
@@ -69,9 +90,9 @@ def _memory(outlook: Outlook) -> Iterator[Finding]:
     wanted = outlook.item.values.get("memory")
     if wanted is None or wanted == outlook.after.get("memory", _MEMORY):
         return
-    reason = (
-        "it is below the balloon of the source" if outlook.new else "an existing clone or imported VM keeps its own"
-    )
+    reason = "an existing clone or imported VM keeps its own"
+    if outlook.new:
+        reason = "it does not fit the balloon or the NUMA nodes of the source"
     yield from outlook.without_effect("memory", reason, "Set memory in the entry")
 
 
@@ -103,10 +124,12 @@ def _is_storage_of_guest(outlook: Outlook, path: str) -> bool:
 def _volume(outlook: Outlook, place: str, wanted: Entry, actual: Entry) -> Iterator[Finding]:
     differing = {key for key in wanted if wanted[key] != actual.get(key)}
     if "storage" in differing and not _is_storage_of_guest(outlook, f"{place}.storage"):
-        hint = _FULL if outlook.new else "To move it, set move_volumes: true"
+        hint = "To move it, set move_volumes: true"
+        if outlook.new:
+            hint = "It takes full: true, and a storage for such volumes on the node of the clone"
         yield from outlook.without_effect(f"{place}.storage", f"the volume stays on {actual['storage']}", hint)
     if "format" in differing:
-        yield from outlook.without_effect(f"{place}.format", "the volume keeps the format that it has")
+        yield from outlook.without_effect(f"{place}.format", f"the volume is {actual.get('format', 'copied as it is')}")
     if "import_from" in differing and outlook.new and outlook.item.values.get("clone"):
         yield from outlook.without_effect(f"{place}.import_from", "the clone has the disk of its source in this slot")
     if "size" in differing and f"{place}.size" in outlook.written.create_only:

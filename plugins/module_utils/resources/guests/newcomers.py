@@ -80,7 +80,7 @@ def place(
         memory = int(values.get("memory") or guest.field("memory").default) * 2**20
         partners = [vmid for vmid in values.get("apart_from") or () if vmid in placement.nodes]
         if not values.get("node"):
-            if values.get("clone"):
+            if values.get("clone") and not values.get("source"):
                 yield from _beside_source(change, placement, memory)
                 continue
             volumes = [volume for _place, volume in guest.files(values)]
@@ -114,8 +114,9 @@ def _beside_source(change: Change, placement: Placement, memory: int) -> Iterato
     placement.promise(node, memory)
     placement.nodes[int(change.key)] = node
     problem = f"has no effect, because a clone is created on the node of its source, {node}"
-    if any(placement.nodes.get(vmid) == node for vmid in values.get("apart_from") or ()):
-        yield change.finding("apart_from", problem, "Set node", warning=True)
+    for vmid in values.get("apart_from") or ():
+        if placement.nodes.get(vmid) == node:
+            yield change.finding("apart_from", f"guest {vmid} is on the same node, {node}", "Set node", warning=True)
     if values.get("overcommit") and placement.percent(node) > values["overcommit"]:
         yield change.finding("overcommit", problem, "Set node", warning=True)
 

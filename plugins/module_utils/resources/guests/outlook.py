@@ -27,17 +27,22 @@ class Outlook:
     # whether the source of a clone has the same defaults
     listed_source: bool = False
 
+    def describes(self, path: str) -> bool:
+        """Return whether an option may only say what somebody has configured inside the existing guest."""
+        return not self.new and str(self.written.key(path)).startswith(DESCRIPTIVE)
+
     def without_effect(self, path: str, reason: str, hint: str = "") -> Iterator[Finding]:
         """Warn of an option, under the key that the user knows."""
         key = self.written.key(path)
-        if key is None or (key == DESCRIPTIVE and not self.new):
+        if key is None:
             return
+        key = key.removeprefix(DESCRIPTIVE)
         problem = f"has no effect, because {reason}"
         if key.startswith(DEFAULTS):
             key, problem = key.removeprefix(DEFAULTS), f"the value in pve_guest_defaults {problem}"
-        yield self.item.finding(key or "address", problem, hint, warning=True)
+        yield self.item.finding(key, problem, hint, warning=True)
 
     def own_without_effect(self, path: str, reason: str, hint: str = "") -> Iterator[Finding]:
         """The same for an option that, as a default, is only meant for other guests."""
-        if not self.written.is_default(path):
+        if not (self.written.is_default(path) or self.describes(path)):
             yield from self.without_effect(path, reason, hint)

@@ -10,15 +10,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...api.connection import Api
-from ...core.changes import Change, Present, Wanted, read_present
+from ...core.changes import Change, Wanted, read_present
 from ...core.errors import ApiError
 from ...core.findings import Finding, Invalid
 from ...core.resource import Item
-from ..volume_ids import VolumeId
 from . import boot_order, cloud_init_data, creation, foreign, ineffective, used_addresses
 from .cloning import Cloning
 from .goal import GuestGoal
 from .outlook import Outlook
+from .rewriting import with_formats
 from .volume_checks import VolumeChecks
 from .written import Written
 
@@ -39,7 +39,7 @@ class Review:
                 continue
             present = read_present(self._guest, [row])[item.key]
             try:
-                after = self._applied(item, self._with_formats(present))
+                after = self._applied(item, with_formats(present, self._guest.parts))
             except Invalid:
                 # the plan refuses it
                 continue
@@ -58,12 +58,22 @@ class Review:
             if not self._guest.copied(change.goal.values):
                 yield from self._judge(item, {}, change.goal.values, new=True)
             elif before := self._inherited(change, planned, cloning):
-                try:
-                    after = self._applied(item, before)
-                    yield from self._judge(item, before, after, new=True)
-                    yield from volumes.between(change, before, after)
-                except Invalid as error:
-                    yield error.finding.inside(change.where)
+                yield from self._copy(change, item, before, volumes)
+
+    def _copy(self, change: Change, item: Wanted, before: Item, volumes: VolumeChecks) -> Iterator[Finding]:
+        try:
+            after = self._applied(item, before)
+        except Invalid as error:
+            yield error.finding.inside(item.where)
+            return
+        yield from self._judge(item, before, after, new=True)
+        yield from volumes.between(change, before, after)
+        # the item of a copy may leave out required keys, but only those that its source has
+        whole = {name: value for name, value in after.items() if value is not None and name not in ("clone", "source")}
+        inherited = set(self._guest.check(before))
+        for finding in self._guest.check(whole):
+            if finding not in inherited:
+                yield finding.inside(item.where)
 
     def addresses(self, changes: Sequence[Change]) -> Iterator[Finding]:
         removed = {change.key for change in changes if change.action == "delete"}
@@ -77,20 +87,12 @@ class Review:
         if self._guest.type == "qemu":
             found += cloud_init_data.findings(outlook)
             found += boot_order.findings(outlook)
+            found += ineffective.of_vm(outlook)
         return list(dict.fromkeys(found))
 
     def _applied(self, item: Wanted, before: Item) -> Item:
         """Raises C(Invalid)."""
         return {**before, **self._guest.prepare(item.values, before)}
-
-    def _with_formats(self, present: Present) -> Item:
-        """The name of a volume tells its format."""
-        for part in self._guest.parts:
-            for slot, entry in part.by_slot(present.values.get(part.option)).items():
-                if part.volume and "storage" in entry:
-                    volume = VolumeId.in_setting(present.raw["texts"][slot])
-                    entry.setdefault("format", volume.format if volume else "raw")
-        return present.values
 
     def _inherited(self, change: Change, planned: Mapping[str, Change], cloning: Cloning) -> Item | None:
         """Return a copy as Proxmox creates it, or None if its source cannot be read yet."""
@@ -117,6 +119,9 @@ class Review:
         row = self._guest.parsed(foreign.settings(found, ())) | {"vmid": "0"}
         copy = read_present(self._guest, [row])["0"].values
         disks, copy["networks"] = foreign.devices(found, values["source"], values)
+        for slot, described in (found.get("disks") or {}).items():
+            if isinstance(described, Mapping) and described.get("size"):
+                disks[slot]["size"] = f"{int(described['size']) // 1024}K"
         copy["disks"] = {**copy.get("disks", {}), **disks}
         if "efidisk0" in (found.get("disks") or {}):
             copy["efidisk"] = {"storage": values["source"]["storage"], **(values.get("efidisk") or {})}

@@ -9,9 +9,11 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Sequence
 
-from ...core.changes import Change
+from ...core.changes import Change, Present
 from ...core.findings import Finding, Invalid
 from ...core.kinds import Kind, option_name
+from ...core.resource import Item
+from ..volume_ids import VolumeId
 from .fields import Part
 from .hardware import media
 from .slots import Entry
@@ -123,3 +125,13 @@ def differences(
 def volume_of(text: str) -> str:
     named = re.search(r"(?:^|,)(?:volume|file)=([^,]+)", text)
     return named[1] if named else next(one for one in text.split(",") if one and "=" not in one)
+
+
+def with_formats(guest: Present, parts: Sequence[Part]) -> Item:
+    """Return the options of a guest, after adding the formats that the names of its volumes tell."""
+    for part in parts:
+        for slot, entry in part.by_slot(guest.values.get(part.option)).items():
+            if part.volume and "storage" in entry:
+                volume = VolumeId.in_setting(guest.raw["texts"][slot])
+                entry.setdefault("format", volume.format if volume else "raw")
+    return guest.values

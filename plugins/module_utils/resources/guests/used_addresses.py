@@ -19,7 +19,7 @@ from ...core.resource import Item
 from . import located
 from .outlook import Outlook
 from .slots import given
-from .written import DEFAULTS
+from .written import DEFAULTS, DESCRIPTIVE
 
 
 @dataclass(frozen=True)
@@ -48,7 +48,7 @@ def conflicts(api: Api, outlooks: Mapping[str, Outlook], removed: Collection[str
         owners |= dict.fromkeys(_addresses(values), _label(vmid, values))
     for outlook, address, path in gained:
         if address in owners:
-            key = (outlook.written.key(path) or path).removeprefix(DEFAULTS)
+            key = (outlook.written.key(path) or path).removeprefix(DEFAULTS).removeprefix(DESCRIPTIVE)
             problem = f"{address.ip} is also the address of guest {owners[address]}"
             yield outlook.item.finding(key, problem, "Choose another address, or remove that guest", warning=True)
         owners.setdefault(address, _label(outlook.item.key, outlook.after))

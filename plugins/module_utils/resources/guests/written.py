@@ -15,8 +15,8 @@ from ...core.errors import InputError
 
 # In front of a key that all guests share
 DEFAULTS = "pve_guest_defaults."
-# In place of a key: the value has a use even if it does not reach the guest
-DESCRIPTIVE = ""
+# In front of a key whose value has a use even if it does not reach the guest
+DESCRIPTIVE = "described."
 
 
 @dataclass(frozen=True)

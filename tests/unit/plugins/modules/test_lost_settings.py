@@ -32,6 +32,9 @@ def estate(tmp_path, monkeypatch):
         (CLONE | {"preset": "appliance", "address": "192.0.2.8"}, {}, "ipconfig0", "ip=192.0.2.8/24"),
         (INSTALLED | {"disks": {"ide3": {"media": "cloudinit"}}}, {"ssh_keys": [KEY]}, "sshkeys", "AAAAC3"),
         (INSTALLED | {"preset": "windows-11", "tpmstate": {"storage": "tank"}}, {}, "tpmstate0", "version=v2.0"),
+        (PLAIN | {"disks": {"virtio0": "6G"}}, SIZES, "virtio0", "size=6G"),
+        (VM | {"source": "local:import/one.ova"}, {"clone": 900}, "net0", "vmxnet3"),
+        (CLOUD | {"disks": {"scsi0": {"media": "disk"}}}, {}, "scsi0", "local-lvm:"),
         (PLAIN, SIZES, "memory", "3072"),
         (PLAIN, SIZES, "virtio0", "size=50G"),
         (PLAIN, {"disk": "1G"}, "virtio0", "size=4G"),
@@ -61,6 +64,9 @@ def test_applied_without_a_warning(estate, entry, defaults, key, text):
             PLAIN | {"disks": {"virtio0": {"storage": "tank"}}},
             "virtio0.storage: has no effect, because the volume stays",
         ),
+        (PLAIN | {"full": True, "disks": {"virtio0": {"storage": "local"}}}, "the volume stays on local-lvm"),
+        (PLAIN | {"full": True, "disks": {"virtio0": {"format": "qcow2"}}}, "format: has no effect"),
+        (CLOUD | {"ostype": "win11", "nameserver": "192.0.2.53"}, "nameserver: has no effect"),
         (PLAIN | {"storage": "tank"}, "storage: has no effect, because a linked clone"),
         (PLAIN | {"address": "192.0.2.8"}, "address: has no effect, because the VM has no cloud-init drive"),
         (CLOUD | {"cicustom": f"user={SNIPPET}", "ssh_keys": [KEY]}, "ssh_keys: has no effect, because the snippet"),
@@ -83,6 +89,9 @@ def test_reported_once(estate, entry, warning):
     [
         (CLONE | {"disks": {"scsi9": {"media": "cloudinit", "storage": "tank"}}}, "has a cloud-init drive in ide2"),
         (CLONE | {"boot": ["virtio0"]}, "boot: the VM has no device virtio0"),
+        (PLAIN | {"memory": 600}, "memory: 600 MiB is less than balloon, 768 MiB"),
+        (BOX_CLONE | {"mounts": {"mp1": "5G"}}, "mounts.mp1.mp: required"),
+        (VM | {"clone": ["plain"]}, "clone: expected a VMID or a name"),
         (CLONE | {"disk": "1G"}, "cannot shrink from 4G to 1G"),
         (BOX_CLONE | {"unprivileged": False}, "unprivileged: differs from the source"),
         (VM | {"source": "local:import/one.ova", "boot": ["sata0"]}, "boot: the VM has no device sata0"),
@@ -102,8 +111,14 @@ def test_default_sizes_leave_an_existing_clone_alone(estate, entry):
 
 
 def test_default_memory_stays_above_the_balloon_of_the_source(estate):
-    assert "below the balloon" in estate.converge(PLAIN, defaults={"memory": 600})
+    assert "does not fit the balloon" in estate.converge(PLAIN, defaults={"memory": 600})
     assert int(estate.config(100)["memory"]) == 1024
+
+
+def test_existing_firmware_volumes_keep_their_content(estate):
+    estate.converge(VM | {"efidisk": {}, "tpmstate": {}})
+    assert "tpmstate.version: cannot change" in estate.refuses(VM | {"tpmstate": {"version": "v2.0"}})
+    assert "pre_enrolled_keys: has no effect" in estate.converge(VM | {"efidisk": {"pre_enrolled_keys": True}})
 
 
 def test_password_of_an_existing_container_is_reported_if_it_is_to_be_set(estate):
@@ -139,7 +154,7 @@ def test_address_of_an_unlisted_guest_is_reported_in_the_same_network_only(estat
 
 def test_clones_that_should_be_apart_are_reported(estate):
     said = estate.converge(PLAIN, PLAIN | {"name": "twin", "vmid": 101, "apart_from": [100]})
-    assert "[101].apart_from: has no effect, because a clone is created on the node of its source, pve1" in said
+    assert "[101].apart_from: guest 100 is on the same node, pve1. Set node" in said
 
 
 def test_clones_that_inherit_one_address_are_reported(estate):
