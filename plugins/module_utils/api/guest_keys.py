@@ -12,6 +12,7 @@ from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
 from ..core.errors import ProxmoxError
+from ..core.grouping import Sentence, lines
 from ..node.commands import Cli, Command
 from ..node.machine import Machine
 from .client import Client
@@ -26,15 +27,19 @@ def read(
     machine: Machine, vmids: Collection[int], warn: Callable[[str], None], client: Client, node: str
 ) -> dict[str, Any]:
     """Of those that run on this node. The key is None if a guest does not reveal it."""
-    keys = []
+    keys, warnings = [], []
     for vmid, kind in _running(machine, client, node, vmids):
         found = None
         try:
             text = _of_vm(client, node, vmid) if kind == "qemu" else _of_container(machine.cli, vmid)
             found = re.match(r"ssh-ed25519 [A-Za-z0-9+/]+=*", text)
         except ProxmoxError as error:
-            warn(f"The SSH host key of guest {vmid} is unknown: {error}")
+            reason = str(error).rstrip(".")
+            general = f"The SSH host keys of the guests {{}} are unknown: {reason.replace(str(vmid), 'VMID')}"
+            warnings.append(Sentence(f"The SSH host key of guest {vmid} is unknown: {reason}", str(vmid), general))
         keys.append({"vmid": vmid, "host_key": found and found[0]})
+    for line in lines(warnings):
+        warn(line)
     return {"guest_keys": keys}
 
 

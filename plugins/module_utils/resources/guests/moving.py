@@ -49,9 +49,13 @@ def leftovers(api: Api, change: Change, kind: str, parts: Sequence[Part]) -> Ite
     for slot, storage in moves.items():
         original = volume_of(change.present.raw["texts"][slot])
         if storage in shared and original.partition(":")[0] not in shared:
-            problem = f"{original} stays as an unused disk, and keeps a drain from migrating this guest"
-            hint = f"Once the guest works, remove it with '{removal(kind, change.key, ['unusedN'])}'"
-            yield change.finding("move_volumes", problem, hint, warning=True)
+            general = _leftover(kind, "VMID", "the original of each moved volume")
+            yield change.finding("move_volumes", _leftover(kind, change.key, original), warning=True, general=general)
+
+
+def _leftover(kind: str, vmid: str, volume: str) -> str:
+    problem = f"{volume} stays as an unused disk, and keeps a drain from migrating this guest"
+    return f"{problem}. Once the guest works, remove it with '{removal(kind, vmid, ['unusedN'])}'"
 
 
 def failing_jobs(api: Api, change: Change, parts: Sequence[Part]) -> Iterator[Finding]:

@@ -126,3 +126,12 @@ def test_many_postponed_guests_share_a_warning(api):
     config = [{"vmid": vmid, "node": "pve3"} for vmid in range(130, 134)]
     result = api.module(VirtualMachine, config=config, offline="skip")
     assert result["warnings"] == ["Each of the VMs 130, 131, 132, 133 is postponed, because its node pve3 is offline."]
+
+
+def test_many_unnamed_guests_of_an_offline_node_share_a_warning(api):
+    for vmid in range(130, 135):
+        api.write(f"nodes/pve3/qemu-server/{vmid}.conf", "cores: 1\n")
+    result = api.module(VirtualMachine, config=[{"vmid": 140, "name": "new", "node": "pve1"}])
+    assert result["warnings"] == [
+        "vm[130, 131, 132, 133, 134]: on the offline node pve3, so a new one may have the same name."
+    ]
