@@ -3115,7 +3115,7 @@
       false with features: {mount: [nfs]}
     - >-
       pbs1: pve_alerts_mailto: not set for this backup server, so nobody would hear of its failed jobs. Move pve_alerts_* to
-      the group all
+      a group that contains the nodes and the backup servers
     - >-
       pve1: pve_backup_storages[0].pin: pbs1 renews its ACME certificate by itself, and backups would fail until the next
       run. Set pin: false, and server to a domain of the certificate

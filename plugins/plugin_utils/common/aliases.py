@@ -37,7 +37,8 @@ def of_variable(name: str, value: object) -> Any:
 
 def of_item(resource: Resource, item: Mapping[Any, Any]) -> Item:
     """Resolve nested keys, too. An alias beside its option stays, and so do the keys that users choose, such as headers."""
-    nested = _nested_keys(type(resource))
+    definition: type = type(resource)
+    nested = _nested_keys(definition)
     return {option: _renamed(value, nested.get(option, ())) for option, value in resource.by_option(item).items()}
 
 

@@ -131,7 +131,14 @@ def test_many_postponed_guests_share_a_warning(api):
 def test_many_unnamed_guests_of_an_offline_node_share_a_warning(api):
     for vmid in range(130, 135):
         api.write(f"nodes/pve3/qemu-server/{vmid}.conf", "cores: 1\n")
-    result = api.module(VirtualMachine, config=[{"vmid": 140, "name": "new", "node": "pve1"}])
+    send = api.send
+
+    def without_names(method, path, params, timeout):
+        found = send(method, path, params, timeout)
+        return [{**row, "name": None} for row in found] if path == "/cluster/resources" else found
+
+    api.send = without_names
+    result = api.module(VirtualMachine, config=[{"vmid": 140, "name": "new", "node": "pve1", "unique_name": True}])
     assert result["warnings"] == [
         "vm[130, 131, 132, 133, 134]: on the offline node pve3, so a new one may have the same name."
     ]
