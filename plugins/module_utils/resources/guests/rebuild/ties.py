@@ -40,7 +40,7 @@ _HA_SECONDS = 60
 
 @dataclass
 class Ties:
-    """C(macs) are by slot. C(firewall) is the text of its file. The others are rows of the API."""
+    """C(macs) are by slot. C(firewall) has the bytes of its file. The others are rows of the API."""
 
     macs: dict[str, str] = field(default_factory=dict)
     pool: str = ""
@@ -60,7 +60,8 @@ class TiedGuest:
     warn: Callable[[str], None]
 
     def read(self, guest: Present) -> Ties:
-        ties = Ties(mac_addresses(guest.values), self._pool(), self.machine.read(self._firewall) or "", ha=self._ha())
+        ties = Ties(mac_addresses(guest.values), self._pool(), ha=self._ha())
+        ties.firewall = (self.machine.read_bytes(self._firewall) or b"").decode("latin-1")
         ties.permissions = [row for row in self.api.get("/access/acl") if row["path"] == f"/vms/{self.vmid}"]
         if self.machine.read("/etc/pve/sdn/subnets.cfg"):
             ties.addresses = [row for row in self.api.get(_IPAM) if _mac_of(row) in map(str.upper, ties.macs.values())]
@@ -178,7 +179,7 @@ class TiedGuest:
         """A clone has got the file of its source."""
         file = self.machine.path(self._firewall)
         if ties.firewall:
-            write(file, ties.firewall, 0o640)
+            write(file, ties.firewall.encode("latin-1"), 0o640)
         else:
             with writing(file):
                 file.unlink(missing_ok=True)
