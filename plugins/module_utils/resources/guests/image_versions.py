@@ -103,8 +103,8 @@ class ImageVersions:
             yield item.finding(option, problem, "Give the new version a new name, or remove the file", warning=True)
 
     def _recorded(self, identity: str, copy: Copy) -> Version:
-        data = self.records.read(identity).get(copy.place, {})
-        if data.get("stamp") != copy.stamp:
+        data = self.records.read(identity).get(copy.place)
+        if not isinstance(data, dict) or data.get("stamp") != copy.stamp:
             return Version()
         return Version(data.get("checksum", ""), data.get("url", ""), data.get("reference", ""))
 

@@ -10,7 +10,7 @@ Unlike the notes of a guest, these files are not changed by a restore, a rollbac
 from __future__ import annotations
 
 import json
-from dataclasses import asdict, dataclass, field, fields
+from dataclasses import asdict, dataclass, field
 from functools import cached_property
 from typing import Any
 
@@ -85,7 +85,11 @@ class Build:
     def read(cls, records: Records, vmid: str) -> Build:
         """Return an empty one if the record is lost."""
         data = records.read(vmid)
-        return cls(**{one.name: data[one.name] for one in fields(cls) if one.name in data})
+        empty = asdict(cls())
+        known = {name: data[name] for name in empty.keys() & data.keys()}
+        if not all(isinstance(value, type(empty[name])) for name, value in known.items()):
+            return cls()
+        return cls(**known)
 
     def write(self, records: Records, vmid: str) -> None:
         records.write(vmid, asdict(self))

@@ -207,6 +207,49 @@ def test_later_request_starts_an_unfinished_rebuild_again(site):
     assert ("two.raw" in str(site.writes), site.kept()) == (True, before)
 
 
+@pytest.mark.parametrize("done", [6, 7])
+def test_guest_that_was_restored_meanwhile_is_kept(site, done):
+    entry = WAYS["container"]
+    site.write("storage.cfg", STORAGES.replace("snippets", "snippets,backup"))
+    site.in_service(entry)
+    site.task("POST", "/nodes/pve2/vzdump", vmid="310", storage="local")
+    os.utime(site.pve / "nodes/pve2/lxc/310.conf", (10**9, 10**9))
+    (backup,) = site.call("GET", "/nodes/pve2/storage/local/content", content="backup")
+    files, site.fuse = site.kept()[0], done
+    with pytest.raises(Killed):
+        site.converge(asked(entry))
+    site.task("POST", "/nodes/pve2/lxc", vmid="310", ostemplate=backup["volid"], restore="1", force="1", storage="tank")
+    result = site.converge(asked(entry))
+    assert ("rebuilt" in result, "DELETE" in str(site.calls()), site.kept()[0]) == (False, False, files)
+    assert site.converge(asked(entry))["changes"] == []
+
+
+def test_resumed_rebuild_does_not_undo_later_edits(site):
+    interrupted(site, 12)
+    site.write("firewall/310.fw", "[OPTIONS]\n")
+    assert site.converge(asked(VM))["rebuilt"] == [310]
+    assert site.read("firewall/310.fw") == "[OPTIONS]\n"
+
+
+def test_resumed_rebuild_is_checked_and_can_leave_a_failed_node(site):
+    interrupted(site, 6)
+    assert "job 310-0 will fail" in site.attempt(asked(VM, storage="local"))["msg"]
+    site.set_offline("pve2")
+    assert "begun on pve2, which is offline" in site.attempt(asked(VM))["msg"]
+    assert "does not get back the replication job" in str(site.converge(asked(VM, node="pve1"))["warnings"])
+    assert (site.node_of(310), site.runs(310)) == ("pve1", True)
+
+
+def test_bind_mount_of_a_replicated_guest_refuses(site):
+    entry = WAYS["container"] | {"node": "pve1"}
+    site.converge(entry)
+    site.call("POST", "/cluster/replication", id="310-0", type="local", target="pve2", disable="1")
+    site.age()
+    site.write("priv/baremetal-proxmox-guests/310.json", '{"request": null}')
+    message = site.attempt(asked(entry, mounts={"mp0": {"source": "/srv/none", "mp": "/srv"}}))["msg"]
+    assert ("cannot replicate /srv/none" in message, "No such file" in message, site.writes) == (True, True, [])
+
+
 def test_another_guest_inherits_nothing_from_an_unfinished_rebuild(site):
     interrupted(site, 6)
     assert "unfinished rebuild of shop" in site.attempt(VM | {"name": "mail"})["msg"]
@@ -263,7 +306,9 @@ def test_new_guest_is_only_rebuilt_by_a_later_request(site, monkeypatch):
         ("", {"rebuild": "2024-13-01"}, {}, "expected the time of the request"),
         ("", {"image": None}, {}, "would be empty"),
         ("", {"image": "local:import/three.raw"}, {}, "no volume `local:import/three.raw`"),
-        ("", {"image": "tank:vm-310-disk-0"}, {}, "its own source"),
+        ("", {"image": "tank:vm-310-disk-0"}, {}, "would destroy tank:vm-310-disk-0"),
+        ("", {"disks": {"scsi1": {"source": "tank:vm-310-disk-0"}}}, {}, "would destroy tank:vm-310-disk-0"),
+        ("", {"image": None, "clone": 800, "full": True, "disks": {"scsi0": {"storage": "local"}}}, {}, "will fail"),
         ("", {"image": None, "clone": 801}, {}, "no VM `801`"),
         ("", {"image": None, "clone": 800, "disk": "1G"}, {}, "2G"),
         ("", {"storage": "far"}, {}, "far is not available on pve2"),

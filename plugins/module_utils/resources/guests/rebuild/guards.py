@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 
 from ....api import guest_locks
-from ....core.changes import Change, Present
+from ....core.changes import Change, Present, Wanted
 from ....core.findings import Finding, listed
 from ...backups.guards import unsaved
 from ...new_vmids import NewVmids
@@ -36,6 +36,16 @@ def obstacles(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, doomed: Colle
         yield from unsaved(tied.api, guest.type, [Change("delete", item.key, item, old)], age)
 
 
+def used_volumes(guest: GuestGoal, rebuild: Rebuild, wanted: Sequence[Wanted]) -> Iterator[Finding]:
+    """Find the items that attach or copy a volume of the old guest."""
+    for item in wanted:
+        for place, entry in guest.volumes(item.values):
+            for key in ("source", "file", "import_from"):
+                if entry.get(key) in rebuild.volumes:
+                    problem = f"the rebuild of {rebuild.item.key} would destroy {entry[key]}"
+                    yield item.finding(f"{place}.{key}", problem)
+
+
 def _of_old_guest(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, old: Present) -> Iterator[Finding]:
     values, name = rebuild.item.values, rebuild.entry.name
     consent = f"{old.key} {name}".strip()
@@ -58,9 +68,8 @@ def _of_source(rebuild: Rebuild) -> Iterator[Finding]:
     boots_from_network = any(device.startswith("net") for device in values.get("boot") or ())
     if not (sources or has_iso or boots_from_network):
         yield Finding(OPTION, "the new guest would be empty", "Name an image, an ISO image, a clone or a source")
-    for option, source in sources.items():
-        if source in (rebuild.item.key, *rebuild.volumes):
-            yield Finding(option, f"the rebuild would destroy its own source, {source}")
+    if sources.get("clone") == rebuild.item.key:
+        yield Finding("clone", "the rebuild would destroy its own source")
 
 
 def _of_others(tied: TiedGuest, rebuild: Rebuild, doomed: Collection[str]) -> Iterator[Finding]:

@@ -18,7 +18,8 @@ from .ties import Ties
 class Entry:
     """The old guest. C(removed): it is destroyed, so that a guest with its VMID is the new one.
 
-    C(request): the time that its item had as C(rebuild).
+    C(request): the time that its item had as C(rebuild). C(since): when the rebuild began.
+    C(untied): the guest has yet to get back its addresses, firewall, pool and permissions.
     """
 
     kind: str
@@ -29,7 +30,9 @@ class Entry:
     marks: list[str]
     ties: Ties
     request: int
+    since: int
     removed: bool = False
+    untied: bool = False
 
     @classmethod
     def read(cls, records: Records, vmid: str) -> Entry:
@@ -49,12 +52,14 @@ class Rebuild:
     """C(old): the guest, if it has yet to be destroyed, with its C(volumes), C(snapshots) and the VMIDs of its linked C(clones).
 
     C(withdrawn): the old guest still exists and stays, so that it only gets back what an interrupted run has taken.
+    C(restored): it exists because somebody has restored a backup.
     """
 
     item: Wanted
     entry: Entry
     old: Present | None = None
     withdrawn: bool = False
+    restored: bool = False
     volumes: list[str] = field(default_factory=list)
     snapshots: list[str] = field(default_factory=list)
     clones: list[str] = field(default_factory=list)

@@ -68,7 +68,7 @@ class GuestRun(Run):
                 lock.enter_context(held(self._survey.journal.machine, "rebuild of guests"))
                 # the run that had the lock may have done the work
                 self._rebuilds = self._survey.rebuilds(wanted)
-            self._guard()
+            self._guard(wanted)
             try:
                 found = super().result(state, [self._as_new(item) for item in wanted], unlisted=unlisted)
                 self._finish_rest(found)
@@ -80,11 +80,12 @@ class GuestRun(Run):
         self._report_rebuilds(found)
         return found
 
-    def _guard(self) -> None:
+    def _guard(self, wanted: Sequence[Wanted]) -> None:
         doomed = {vmid for vmid, rebuild in self._rebuilds.items() if rebuild.old}
         findings = list(self._survey.findings)
         for vmid, rebuild in self._rebuilds.items():
             findings += guards.obstacles(self.resource, self._survey.tied(vmid), rebuild, doomed)
+            findings += guards.used_volumes(self.resource, rebuild, wanted)
         judge(self.module, findings)
         self.api.doomed = doomed
 
@@ -112,7 +113,7 @@ class GuestRun(Run):
         self._creations = {change.key: change for change in changes if change.action == "create"}
         supplies = Supplies(self.resource, self.api, self._creations)
         for vmid, change in self._creations.items():
-            if vmid in self.api.doomed:
+            if vmid in self._rebuilds:
                 yield from (one.inside(change.where) for one in supplies.obstacles(self._rebuilds[vmid]))
         # its data is given up on purpose
         predecessors = self.resource.predecessors

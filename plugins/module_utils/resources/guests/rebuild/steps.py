@@ -14,6 +14,7 @@ from ....core.changes import Wanted, read_present
 from ....core.errors import ProxmoxError
 from .. import located, settling
 from ..origins import Origins
+from ..records import Build
 from ..startup import Startup
 from ..writing import GuestWriter
 from . import request
@@ -44,7 +45,7 @@ class Steps:
                 tied.await_ha()
             tied.leave_replication(entry.node)
             self.api.delete(path)
-        entry.removed = True
+        entry.removed = entry.untied = True
         entry.request = max(entry.request, request.seconds(rebuild.item.values))
         entry.write(self.survey.journal, vmid)
 
@@ -56,9 +57,15 @@ class Steps:
         if guest.raw["lock"] in ("create", "clone", "destroyed"):
             problem = f"a task has died, and left it locked ({guest.raw['lock']})."
             raise ProxmoxError(problem, hint=f"Unlock and remove guest {vmid} on {node}.")
-        if not rebuild.withdrawn:
+        if rebuild.entry.untied:
             tied.restore(ties, guest)
+            rebuild.entry.untied = False
+            rebuild.entry.write(self.survey.journal, vmid)
             guest = read_present(self.guest, self.guest.named(self.api, [vmid]))[vmid]
+        if rebuild.restored:
+            # its source is unknown, and the request is spent
+            Build(request=rebuild.entry.request).write(self.origins.records, vmid)
+        elif not rebuild.withdrawn:
             self.origins.record(item, guest)
         if rebuild.starts and not guest.raw["running"] and not guest.values.get("template"):
             self.guest.switch(self.api, f"/nodes/{node}/{self.guest.type}/{vmid}", True)

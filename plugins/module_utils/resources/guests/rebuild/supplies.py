@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
+from http import HTTPStatus
 
 from ....api import guest_locks
 from ....api.connection import Api
@@ -30,6 +31,7 @@ from .. import foreign, located
 from ..cloning import Cloning
 from ..goal import GuestGoal
 from ..hardware import media
+from ..images import GuestImage, volume_id
 from ..node_files import NodeFiles
 from ..slots import given, is_rounded, number_of_bytes, read_size
 from ..snippets import GuestSnippet
@@ -46,6 +48,8 @@ class Volume:
     data: int = 0
     linked: bool = False
     replicated: bool = True
+    # why its image cannot be read
+    error: str = ""
 
 
 class Supplies:
@@ -62,16 +66,26 @@ class Supplies:
         source = self._clone_source(values)
         if source.get("lock") not in (None, guest_locks.BACKUP):
             yield Finding("clone", f"its source is locked ({source['lock']})")
-        volumes = self._volumes(node, values, source)
+        volumes = self._volumes(node, self._new[rebuild.item.key], source)
         yield from _shrinking(volumes)
         yield from self._storages(rebuild, volumes)
         yield from self._bridges(rebuild, values, source)
         yield from self._snippets(node, source | values)
         yield from self._paths(node, values)
         yield from self._mappings(node, source | values)
-        replicated = {place: volume.storage for place, volume in volumes.items() if volume.replicated}
-        for finding in copies.Pools(self._api).unfit(runs.configured(self._api, int(rebuild.item.key)), replicated):
+        yield from self._replication(rebuild, values, volumes)
+        for place, volume in volumes.items():
+            if volume.error:
+                yield Finding(place, volume.error, pending=True)
+
+    def _replication(self, rebuild: Rebuild, values: Item, volumes: Mapping[str, Volume]) -> Iterator[Finding]:
+        jobs = [runs.Job.of({**row, "guest": rebuild.item.key}) for row in rebuild.entry.ties.replication]
+        storages = {place: volume.storage for place, volume in volumes.items() if volume.replicated}
+        for finding in copies.Pools(self._api).unfit(jobs, storages):
             yield replace(finding, warning=False)
+        for place, entry in self._guest.volumes(values):
+            if jobs and entry.get("source", "").startswith("/") and _is_replicated(entry):
+                yield Finding(place, f"job {jobs[0].id} cannot replicate {entry['source']}", "Set replicate: false")
 
     def _clone_source(self, values: Item) -> Item:
         """Return its options, with C(node) and C(lock). The checks of a new guest name one that cannot be read."""
@@ -86,14 +100,12 @@ class Supplies:
         found = read_present(self._guest, [self._guest.parsed(settings) | {"vmid": vmid}])[vmid]
         return {**found.values, "node": row["node"], "lock": settings.get("lock")}
 
-    def _volumes(self, node: str, values: Item, source: Item) -> dict[str, Volume]:
+    def _volumes(self, node: str, change: Change, source: Item) -> dict[str, Volume]:
         """Return the volumes of the new guest by the options that describe them."""
+        values = change.goal.values
         found = self._imported(node, values)
-        linked = self._is_linked(node, values, source)
-        for place, entry in self._guest.volumes(source):
-            if "storage" in entry:
-                storage = entry["storage"] if linked else values.get("storage") or entry["storage"]
-                found[place] = Volume(storage, original=_size(entry), linked=linked, replicated=_is_replicated(entry))
+        if source.get("node"):
+            found = self._cloned(change, source)
         for place, entry in self._guest.volumes(values):
             if place not in found and "storage" in entry:
                 found[place] = Volume(entry["storage"])
@@ -103,10 +115,16 @@ class Supplies:
                 found[place].replicated &= _is_replicated(entry)
         return found
 
-    def _is_linked(self, node: str, values: Item, source: Item) -> bool:
-        return bool(source.get("node")) and not Cloning(self._guest, self._api).is_full(
-            source, {**values, "node": node}
-        )
+    def _cloned(self, change: Change, source: Item) -> dict[str, Volume]:
+        cloning = Cloning(self._guest, self._api)
+        linked = not cloning.is_full(source, change.goal.values)
+        found = {}
+        for place, entry in self._guest.volumes(cloning.predicted(change, self._new, source) or {}):
+            if "storage" in entry:
+                found[place] = Volume(
+                    entry["storage"], original=_size(entry), linked=linked, replicated=_is_replicated(entry)
+                )
+        return found
 
     def _imported(self, node: str, values: Item) -> dict[str, Volume]:
         if not values.get("source"):
@@ -123,12 +141,14 @@ class Supplies:
         return found
 
     def _measure(self, node: str, image: str, volume: Volume) -> None:
-        if not re.match(r"[^/:]+:", image):
+        to_come = {volume_id(one) for one in self._api.expected(GuestImage)}
+        if not re.match(r"[^/:]+:", image) or ".ova/" in image or image in to_come:
             return
         try:
             about = self._api.get(f"/nodes/{node}/storage/{image.partition(':')[0]}/content/{image}")
-        except ApiError:
-            # in check mode, it may not be downloaded yet
+        except ApiError as error:
+            if error.status == HTTPStatus.INTERNAL_SERVER_ERROR and ":import/" in image:
+                volume.error = f"cannot read {image} on {node}: {error.reason}"
             return
         volume.original, volume.data = int(about.get("size") or 0), int(about.get("used") or 0)
 
@@ -172,12 +192,14 @@ class Supplies:
         return {row["storage"]: row for row in self._api.get("/storage")}
 
     def _bridges(self, rebuild: Rebuild, values: Item, source: Item) -> Iterator[Finding]:
-        """Only those that the old guest does not use."""
+        """Only those that the old guest does not use. Once it is destroyed, the start names a missing one."""
+        if rebuild.old is None:
+            return
         node = rebuild.entry.node
         wanted = _bridges_of(source) | _bridges_of(values)
         if (values.get("source") or {}).get("bridge") and not wanted:
             wanted["source.bridge"] = values["source"]["bridge"]
-        known = self._api.expected(Vnet) | set(_bridges_of(rebuild.old.values if rebuild.old else {}).values())
+        known = self._api.expected(Vnet) | set(_bridges_of(rebuild.old.values).values())
         if not known.issuperset(wanted.values()):
             known |= {row["iface"] for row in self._api.get(f"/nodes/{node}/network", type="any_bridge")}
         for place, bridge in wanted.items():

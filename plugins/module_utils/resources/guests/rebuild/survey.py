@@ -11,6 +11,7 @@ import re
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import cached_property
 
 from ....api.connection import Api
 from ....core.changes import Present, Wanted, read_present
@@ -53,7 +54,8 @@ class Survey:
         items = [item for item in items if item.key not in later]
         entries = {item.key: Entry.read(self.journal, item.key) for item in items if item.key in begun}
         for vmid, entry in entries.items():
-            self._await_tasks(entry.node, vmid)
+            if entry.node in self._online:
+                self._await_tasks(entry.node, vmid)
         present = read_present(self._guest, self._guest.named(self._api, [item.key for item in items]))
         found = {}
         for item in items:
@@ -116,6 +118,7 @@ class Survey:
             template=bool(guest.values.get("template")),
             marks=origins.marks(guest),
             ties=ties,
+            since=int(time.time()),
             request=request.seconds(item.values),
         )
         path = f"/nodes/{entry.node}/{entry.kind}/{item.key}"
@@ -125,34 +128,65 @@ class Survey:
         return rebuild
 
     def _resumed(self, item: Wanted, entry: Entry, guest: Present | None) -> Rebuild:
-        if (
-            entry.name
-            and item.values.get(self._guest.title, entry.name) != entry.name
-            and not item.values.get("rename")
-        ):
+        renamed = entry.name and item.values.get(self._guest.title, entry.name) != entry.name
+        if renamed and not item.values.get("rename"):
             hint = f"Complete it, or give it up by removing {self.journal.path(item.key)}"
             self.findings.append(item.finding("vmid", f"belongs to the unfinished rebuild of {entry.name}", hint))
-        moment = request.seconds(item.values)
         if guest is None:
-            return Rebuild(item, entry)
-        if entry.removed and moment > entry.request:
-            # the new guest is replaced before it has got back what the old one had
-            return replace(self._begun(item, guest), entry=entry)
+            return Rebuild(item, replace(entry, node=self._new_node(item, entry)))
+        moment, tasks = request.seconds(item.values), self._tasks_since(entry, guest)
+        # the run was killed during the removal, so this is neither the old guest nor the new one
+        lost = not entry.removed and not tasks.isdisjoint(("qmdestroy", "vzdestroy"))
+        if moment > entry.request:
+            return self._again(item, entry, guest, untied=lost)
+        if not tasks.isdisjoint(("qmrestore", "vzrestore")) or lost:
+            problem = f"the {self._guest.name} is kept, because it was restored or replaced during its rebuild"
+            self.findings.append(item.finding(request.OPTION, problem, "To rebuild it, set a later time", warning=True))
+            return Rebuild(item, replace(entry, untied=entry.untied or lost), withdrawn=True, restored=True)
         if entry.removed:
             return Rebuild(item, entry)
-        is_another = origins.marks(guest) not in ([], entry.marks)
-        if is_another or moment < entry.request:
+        # a removal whose task has died leaves an empty configuration
+        is_stub = not guest.raw["texts"]
+        if moment < entry.request or not (is_stub or origins.marks(guest) == entry.marks):
             return Rebuild(item, entry, withdrawn=True)
+        return self._again(item, entry, guest, untied=is_stub)
+
+    def _again(self, item: Wanted, entry: Entry, guest: Present, *, untied: bool) -> Rebuild:
+        """Read the guest anew, and add what an earlier run has taken from it. C(untied): that is everything."""
         rebuild = self._begun(item, guest)
-        if not rebuild.entry.name:
-            # all that a killed removal leaves of the configuration is its lock
-            rebuild.entry = entry
+        now = rebuild.entry
+        now.name, now.running = now.name or entry.name, entry.running
+        if untied or entry.untied:
+            now.ties, now.template, now.untied = entry.ties, entry.template, True
             return rebuild
-        rebuild.entry.running = entry.running
-        rebuild.entry.ties.ha = entry.ties.ha or rebuild.entry.ties.ha
-        jobs = {job["id"]: job for job in (*rebuild.entry.ties.replication, *entry.ties.replication)}
-        rebuild.entry.ties.replication = list(jobs.values())
+        now.ties.ha = entry.ties.ha or now.ties.ha
+        jobs = {job["id"]: job for job in (*now.ties.replication, *entry.ties.replication)}
+        now.ties.replication = list(jobs.values())
         return rebuild
+
+    def _new_node(self, item: Wanted, entry: Entry) -> str:
+        """A guest that is already destroyed may leave a node that has failed."""
+        if entry.node in self._online:
+            return entry.node
+        if item.values.get("node") not in self._online:
+            problem = f"its rebuild has begun on {entry.node}, which is offline"
+            self.findings.append(item.finding("node", problem, "Start that node, or set another one"))
+        return str(item.values.get("node"))
+
+    @cached_property
+    def _online(self) -> set[str]:
+        return {row["node"] for row in self._api.get("/nodes") if row["status"] != "offline"}
+
+    def _tasks_since(self, entry: Entry, guest: Present) -> set[str]:
+        """Return the types of the guest's tasks that have succeeded since its rebuild began."""
+        found = set()
+        for node in self._online & {entry.node, guest.raw["location"]}:
+            for task in self._api.get(
+                f"/nodes/{node}/tasks", source="all", vmid=guest.key, since=entry.since, limit=9999
+            ):
+                if str(task.get("status")).startswith(("OK", "WARNINGS")):
+                    found.add(task["type"])
+        return found
 
     def _await_tasks(self, node: str, vmid: str) -> None:
         """The task of a killed run goes on. The state tells how it has ended."""

@@ -33,7 +33,9 @@ _HA = "/cluster/ha/resources"
 _IPAM = "/cluster/sdn/ipams/pve/status"
 _JOB = ("id", "type", "target", "schedule", "rate", "comment", "disable")
 _MAC = re.compile(r"(?i)(?<==)(?:[0-9a-f]{2}:){5}[0-9a-f]{2}(?=,|$)")
-_OBSOLETE = re.compile("does not exist|no such|No replicatable volumes|can't find any subnet")
+_OBSOLETE = re.compile(
+    "does not exist|no such|find any subnet|No replicatable|unable to replicate|replicate feature|not be identical"
+)
 # several rounds of the HA manager
 _HA_SECONDS = 60
 
