@@ -11,6 +11,8 @@ from dataclasses import dataclass, field, replace
 from enum import IntEnum
 from typing import Any
 
+from ...module_utils.core.kinds import option_name
+
 # In place of data: the guest keeps what its source or its installation has given it
 INHERITED = object()
 
@@ -53,8 +55,8 @@ class Value:
         return replace(self, initial=True)
 
     def parts(self) -> dict[str, Value]:
-        """Return the values inside a dictionary."""
-        return {name: self.becomes(data) for name, data in self.data.items()}
+        """Return the values inside a dictionary, whose keys may have Proxmox's dashes."""
+        return {option_name(str(name)): self.becomes(data) for name, data in self.data.items()}
 
 
 @dataclass

@@ -72,6 +72,7 @@ def test_applied_without_a_warning(estate, entry, defaults, key, text):
         (CLOUD | {"cicustom": f"user={SNIPPET}", "ssh_keys": [KEY]}, "ssh_keys: has no effect, because the snippet"),
         (CLOUD | {"cicustom": f"network={SNIPPET}", "address": "192.0.2.8"}, "replaces the network data"),
         (CLOUD | {"ipconfig": {"ipconfig1": {"ip": "dhcp"}}}, "the VM has no interface net1"),
+        (CLOUD | {"disks": {"scsi0": {"import-from": "local:import/two.qcow2"}}}, "image: has no effect"),
         (CLOUD | {"disk": "9G", "disks": {"scsi0": "8G"}}, "disk: has no effect"),
         (CLOUD | {"address": "dhcp", "gateway": "192.0.2.1"}, "gateway: has no effect"),
         (CLOUD | {"vlan": 5, "networks": {"net0": {"bridge": "vmbr1"}}}, "vlan: has no effect"),
