@@ -112,6 +112,8 @@ class Transfer:
         if self._is_sent(volume, snapshots=bool(volume.snapshots)):
             return None
         route = f"from {self._title(volume.id.storage)} to {self._title(self._target(volume))}"
+        if self._target(volume) == volume.id.storage:
+            route = f"on {self._title(volume.id.storage)}"
         if self._is_sent(volume, snapshots=False):
             problem = f"{volume.name} has snapshots ({listed(volume.snapshots)}), which Proxmox cannot migrate {route}"
             return self.guest.finding("", problem, "Remove the snapshots")

@@ -16,13 +16,16 @@ from .. import storage_types
 from ..backups.saved import Saved
 from ..cluster import Guest
 from ..volume_ids import VolumeId
-from .copies import replicated
+from .copies import Pools, replicated
 
 
 def findings(api: Api, new_jobs: Sequence[Change]) -> Iterator[Finding]:
     """A guest that the same run has yet to create or change is not judged."""
     unfit = {row["storage"] for row in api.get("/storage") if storage_types.breaks_replication(row)}
-    guests = {str(row["vmid"]): row for row in api.get("/cluster/resources", type="vm")}
+    if not unfit:
+        return
+    online = Pools(api).online
+    guests = {str(row["vmid"]): row for row in api.get("/cluster/resources", type="vm") if row["node"] in online}
     for change in new_jobs:
         vmid = change.key.partition("-")[0]
         if vmid not in guests or vmid in api.expected(Guest):

@@ -6,13 +6,19 @@
 
 from __future__ import annotations
 
+import json
+from pathlib import Path
+
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_migrate import GuestMigrate
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_rollback import GuestRollback
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.snapshot import Snapshot
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import fixture_site  # noqa: F401
+from pvestandin import devices, dispatch
 
 STORAGES = (
     "dir: files\n\tpath /srv/files",
@@ -20,8 +26,15 @@ STORAGES = (
     "lvmthin: local-lvm\n\tvgname pve\n\tthinpool data",
     "zfspool: local-zfs\n\tpool tank",
 )
-RESOURCES = {"vm": VirtualMachine, "container": Container, "replication_job": ReplicationJob}
-OPERATIONS = {"guest_migrate": GuestMigrate}
+RESOURCES = {
+    "vm": VirtualMachine,
+    "container": Container,
+    "replication_job": ReplicationJob,
+    "guest_snapshot": Snapshot,
+}
+OPERATIONS = {"guest_migrate": GuestMigrate, "guest_rollback": GuestRollback}
+# Runs on two nodes with Proxmox VE 9.2. Where a module refused, "call" was sent anyway, and "error" is from Proxmox's answer.
+RECORDED = [json.loads(line) for line in Path(__file__).with_name("guest_storages_9.2.jsonl").read_text().splitlines()]
 ZVOL, THIN = "scsi0: local-zfs:vm-300-disk-0,size=1G", "scsi0: local-lvm:vm-300-disk-0,size=1G"
 DATASET = "rootfs: local-zfs:subvol-300-disk-0,size=1G"
 
@@ -63,6 +76,65 @@ def applied(site, module, **arguments):
     assert predicted["changed"] == result["changed"] == bool(writes)
     assert not run(site, module, **arguments)["changed"]
     return writes
+
+
+def failure(site, method, path, params):
+    answer = dispatch.answer(dispatch.Call(method, path, params, "root@pam"))
+    logs = [log.read_text() for log in site.root.glob("var/log/pve/tasks/*/UPID*")]
+    return "".join([str(answer.message), *(log for log in logs if "TASK ERROR" in log)])
+
+
+def write_recorded_guests(site, kind, storage):
+    if storage == "unlimited":
+        guest(site, "rootfs: local-zfs:subvol-114-disk-0,size=0T", vmid=114, node="pve2")
+        guest(site, "rootfs: files:115/subvol-115-disk-0.subvol,size=0T", vmid=115, node="pve2")
+        return
+    number = ["files", "thick", "local-lvm", "local-zfs"].index(storage)
+    for first in (100, 120) if kind == "qemu" else (110, 130):
+        vmid = first + number
+        volume = devices.allocated(kind, storage, str(vmid), set(), form="qcow2" if kind == "qemu" else None)
+        if kind == "qemu":
+            guest(site, f"scsi0: {volume},size=10001K", vmid=vmid)
+        else:
+            guest(site, f"rootfs: {volume},size=17M", vmid=vmid, node="pve2")
+
+
+@pytest.mark.parametrize("chain", sorted({step["chain"] for step in RECORDED}))
+def test_modules_and_standin_agree_with_proxmox(site, chain):
+    write_recorded_guests(site, *chain.split())
+    for step in (one for one in RECORDED if one["chain"] == chain):
+        if step["result"] == "refused":
+            refusal(site, step["module"], **step["args"])
+            assert step["error"] in failure(site, *step["call"])
+        elif step["module"] == "guest_rollback":
+            assert run(site, step["module"], **step["args"])["changed"]
+        else:
+            assert bool(applied(site, step["module"], **step["args"])) == (step["result"] == "changed"), step
+
+
+@pytest.mark.parametrize(
+    ("module", "disk"), [("vm", "scsi0: files:300/vm-300-disk-0.raw,size=1M"), ("container", DATASET)]
+)
+def test_template_is_only_removed_with_its_linked_clones(site, module, disk):
+    path = guest(site, disk)
+    site.call("POST", f"{path}/template")
+    applied(site, module, config=[{"vmid": 301, "name": "copy", "clone": 300}])
+    removal = {"state": "deleted", "allow_remove": ["300 g300", "301 copy"]}
+    assert "use its volumes: 301" in refusal(site, module, config=[{"vmid": 300}], **removal)
+    writes = applied(site, module, config=[{"vmid": 300}, {"vmid": 301}], **removal)
+    assert [call[:2] for call in writes] == [("DELETE", path.replace("300", "301")), ("DELETE", path)]
+
+
+@pytest.mark.parametrize(
+    "item",
+    [
+        {"vmid": 300, "rootfs": {"storage": "thick"}, "move_volumes": True},
+        {"vmid": 301, "clone": 300, "storage": "thick"},
+    ],
+)
+def test_unlimited_volume_is_not_copied_to_lvm(site, item):
+    guest(site, DATASET.replace("1G", "0T"))
+    assert "size limit" in refusal(site, "container", config=[item])
 
 
 def test_new_volume_of_a_container_is_rounded_up(site):
