@@ -316,7 +316,7 @@ class ReplicationJob(Resource):
         nodes = {str(row["node"]) for row in api.get("/nodes")}
         leaving = {str(row["id"]) for row in rows if row.get("remove_job")}
         targets = {(str(row["id"]).partition("-")[0], str(row["target"])): str(row["id"]) for row in rows}
-        yield from eligibility.findings(api, made)
+        yield from eligibility.findings(api, [change for change in made if change.key not in leaving])
         for change in made:
             guest, target = change.key.partition("-")[0], str(change.to_set["target"])
             if change.key in leaving:

@@ -94,7 +94,7 @@ TYPES = {
     "nfs": _SHARE,
     "cifs": _SHARE,
     "glusterfs": _SHARE,
-    "btrfs": replace(_WITH_SUBVOLUMES, stream="bytes"),
+    "btrfs": replace(_WITH_SUBVOLUMES, fixed_size=(SUBVOL,), stream="bytes"),
     "lvm": Abilities(checks_format=True, unit=4 * MIB, reserves=True, stream="bytes", streamed=(RAW,)),
     "lvmthin": replace(_COPY_ON_WRITE, checks_format=True, unit=4 * MIB, stream="bytes", streamed=(RAW,)),
     "zfspool": replace(

@@ -40,6 +40,8 @@ class Original:
     isos: dict[str, str] = field(default_factory=dict)
     devices: list[str] = field(default_factory=list)
     unlimited: list[str] = field(default_factory=list)
+    # slots with a directory or device of its node
+    paths: list[str] = field(default_factory=list)
     linkable: bool = True
 
     @classmethod
@@ -55,6 +57,7 @@ class Original:
                 found.cloud_init[slot] = entry["storage"]
             elif "storage" in entry:
                 found.disks[slot] = entry["storage"]
+        found.paths = [slot for slot, entry in volumes.items() if entry.get("source", "").startswith("/")]
         found.unlimited = [slot for slot in found.disks if is_unlimited(volumes[slot])]
         for slot, entry in (given(values.get("pci")) | given(values.get("usb"))).items():
             if entry.get("host", "spice") != "spice":
@@ -182,6 +185,9 @@ class Route:
         yield from self._storage_obstacles()
 
     def _volume_obstacles(self) -> Iterator[Finding]:
+        if self.original.paths:
+            problem = f"{listed(self.original.paths)} of its source is a path of the node, which Proxmox cannot clone"
+            yield Finding("clone", problem, "Set it on the clone instead")
         if self.original.template and not self._linkable and self.wanted.get("full") is False:
             names = listed(sorted(set(self.original.disks.values())))
             yield Finding("full", f"Proxmox cannot make a linked clone of its source on {names}", "Set full: true")

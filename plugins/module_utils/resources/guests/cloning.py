@@ -56,13 +56,25 @@ class Cloning:
                 continue
             source = self._as_planned(str(values["clone"]), planned)
             yield from cloud_init.hidden_drives(change, source)
-            if source.get("node") and not self._api.expected(Storage):
-                route = self._route(source["node"], source, values)
-                yield from (one.inside(change.where) for one in route.obstacles())
-                if str(values["clone"]) in removed and route.needs_original:
-                    yield change.finding(
-                        "clone", "a linked clone needs its source, which this run removes", "Set full: true"
-                    )
+            if not source.get("node"):
+                continue
+            if self._is_running_container(str(values["clone"]), source):
+                yield change.finding("clone", "its source is a running container", "Stop it first")
+            route = self._route(source["node"], source, values)
+            if self._api.expected(Storage) & {route.storage, *route.original.volumes.values()}:
+                continue
+            yield from (one.inside(change.where) for one in route.obstacles())
+            if str(values["clone"]) in removed and route.needs_original:
+                problem = "a linked clone needs its source, which this run removes"
+                yield change.finding("clone", problem, "Set full: true")
+
+    def _is_running_container(self, vmid: str, source: Item) -> bool:
+        """C(source) only has C(running) if this run starts or stops it."""
+        if self._guest.type != "lxc" or source.get("template") or vmid in self._api.expected(type(self._guest)):
+            return False
+        if "running" in source or vmid not in self._homes:
+            return bool(source.get("running"))
+        return guest_locks.runs(self._api.get(f"{self._path(source['node'], vmid)}/status/current"))
 
     def predicted(self, change: Change, planned: Mapping[str, Change], source: Item | None) -> Item | None:
         """Return the options that a clone starts with. C(source): those of a source that this run creates."""

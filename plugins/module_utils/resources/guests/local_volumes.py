@@ -93,6 +93,9 @@ class Transfer:
         if volume.id.template:
             problem = f"{volume.name} is a linked clone on the local storage {volume.id.storage}"
             return self.guest.finding("", problem, "Back it up, and restore it on another node")
+        if volume.id.owner != str(self.guest.vmid) and "-cloudinit" not in volume.id.text:
+            problem = f"{volume.name} is a local volume of guest {volume.id.owner}"
+            return self.guest.finding("", problem, "Detach it first")
         if self._is_replicated(volume):
             return None
         live = self._is_vm and self.guest.running

@@ -81,7 +81,7 @@ class VolumeChecks:
             yield from self._of_new(disk)
         elif "storage" in disk.changed_keys:
             yield from self._of_move(disk)
-        elif "size" in disk.changed_keys:
+        if disk.old and "size" in disk.changed_keys:
             yield from self._of_growth(disk)
         # moving and growing are calls of their own, which do not look at replication
         is_written = not disk.old or disk.changed_keys - {"storage", "size"}
@@ -106,18 +106,25 @@ class VolumeChecks:
         if self._lacks_size(disk.old, disk.storage):
             problem = f"a volume without a size limit cannot move to {self._storages.title(disk.storage)}"
             hint = "Set its size first, in a run without move_volumes"
-            yield Finding("storage", problem, hint if self._can_grow(disk) else "Choose a ZFS storage")
+            yield Finding(
+                "storage", problem, hint if self._can_grow(disk, disk.old["storage"]) else "Choose a ZFS storage"
+            )
 
     def _lacks_size(self, entry: Entry, storage: str) -> bool:
         return self._kind == "lxc" and is_unlimited(entry) and storage_types.needs_size(self._storages.row(storage))
 
     def _of_growth(self, disk: Disk) -> Iterator[Finding]:
-        if not self._can_grow(disk):
+        if not self._can_grow(disk, disk.storage):
             yield Finding("size", f"{self._storages.title(disk.storage)} cannot resize this kind of volume")
 
-    def _can_grow(self, disk: Disk) -> bool:
-        able = self._storages.abilities(disk.old.get("storage", ""))
-        form = disk.volume.format if disk.volume else storage_types.RAW
+    def _can_grow(self, disk: Disk, storage: str) -> bool:
+        able = self._storages.abilities(storage)
+        if self._kind == "lxc":
+            form = storage_types.SUBVOL if is_unlimited(disk.old) else storage_types.RAW
+        elif disk.volume:
+            form = disk.volume.format
+        else:
+            form = disk.old.get("format", storage_types.RAW)
         return able is None or form not in able.fixed_size
 
     @cached_property

@@ -21,9 +21,9 @@ from .copies import Pools, replicated
 
 def findings(api: Api, new_jobs: Sequence[Change]) -> Iterator[Finding]:
     """A guest that the same run has yet to create or change is not judged."""
-    unfit = {row["storage"] for row in api.get("/storage") if storage_types.breaks_replication(row)}
-    if not unfit:
+    if not new_jobs:
         return
+    unfit = {row["storage"] for row in api.get("/storage") if storage_types.breaks_replication(row)}
     online = Pools(api).online
     guests = {str(row["vmid"]): row for row in api.get("/cluster/resources", type="vm") if row["node"] in online}
     for change in new_jobs:
@@ -35,7 +35,12 @@ def findings(api: Api, new_jobs: Sequence[Change]) -> Iterator[Finding]:
             settings = api.get(f"/nodes/{row['node']}/{row['type']}/{vmid}/config", current=True)
         except (ApiError, ConnectionLost):
             continue
-        for slot, text in sorted(replicated(Saved.of(row["type"], settings)).items()):
+        guest = Saved.of(row["type"], settings)
+        for one in guest.volumes:
+            if one.source.startswith("/") and not one.cdrom and "replicate=0" not in settings[one.slot].split(","):
+                problem = f"{one.slot} of guest {vmid} is the path {one.source}, which cannot be replicated"
+                yield change.finding("", problem, "Set replicate: false for it")
+        for slot, text in sorted(replicated(guest).items()):
             volume = VolumeId.parse(text)
             if volume and volume.owner == vmid and volume.storage in unfit:
                 problem = f"{slot} of guest {vmid} is on {volume.storage}"

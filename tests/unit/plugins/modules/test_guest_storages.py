@@ -162,6 +162,7 @@ def test_running_vm_changes_its_type_of_storage(site):
         ("ide2: local-zfs:vm-300-cloudinit,media=cdrom", "thick", "cannot migrate ide2"),
         ("unused0: local-zfs:vm-300-disk-1", "thick", "cannot migrate local-zfs:vm-300-disk-1"),
         ("scsi1: /dev/sdx", None, "scsi1 is the device /dev/sdx"),
+        ("scsi1: thick:vm-999-disk-0", None, "volume of guest 999"),
         ("cores: 1", "backup", "does not have the content type images"),
     ],
 )
@@ -241,3 +242,24 @@ def test_restore_to_an_unfit_storage_is_refused(site, lines, reason):
     site.backup(300)
     result = site.restore({"vmid": 300, "new_vmid": 301}, storages={"*": "thick"}, check=True)
     assert reason in result["msg"]
+
+
+def test_bind_mount_is_neither_cloned_nor_replicated(site):
+    guest(site, DATASET, "mp0: /srv,mp=/srv")
+    assert "mp0 of its source" in refusal(site, "container", config=[{"vmid": 301, "clone": 300}])
+    job = {"id": "300-0", "type": "local", "target": "pve2"}
+    assert "is the path /srv" in refusal(site, "replication_job", config=[job])
+
+
+def test_container_is_only_cloned_after_it_has_stopped(site):
+    site.call("POST", f"{guest(site, DATASET)}/status/start")
+    clone = {"vmid": 301, "clone": 300}
+    assert "running container" in refusal(site, "container", config=[clone])
+    assert applied(site, "container", config=[{"vmid": 300, "running": False}, clone])
+
+
+@pytest.mark.parametrize("item", [{"vmid": 300, "move_volumes": True}, {"vmid": 301, "clone": 300}])
+def test_unlimited_volume_gets_no_size_in_a_directory(site, item):
+    guest(site, DATASET.replace("1G", "0T"))
+    config = [{**item, "rootfs": {"storage": "files", "size": "2G"}}]
+    assert "cannot resize" in refusal(site, "container", config=config)

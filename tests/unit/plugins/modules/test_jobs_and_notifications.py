@@ -157,7 +157,6 @@ def test_replication_that_is_still_being_removed() -> None:
         "/cluster/replication": [{"id": "100-0", "target": "pve2", "remove_job": "full"}],
         "/cluster/resources": [{"vmid": 100, "node": "pve1"}],
         "/nodes": [{"node": "pve1"}, {"node": "pve2"}],
-        "/storage": [],
     }
 
     class Asked:
