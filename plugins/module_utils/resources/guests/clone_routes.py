@@ -103,7 +103,9 @@ class Route:
 
     @property
     def _of_disks(self) -> list[storage_types.Abilities]:
-        found = [storage_types.abilities(self._row(name)) for name in self.original.disks.values()]
+        """Without the TPM state, which even a linked clone copies."""
+        names = [name for slot, name in self.original.disks.items() if slot != "tpmstate0"]
+        found = [storage_types.abilities(self._row(name)) for name in names]
         return [able for able in found if able]
 
     @property

@@ -197,7 +197,8 @@ class Cloning:
 
     def _route(self, node: str, source: Item, wanted: Item) -> Route:
         route = Route(self._guest.type, self._original(node, source), wanted, self._storages, self._active)
-        if not route.full:
+        # the answer includes the TPM state, which is never linked
+        if not route.full and "tpmstate0" not in route.original.disks:
             route.original.linkable = self._can_link(node, str(wanted["clone"]))
         return route
 

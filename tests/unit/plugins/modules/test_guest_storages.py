@@ -263,3 +263,9 @@ def test_unlimited_volume_gets_no_size_in_a_directory(site, item):
     guest(site, DATASET.replace("1G", "0T"))
     config = [{**item, "rootfs": {"storage": "files", "size": "2G"}}]
     assert "cannot resize" in refusal(site, "container", config=config)
+
+
+def test_tpm_state_on_lvm_does_not_prevent_a_linked_clone(site):
+    path = guest(site, ZVOL, "tpmstate0: thick:vm-300-disk-0,size=4M")
+    site.call("POST", f"{path}/template")
+    assert applied(site, "vm", config=[{"vmid": 301, "clone": 300}]) == [("POST", f"{path}/clone", {"newid": "301"})]

@@ -43,7 +43,8 @@ def _require_linked_clones(sort: Sort, source: Config) -> None:
     for key, volid in copies.unlinkable(sort.kind, source).items():
         if sort is CONTAINER:
             raise Failure(f"Linked clone feature for '{volid}' is not available")
-        raise Failure(f"Linked clone feature is not supported for '{volid}' ({key})")
+        if key != "tpmstate0":
+            raise Failure(f"Linked clone feature is not supported for '{volid}' ({key})")
 
 
 def _register(sort: Sort) -> None:
