@@ -13,15 +13,18 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
 from ..plugin_utils.common import repeats
+from ..plugin_utils.common.turns import TakesTurns
 from ..plugin_utils.phases import hints
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
-from ..plugin_utils.plan import tasks
+from ..plugin_utils.plan import recheck, tasks
+from ..plugin_utils.plan.schedule import Schedule
 from ..plugin_utils.shipping import subjects
 from ..plugin_utils.shipping.action import SendsBundle
 from ..plugin_utils.validation.raw import plain
 
 SPEC = {"name": {"type": "str", "required": True}, "item": {"type": "raw"}, "only": {"type": "list", "elements": "str"}}
+_OVERTAKINGS = 10
 
 
 class ActionModule(ActionBase):
@@ -43,7 +46,7 @@ class ActionModule(ActionBase):
         done: list[str] = []
         calls = [one for one in task.calls if given["item"] in (None, one.key)]
         for call in (one for one in calls if one.changes or task.step.checkable or not run.check_mode):
-            answer = self._make(task.step, call, variables)
+            answer = self._make_approved(run, task.step, call, variables)
             done += _done(task.step, call, answer)
             result |= {**answer, **call.returns, "changed": bool(result.get("changed") or answer.get("changed"))}
             if answer.get("failed") or answer.get("unreachable"):
@@ -59,7 +62,21 @@ class ActionModule(ActionBase):
             **({"changed": False, "differs": bool(result.get("changed"))} if task.step.reads else {}),
         }
 
-    def _make(self, step: Step, call: Call, variables: dict[str, Any]) -> Data:
+    def _make_approved(self, run: Run, step: Step, call: Call, variables: dict[str, Any]) -> Data:
+        """A module changes nothing if another run has overtaken the check of the approved plan."""
+        answer = self._make(step, call, variables, Schedule(run).compared if step.planned else None)
+        for _attempt in range(_OVERTAKINGS):
+            if not (answer.get("failed") and answer.get("overtaken")):
+                break
+            now = self._make(recheck.STEP, recheck.call_for(run, step, call), variables)
+            if "planned" not in now:
+                return now
+            if refusal := recheck.refusal(run, step, call, now):
+                return {"failed": True, "msg": "\n".join([str(answer.get("msg")), *refusal])}
+            answer = self._make(step, call, variables, str(now.get("turn")))
+        return answer
+
+    def _make(self, step: Step, call: Call, variables: dict[str, Any], compared: str | None = None) -> Data:
         own = "." not in step.module
         module = f"baremetal.proxmox.{step.module}" if own else step.module
         if step.module:
@@ -81,6 +98,9 @@ class ActionModule(ActionBase):
             templar=self._templar,
             shared_loader_obj=self._shared_loader_obj,
         )
+        if isinstance(action, TakesTurns):
+            action.compared = compared
+            action.waits = step is recheck.STEP and not variables.get("__pve_planning")
         if isinstance(action, SendsBundle):
             task.args = subjects.reduced(step.module, task.args)
             action.send_only(step.module, subjects.code(step.module, task.args))

@@ -151,6 +151,7 @@ from ..module_utils.core import errors
 from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
 from ..module_utils.core.masking import HIDDEN, Module, masked, secrets
 from ..module_utils.core.wording import changes_in
+from ..module_utils.lease.turn import after_others
 from ..module_utils.operations import planned as operations
 from ..module_utils.resources import batch
 
@@ -299,7 +300,7 @@ def main() -> None:
         supports_check_mode=True,
         no_log=True,
     )
-    errors.run(module, compare)
+    errors.run(module, lambda module: {**after_others(), **compare(module)})
 
 
 if __name__ == "__main__":

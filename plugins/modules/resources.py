@@ -80,6 +80,7 @@ from typing import Any
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
 from ..module_utils.core.masking import Module, secrets
+from ..module_utils.lease.turn import in_turn
 from ..module_utils.node import shutdown_record
 from ..module_utils.node.machine import Machine
 from ..module_utils.resources import batch
@@ -108,7 +109,7 @@ def _main(module: _Module) -> dict[str, Any]:
         # it would start guests, and restore HA states and Ceph flags, out of order
         shutdown_record.require_closed(Machine())
     with batch.Connections(module) as connections:
-        return batch.Batch(module.params["config"], module.given, connections).result()
+        return in_turn(lambda: batch.Batch(module.params["config"], module.given, connections).result(), module.warn)
 
 
 def main() -> None:

@@ -7,7 +7,7 @@ import os
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.tests.infra.run import ansible
+from ansible_collections.baremetal.proxmox.tests.infra.run import ROOT, ansible, raw
 
 pytestmark = pytest.mark.skipif(os.environ["RACK_RELEASE"] != "trixie", reason="hooks run in the scenario default")
 
@@ -69,3 +69,23 @@ def test_an_approved_plan_covers_the_hooks(hooks, log, tmp_path):
 def test_a_single_phase_runs_only_its_own_hooks(hooks, log, how):
     play(how[0], [*hooks, {"after": "storage", "tasks": hooks[0]["tasks"]}], *how[1:])
     assert ran(log) == [(("before", "access"), {"pve1", "pve2", "pve3"})]
+
+
+def test_approval_is_checked_again_after_another_run(tmp_path):
+    """A hook starts the other run between the check of the plan and the first change."""
+    ours, theirs = ([{"groupid": "rivals", "comment": comment}] for comment in ("ours", "theirs"))
+    arguments = json.dumps({"config": theirs})
+    argv = ["ansible", "-i", "inventories/rack", "pve1", "-m", "baremetal.proxmox.group", "-a", arguments]
+    task = {"ansible.builtin.command": {"argv": argv, "chdir": str(ROOT)}, "delegate_to": "localhost", "become": False}
+    file, plan = tmp_path / "other.yml", tmp_path / "plan.json"
+    file.write_text(json.dumps([{**task, "run_once": True}]))
+    hooks = [{"before": "access", "tasks": str(file)}]
+    variables = {"pve_access_groups": ours, "pve_access_users": [], "pve_access_acls": [], "pve_access_tokens": []}
+    raw("pve1", "pvesh create /access/groups --groupid rivals --comment ours")
+    try:
+        play("plan", hooks, "--tags", "access", pve_plan_file=plan, **variables)
+        with pytest.raises(AssertionError, match=r"(?s)so the run stops here.*rivals.*Waiting for the run"):
+            play("site", hooks, "--tags", "access", pve_plan_approved=plan, **variables)
+        assert "theirs" in raw("pve1", "grep rivals /etc/pve/user.cfg")
+    finally:
+        raw("pve1", "pvesh delete /access/groups/rivals")

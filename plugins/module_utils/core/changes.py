@@ -252,7 +252,9 @@ def judge(module: Any, findings: Iterable[Finding]) -> None:
 def declared(resource: Resource, change: Change, **more: str) -> Declared:
     """The entry of C(changes) in the result."""
     values = {**more, **change.summary()}
-    return wording.settings(values, resource.module, outcome(resource, change), resource.effects(change))
+    return wording.settings(
+        values, resource.module, outcome(resource, change), resource.effects(change), resource.summary(change)
+    )
 
 
 def outcome(resource: Resource, change: Change) -> tuple[Item, Item]:

@@ -32,13 +32,17 @@ class Change:
     new: Values = field(default_factory=dict)
     options: tuple[str, ...] = ()
     name: str = ""
+    # for the reader of a plan. It may be a forecast, so an approval does not depend on it.
+    summary: str = ""
 
     def __str__(self) -> str:
         what = " ".join(filter(None, (self.action, self.subject)))
         return f"{what}: {', '.join(self.options)}" if self.options else what
 
     def as_dict(self) -> dict[str, object]:
-        values = {"old": dict(self.old), "new": dict(self.new), "effects": list(self.effects)}
+        values: dict[str, object] = {"old": dict(self.old), "new": dict(self.new), "effects": list(self.effects)}
+        if self.summary:
+            values["summary"] = self.summary
         return {"change": str(self), "action": self.action, "subject": self.subject, "name": self.name, **values}
 
 

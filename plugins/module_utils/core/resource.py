@@ -502,6 +502,10 @@ class Resource:
         """The identities of the items that this run leaves alone, each with the reason."""
         return {}
 
+    def summary(self, change: Any) -> str:
+        """Return a line that the plan shows below a creation."""
+        return ""
+
     def ignored(self, api: Any, items: Sequence[Any]) -> Iterable[Finding]:
         """Warnings about what C(settle) takes away from the items."""
         return ()

@@ -43,7 +43,9 @@ def guest(values: Values, action: str, effects: Iterable[str] = (), *, place: st
     return entry(values, action, " ".join(str(word) for word in words if word), effects)
 
 
-def settings(values: Result, kind: str, sides: tuple[Values, Values], effects: Iterable[str] = ()) -> Declared:
+def settings(
+    values: Result, kind: str, sides: tuple[Values, Values], effects: Iterable[str] = (), summary: str = ""
+) -> Declared:
     """Return the entry for an C(item) with settings. C(sides): these before and after, without secrets."""
     action, name = str(values["action"]), str(values["item"])
     # of some there is only one, which is called like its kind
@@ -51,7 +53,7 @@ def settings(values: Result, kind: str, sides: tuple[Values, Values], effects: I
     options = (*values.get("set", ()), *values.get("unset", ())) if action == "update" else ()
     known = {**sides[1], **sides[0]}
     title = str(known.get("name") or known.get("hostname") or "") if "vmid" in known else ""
-    return Declared(values, Change(action, subject, ordered(effects), *_differing(*sides), options, title))
+    return Declared(values, Change(action, subject, ordered(effects), *_differing(*sides), options, title, summary))
 
 
 def whole(

@@ -17,7 +17,7 @@ import socket
 import threading
 import time
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from ..core.errors import ProxmoxError
 from ..core.wait import Deadline
@@ -69,8 +69,22 @@ def leased(machine: Machine, reason: str, *, alone: bool = False) -> Iterator[No
     if not lease.taken:
         yield
         return
+    with kept_alive(lease.renew, lease.end):
+        yield
+
+
+@contextlib.contextmanager
+def kept_alive(renew: Callable[[], None], end: Callable[[], None]) -> Iterator[None]:
+    """Renews a lease during the work, and ends it afterwards."""
     done = threading.Event()
-    heart = threading.Thread(target=lease.renew_until, args=(done,), daemon=True)
+
+    def beat() -> None:
+        while not done.wait(BEAT):
+            # an upgrade restarts pmxcfs
+            with contextlib.suppress(ProxmoxError, OSError):
+                renew()
+
+    heart = threading.Thread(target=beat, daemon=True)
     heart.start()
     try:
         yield
@@ -79,7 +93,7 @@ def leased(machine: Machine, reason: str, *, alone: bool = False) -> Iterator[No
         heart.join(SILENCE)
         # the lease expires by itself, and this error must not hide that of the work
         with contextlib.suppress(ProxmoxError, OSError):
-            lease.end()
+            end()
 
 
 def own(state: State) -> Holder | None:
@@ -94,11 +108,16 @@ def require(state: State) -> None:
 
 
 def release_if_idle(state: State) -> None:
-    if (holder := own(state)) and not (holder.holds or _working(holder)):
+    if (holder := own(state)) and not (holder.holds or working(holder)):
         state.holder = None
 
 
-def _working(holder: Holder) -> bool:
+def new_worker() -> str:
+    return f"{socket.gethostname()} {os.getpid()} {uuid.uuid4().hex[:8]}"
+
+
+def working(holder: Holder) -> bool:
+    """Return whether a module of this run is alive."""
     return any(time.time() - seen < SILENCE and not _killed(name) for name, seen in holder.workers.items())
 
 
@@ -111,7 +130,7 @@ def _killed(worker: str) -> bool:
 class _Lease:
     def __init__(self, record: Record, reason: str, alone: bool) -> None:
         self.record, self.reason, self.alone = record, reason, alone
-        self.run, self.worker = Run.current(), f"{socket.gethostname()} {os.getpid()} {uuid.uuid4().hex[:8]}"
+        self.run, self.worker = Run.current(), new_worker()
         self.taken = False
         self._first_seen: float | None = None
 
@@ -135,7 +154,7 @@ class _Lease:
             return None
         if holder.id in (self.run.id, self.run.ended):
             waits = self.alone or holder.id == self.run.ended
-            return f"a module of {holder.owner} is running" if waits and _working(holder) else None
+            return f"a module of {holder.owner} is running" if waits and working(holder) else None
         if self.run.controller and holder.controller == self.run.controller:
             raise Held(holder)
         expires = max([holder.renewed + LEASE, *(one.until for one in state.steps.values() if one.run == holder.id)])
@@ -150,11 +169,9 @@ class _Lease:
         if holder := own(state):
             holder.renewed = holder.workers[self.worker] = time.time()
 
-    def renew_until(self, done: threading.Event) -> None:
-        while not done.wait(BEAT):
-            # an upgrade restarts pmxcfs
-            with contextlib.suppress(ProxmoxError, OSError), self.record.edit(BEAT) as state:
-                self._renew(state)
+    def renew(self) -> None:
+        with self.record.edit(BEAT) as state:
+            self._renew(state)
 
     def end(self) -> None:
         with self.record.edit(SILENCE if self.record.writable else 0) as state:

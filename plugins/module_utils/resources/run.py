@@ -27,6 +27,7 @@ from ..core.parsers import tidied
 from ..core.plan import Planner
 from ..core.reader import require_reader
 from ..core.resource import AtOnce, Item, Resource, Version, undocumented
+from ..lease.turn import in_turn
 from . import postponing
 from .relations.state import Forecast
 
@@ -140,7 +141,7 @@ class ResourceModule:
         api = self.api(module, self.connect(module), ceph)
         api.forecast = Forecast()
         try:
-            result = self.result(module, api, wanted)
+            result = in_turn(lambda: self.result(module, api, wanted), module.warn)
             api.forecast.caution(module.warn)
             return result
         finally:

@@ -70,22 +70,27 @@ class Site:
             for disk in (vm.get("disks") or {}).values():
                 if isinstance(disk, Mapping):
                     used |= {disk.get("import_from"), disk.get("file")}
-        listed = {_volume(image) for image in self.images}
+        listed = {image_volume(image) for image in self.images}
         found = []
         for image in self.images:
-            is_disk = _volume(_as_disk(image)) in used - listed
+            is_disk = image_volume(_as_disk(image)) in used - listed
             if is_disk:
                 found.append(_as_disk(image))
-            if not is_disk or _volume(image) in used:
+            if not is_disk or image_volume(image) in used:
                 found.append(image)
         return found
+
+
+def used_files(guests: Iterable[Mapping[str, Any]]) -> set[str]:
+    """Return the images and snippets that the options of these guests name."""
+    return set(re.findall(r"[\w.-]+:(?:iso|import|vztmpl|snippets)/[^,'\"/]+", repr(list(guests))))
 
 
 def _as_disk(image: Mapping[str, Any]) -> Mapping[str, Any]:
     return {**image, "type": "import"} if str(image.get("name")).endswith(".img") else image
 
 
-def _volume(image: Mapping[str, Any]) -> str:
+def image_volume(image: Mapping[str, Any]) -> str:
     name = stored_name(image)
     return f"{image.get('storage')}:{content_type(name)}/{name}"
 

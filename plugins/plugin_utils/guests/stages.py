@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
@@ -16,6 +16,7 @@ from ansible.utils.display import Display
 from . import firewalls
 from .all_entries import Described, describe
 from .entry import Entry
+from .keys import KINDS
 from .module_options import Item
 from .site import Site
 
@@ -43,6 +44,20 @@ class Stages:
     late: Mapping[str, list[Item]]
     by_address: Mapping[str, Entry]
     written_as: Mapping[str, Mapping[str, str]]
+
+    @property
+    def guests(self) -> list[Item]:
+        return [item for stage in (self.first, self.late) for kind in KINDS for item in stage[kind]]
+
+    def only(self, vmids: Collection[str]) -> Stages:
+        """Return what concerns these guests."""
+
+        def kept(items: Sequence[Item]) -> list[Item]:
+            return [item for item in items if firewalls.vmid_of(item) in vmids]
+
+        first = {module: kept(items) for module, items in self.first.items()}
+        late = {module: kept(items) for module, items in self.late.items()}
+        return replace(self, first=first, late=late, hosts=kept(self.hosts))
 
 
 def stages(wanted: Wanted, created: Collection[int] | None, ready: Collection[int] | None = None) -> Stages:

@@ -7,12 +7,19 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 
 from ...module_utils.core.effects import DESTROYS, Change
+from ...module_utils.core.errors import InputError
+from ...module_utils.core.findings import Invalid
+from ..guests.connection import NETBOX
 from ..guests.firewalls import MODULE as FIREWALL
 from ..guests.firewalls import removed, vmid_of
-from ..guests.site import Site
+from ..guests.limit import VARIABLE as LIMIT
+from ..guests.limit import Limit
+from ..guests.site import Site, image_volume, used_files
 from ..guests.stages import Stages, Wanted, stages
+from . import selection
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -25,6 +32,14 @@ _RESERVED, _GATHERED = "__pve_guest_reserved", "__pve_guest_gathered"
 CHANGED = [f"resources.cluster {kind}" for kind in KINDS]
 
 
+def _reserved(host: Host) -> dict[str, str | None] | None:
+    """A limited run has not asked NetBox for the other guests."""
+    found = host.result(_RESERVED).get("addresses")
+    if found is None:
+        return None
+    return {**dict.fromkeys(str(one.get("name")) for one in host.values["pve_guests"]), **found}
+
+
 def _wanted(host: Host) -> Wanted:
     values = host.values
     site = Site(
@@ -34,7 +49,7 @@ def _wanted(host: Host) -> Wanted:
         numbers=values.get("pve_guest_vmid", "given"),
         storages=values.get("pve_guest_storages") or {},
         pairs=values.get("pve_guest_pairs", ()),
-        addresses=host.result(_RESERVED).get("addresses") if "pve_guest_netbox" in values else {},
+        addresses=_reserved(host) if "pve_guest_netbox" in values else {},
     )
     return Wanted(
         guests=values["pve_guests"],
@@ -45,9 +60,37 @@ def _wanted(host: Host) -> Wanted:
     )
 
 
-def _items(host: Host, ready: Collection[int] | None = None) -> Stages:
+def _all_items(host: Host, ready: Collection[int] | None = None) -> Stages:
     made = host.result("__pve_guest_result") or host.result("pve_access_result")
     return stages(_wanted(host), made.get("modules", {}).get("vm", {}).get("created", []), ready)
+
+
+def _listed(host: Host) -> list[Data]:
+    return [item for kind in KINDS for item in host.values[f"pve_guest_{kind}s"]]
+
+
+@cached
+def _unreserved(host: Host) -> list[Data]:
+    """The options of all guests, as far as they are known before NetBox is asked."""
+    wanted = _wanted(host)
+    return [*stages(replace(wanted, site=replace(wanted.site, addresses=None)), None).guests, *_listed(host)]
+
+
+@cached
+def _limit(host: Host) -> Limit:
+    if not selection.active(host):
+        return Limit()
+    try:
+        return Limit.of(host.values.get(LIMIT) or (), _unreserved(host))
+    except Invalid as error:
+        raise InputError(f"{host.name}: {error.finding}.") from None
+
+
+def _items(host: Host, ready: Collection[int] | None = None) -> Stages:
+    found = _all_items(host, ready)
+    if not selection.active(host):
+        return found
+    return found.only({vmid_of(one) for one in _limit(host).among([*found.guests, *_listed(host)])})
 
 
 @cached
@@ -95,6 +138,23 @@ def rebuilt(host: Host) -> list[int]:
     return list(made.get("modules", {}).get("vm", {}).get("rebuilt", []))
 
 
+def _limited_state(host: Host) -> dict[str, str]:
+    """The guests that a limited run leaves out are not unlisted."""
+    overrides = host.values.get("pve_guest_state") == "overridden"
+    return {"state": "replaced"} if overrides and selection.active(host) else {}
+
+
+def _files(host: Host, found: Stages) -> Data:
+    """Without the state: it says what happens to guests, and the list of images is never complete."""
+    images = _wanted(host).site.downloads([*found.first["vm"], *found.late["vm"]])
+    snippets = host.values["pve_guest_snippets"]
+    if selection.active(host):
+        used = used_files([*found.guests, *_limit(host).among(_listed(host))])
+        images = [one for one in images if image_volume(one) in used]
+        snippets = [one for one in snippets if f"{one.get('storage')}:snippets/{one.get('name')}" in used]
+    return {"guest_image": {"config": images}, "guest_snippet": {"config": snippets}}
+
+
 def modules(host: Host) -> Data:
     values, found = host.values, items(host)
     how = values.pick(
@@ -103,10 +163,10 @@ def modules(host: Host) -> Data:
         require_backup="pve_guest_remove_backup_max_age",
         protect_backups="pve_guest_protect_backups",
     )
-    how |= _skipping(host) | _rebuilding(host)
+    how |= _skipping(host) | _rebuilding(host) | _limited_state(host)
     guests = {
         kind: {
-            "config": [*found.first[kind], *values[f"pve_guest_{kind}s"]],
+            "config": [*found.first[kind], *_limit(host).among(values[f"pve_guest_{kind}s"])],
             # the phase templates creates them
             "keep": [str(one["vmid"]) for one in found.late[kind]],
             **_written_as(found, kind),
@@ -114,13 +174,7 @@ def modules(host: Host) -> Data:
         }
         for kind in KINDS
     }
-    # without the state: it says what happens to guests, and the list of images is never complete
-    return {
-        "guest_image": {"config": _wanted(host).site.downloads([*found.first["vm"], *found.late["vm"]])},
-        "guest_snippet": {"config": values["pve_guest_snippets"]},
-        **guests,
-        **_firewalls(host, found.first),
-    }
+    return {**_files(host, found), **guests, **_firewalls(host, found.first)}
 
 
 def _written_as(found: Stages, kind: str) -> Data:
@@ -143,7 +197,21 @@ def _netbox(host: Host) -> Data:
 def survey(host: Host) -> Work:
     if "pve_guest_netbox" in host.values:
         names = {"defaults": "pve_guest_defaults", "state": "pve_guest_state", "allow_remove": "pve_guest_remove"}
-        yield Call({**_netbox(host), **host.values.pick(guests="pve_guests", networks="pve_networks", **names)})
+        options = {**_netbox(host), **host.values.pick(guests="pve_guests", networks="pve_networks", **names)}
+        if selection.active(host):
+            options |= {"guests": _without_other_reservations(host), **_limited_state(host)}
+        yield Call(options)
+
+
+def _selected_names(host: Host) -> set[str]:
+    return {str(one.get("name")) for one in _limit(host).among(_unreserved(host))}
+
+
+def _without_other_reservations(host: Host) -> list[Data]:
+    """Guests with fixed addresses stay, because NetBox must not choose those."""
+    selected, default = _selected_names(host), (host.values.get("pve_guest_defaults") or {}).get("address")
+    guests = host.values["pve_guests"]
+    return [one for one in guests if str(one["name"]) in selected or one.get("address", default) != NETBOX]
 
 
 @RESERVATION.step("guest_address", once=True)
@@ -168,7 +236,7 @@ def _gathered(host: Host) -> list[Data]:
 
 def _unused(host: Host) -> Sequence[Data]:
     """A guest that still has its address may be on a node that is off."""
-    return [] if host.run.postponed else list(host.result(_RESERVED).get("unused", ()))
+    return [] if host.run.postponed else _limit(host).among(host.result(_RESERVED).get("unused", ()))
 
 
 @RELEASE.step("resources", reads=True, checkable=False)
@@ -187,7 +255,7 @@ def addresses(host: Host) -> Work:
 
 @TEMPLATES.step("resources", reads=True)
 def converted(host: Host) -> Work:
-    return _gather([{"vmid": str(one["vmid"])} for one in items(host).hosts if one["template"]], **_offline(host))
+    return _gather([{"vmid": str(one["vmid"])} for one in _all_items(host).hosts if one["template"]], **_offline(host))
 
 
 def _ready(host: Host) -> Iterator[int]:

@@ -14,7 +14,7 @@ from ansible.release import __version__
 
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
-from . import alerts, backup, certificate, firewall, guest, ha, removed_guests, storage
+from . import alerts, backup, certificate, firewall, guest, ha, removed_guests, selection, storage
 from .context import Data, Host
 from .model import Call, Phase, Unknown, Work
 
@@ -123,6 +123,8 @@ def cluster(host: Host) -> Work:
     # a pool waits for a new guest only if the same call has postponed that guest
     may_postpone = host.run.postponed or host.run.limited
     parts = _OF_RECORDS if only_records_differ and not may_postpone else OF_CLUSTER
+    if selection.active(host):
+        parts = {"guest": OF_CLUSTER["guest"]}
     config = dict(_selected(host, parts))
     yield from removed_guests.still_named(host, config)
     if "token" in config and _owner(host) in host.run.postponed:

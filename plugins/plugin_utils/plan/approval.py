@@ -22,15 +22,21 @@ from .page import page
 
 VARIABLE = "pve_plan_approved"
 ARTIFACT = artifacts.LIST
+PLAN_AGAIN = "Run plan.yml again, and approve the new plan."
 
 
 def required(host: Host) -> bool:
     return VARIABLE in host.run.variables or ARTIFACT in host.run.variables
 
 
+def beyond(host: Host, lines: Sequence[Line]) -> list[Line]:
+    """Return the lines that the approved plan of this run does not allow."""
+    return unapproved(lines, [one for one in _read(host, lines) if not _outdated(host, one)])
+
+
 def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
     """The lines of the error, if there is one."""
-    extra = unapproved(lines, [one for one in _read(host, lines) if not _outdated(host, one)])
+    extra = beyond(host, lines)
     heading = f"{VARIABLE}: the approved plan does not have the following. Nothing was changed."
     if not extra and VARIABLE not in host.run.variables and artifacts.is_of_another_commit(host.run.variables):
         # the checksum of a hook does not cover its roles, files and variables
@@ -38,7 +44,7 @@ def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
         heading = (
             "The project has another commit than in the plan, so its hooks may do other things. Nothing was changed."
         )
-    return [heading, *page(extra), "Run plan.yml again, and approve the new plan."] if extra else []
+    return [heading, *page(extra), PLAN_AGAIN] if extra else []
 
 
 def _outdated(host: Host, one: Line) -> bool:

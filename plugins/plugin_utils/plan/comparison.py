@@ -16,7 +16,7 @@ from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.node import shutdown_record
 from ..common import awx, repeats
-from ..phases import debian, guest, guest_system, inner_servers, registry, resources, server_guest, survivors
+from ..phases import debian, guest, guest_system, inner_servers, registry, resources, selection, server_guest, survivors
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from . import approval, pending, postponement, releases
@@ -35,7 +35,8 @@ def _selected(run: Run) -> set[str]:
     """The tags of the phases that run. A tag of the user's own, on an import of site.yml, selects them all."""
     wanted, skipped = (set(run.variables.get(f"ansible_{kind}_tags") or ()) for kind in ("run", "skip"))
     ours = _TAGS | {"always", "compare", "preflight", "report", "validate", "verify"}
-    return (_TAGS & wanted if wanted and wanted <= ours else _TAGS) - skipped
+    tags = (_TAGS & wanted if wanted and wanted <= ours else _TAGS) - skipped
+    return tags & {"guest"} if selection.active(run.own) else tags
 
 
 def whole(run: Run) -> bool:
@@ -76,7 +77,7 @@ def guests(host: Host) -> bool:
 @PHASE.decision
 def hosts_change(host: Host) -> bool:
     """Whether the run may do more than settings before it gets to the resources of the cluster."""
-    return not Schedule(host.run).current(registry.STEPS["storage.survey"])
+    return not selection.active(host) and not Schedule(host.run).current(registry.STEPS["storage.survey"])
 
 
 def _kinds(host: Host) -> list[str]:
@@ -140,6 +141,8 @@ def backups(host: Host) -> Work:
 
 
 def _work(step: Step, host: Host) -> list[Call | Problem | Note | Unknown]:
+    if selection.excludes(host, step.phase):
+        return []
     try:
         return step.work(host) if step.phase.applies(host) else []
     except ProxmoxError as error:
@@ -148,7 +151,7 @@ def _work(step: Step, host: Host) -> list[Call | Problem | Note | Unknown]:
         return [Problem(error.message)]
 
 
-def _entry(step: Step, call: Call) -> Data:
+def entry_for(step: Step, call: Call) -> Data:
     modules = call.arguments["config"] if step.module == "resources" else {step.module: call.arguments}
     return {"step": step.phase.title or step.phase.name, "id": step.id, "modules": modules, **call.comparison}
 
@@ -172,11 +175,11 @@ def describe(host: Host, *, only_hooks: bool = False) -> tuple[list[Line], list[
         for one in _work(step, source) if source else ():
             if isinstance(one, Call) and one.changes is None and own and one.on and one.on not in run.play:
                 if step.anywhere and host.node["ceph"]["answers"]:
-                    entries.append(_entry(step, one))
+                    entries.append(entry_for(step, one))
                 else:
                     lines.append(remark(step, one.on, f"{step.id.replace('.', ' ')}, outside of this run", "unknown"))
             elif isinstance(one, Call) and one.changes is None:
-                entries += [_entry(step, one)] if one.on == host.name or (own and not one.on) else []
+                entries += [entry_for(step, one)] if one.on == host.name or (own and not one.on) else []
             elif isinstance(one, Call):
                 lines += [line(step, one.on or host.name, change) for change in one.changes or () if own]
             elif own:
@@ -306,8 +309,16 @@ def plan(host: Host) -> Work:
         "prepares": sorted(prepares),
         "complete": compared and (approved or whole(run)),
         "approved": approved,
+        "turn": _mark(run),
     }
     yield Call(returns={"lines": shown, "warnings": _warnings(run), **schedule})
+
+
+def _mark(run: Run) -> str:
+    """Return the mark of the last other run. If one has come in between two nodes, the result matches no mark."""
+    marks = {str(run.host(name).result(_COMPARED).get("turn", "")) for name in run.nodes}
+    # a node outside of the cluster knows none
+    return " ".join(sorted(marks - {""}))
 
 
 def _warnings(run: Run) -> list[str]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ..common import awx
-from ..phases import preflight, server_preflight, verify
+from ..phases import preflight, selection, server_preflight, verify
 from ..phases.context import SEEN, Host, Run
 from ..phases.model import Call, Phase, Work
 from . import artifacts, comparison
@@ -23,7 +23,7 @@ _PREFLIGHT, _HEALTH = "__pve_preflight_verdict", "__pve_plan_health"
 
 def _includes(run: Run, tag: str) -> bool:
     wanted, skipped = (set(run.variables.get(f"ansible_{kind}_tags") or ()) for kind in ("run", "skip"))
-    return bool({"all", tag} & wanted) and tag not in skipped
+    return bool({"all", tag} & wanted) and tag not in skipped and not selection.active(run.own)
 
 
 @PHASE.decision

@@ -82,38 +82,41 @@ def _wrapped(text: str, indent: str) -> list[str]:
 
 def _details(one: Line) -> Iterator[str]:
     """What is created or removed has all its values in the JSON."""
+    guest = one["subject"].startswith(("vm ", "container "))
     if one["action"] in ("update", "change", "recreate", "apply"):
-        yield from _differences(one["old"], one["new"], guest=one["subject"].startswith(("vm ", "container ")))
+        yield from _differences(one["old"], one["new"], guest=guest, whole=_mark(one) == "!")
+    elif summary := one.get("summary"):
+        yield str(summary)
     elif one["action"] == "rebuild":
         # its title has the volumes and snapshots
         old = {key: value for key, value in one["old"].items() if key not in ("volumes", "snapshots")}
-        yield from _differences(old, {key: one["new"].get(key) for key in old}, guest=True)
+        yield from _differences(old, {key: one["new"].get(key) for key in old}, guest=True, whole=True)
 
 
 def _differences(
-    old: Mapping[str, object], new: Mapping[str, object], path: str = "", *, guest: bool = False
+    old: Mapping[str, object], new: Mapping[str, object], path: str = "", *, guest: bool = False, whole: bool = False
 ) -> Iterator[str]:
     for key in dict.fromkeys([*old, *new]):
         before, after = old.get(key), new.get(key)
         # a new file would fill the page
-        if before == after or (key.startswith("/") and key not in old):
+        if before == after or (key.startswith("/") and key not in old and not whole):
             continue
         if isinstance(before, dict) and isinstance(after, dict):
-            yield from _differences(before, after, f"{path}{key}.")
+            yield from _differences(before, after, f"{path}{key}.", whole=whole)
         elif isinstance(before, list) and isinstance(after, list) and not key.isidentifier():
             # the lines of a file
             texts = [f"{sign} {text}" for sign, side in (("-", before), ("+", after)) for text in side if text]
-            yield from _first(texts, _MOST_LINES)
+            yield from texts if whole else _first(texts, _MOST_LINES)
         elif (items := _items(before, after)) and (texts := _changed(*items)):
             yield f"{path}{key}:"
-            yield from _first(texts, _MOST_ITEMS)
+            yield from texts if whole else _first(texts, _MOST_ITEMS)
         else:
             sized = guest and key in _MIB
             yield f"{path}{key} {_value(before, sized)} → {_value(after, sized)}"
 
 
 def _first(texts: Sequence[str], most: int) -> list[str]:
-    return [*texts[:most], *([f"and {len(texts) - most} more lines"] if texts[most:] else [])]
+    return [*texts[:most], *([f"and {len(texts) - most} more lines, see pve_plan_file"] if texts[most:] else [])]
 
 
 def _items(*sides: object) -> list[list[str]]:

@@ -35,6 +35,8 @@ class Schedule:
     def __init__(self, run: Run) -> None:
         plan: Data = _plan(run) if run.variables.get(SITE) else {}
         self.approved, self.known = bool(plan.get("approved")), bool(plan.get("complete"))
+        # see lease/turn.py
+        self.compared: str | None = plan.get("turn") if self.approved else None
         self._lines: Sequence[Data] = plan.get("lines", ())
         # hosts by step, and by step and kind of subject
         self._work: Data = plan.get("work", {})

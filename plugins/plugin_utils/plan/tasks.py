@@ -14,15 +14,16 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.errors import InputError, ProxmoxError
 from ...module_utils.core.findings import missing
-from ..phases import registry
+from ..phases import registry, selection
 from ..phases.context import Data, Run
-from ..phases.model import Call, Note, Problem, Step
+from ..phases.model import Call, Note, Phase, Problem, Step
 from . import approval, comparison, outlook
-from .schedule import Schedule
+from .schedule import SITE, Schedule
 
 PHASES = {phase.name: phase for phase in (*registry.PHASES, comparison.PHASE, outlook.PHASE)}
 STEPS = {name: step for phase in PHASES.values() for name, step in phase.steps.items()}
 DECISIONS = {name: one for phase in PHASES.values() for name, one in phase.decisions.items()}
+_CHECKS = ("preflight", "server_preflight", "verify", "verify_servers", "report")
 
 
 @dataclass(frozen=True)
@@ -33,17 +34,30 @@ class Task:
     notes: list[str]
 
 
+def _is_left_out(run: Run, phase: Phase) -> bool:
+    """By a run of site.yml or guest.yml that is limited to guests. Other playbooks must not skip their steps."""
+    if not selection.excludes(run.own, phase):
+        return False
+    of_site = phase.name in _CHECKS or any(name in registry.STEPS for name in phase.steps)
+    return of_site and bool(run.variables.get(SITE) or phase.title == "hooks")
+
+
 def task(run: Run, name: str) -> Task:
     if name not in STEPS:
         raise InputError(missing("step", name, STEPS))
     step, schedule = STEPS[name], Schedule(run)
     run.current, run.idle, run.settled = schedule.current(step), schedule.idle, schedule.settled
     run.keeps_readings = schedule.keeps_readings
+    if _is_left_out(run, step.phase):
+        return Task(step, [], [], [])
     work = step.work(run.own)
     calls = [one for one in work if isinstance(one, Call)]
     if step.planned and not schedule.runs(step, run.own.name):
         # the comparison has just made these calls in check mode
         calls = [one for one in calls if one.changes is not None]
+    if calls and not step.reads and selection.excludes(run.own, step.phase):
+        hint = "Only site.yml, plan.yml and guest.yml can be limited to guests."
+        raise InputError(f"{run.own.name}: pve_guest_limit: this playbook would change other things.", hint=hint)
     changes = calls and name in registry.STEPS and not (step.reads or run.check_mode)
     if changes and not schedule.approved and approval.required(run.own):
         hint = "Run site.yml, with --tags for single phases, and do not skip the tag compare."
@@ -64,8 +78,12 @@ def decided(run: Run, name: str) -> object:
     """Whether a phase runs, the items of a step's calls, or the value of a decision."""
     schedule = Schedule(run)
     if name in PHASES:
+        if _is_left_out(run, PHASES[name]):
+            return False
         return schedule.enters(PHASES[name]) and PHASES[name].applies(run.own)
     if name in DECISIONS:
+        if _is_left_out(run, PHASES[name.partition(".")[0]]):
+            return []
         run.idle, run.settled = schedule.idle, schedule.settled
         run.keeps_readings = schedule.keeps_readings
         return DECISIONS[name](run.own)

@@ -15,6 +15,7 @@ from ansible.plugins.action import ActionBase
 
 from ..common.payloads import KeepsPayloads
 from ..common.runs import PartOfRun
+from ..common.turns import TakesTurns
 from ..common.untrusted_results import WithoutFacts
 from . import bundle
 
@@ -42,5 +43,5 @@ class SendsBundle(ActionBase):
         return dict(result)
 
 
-class RunsOwnModule(WithoutFacts, PartOfRun, SendsBundle, KeepsPayloads):
+class RunsOwnModule(WithoutFacts, TakesTurns, PartOfRun, SendsBundle, KeepsPayloads):
     """The base of the action C(node_module). C(step) imports it before Ansible forks, so that no worker compiles it."""

@@ -60,6 +60,7 @@ _EARLY = "Playbooks select their hosts before they read inventory variables"
 ONLY_EXTRA = {
     "pve_hosts": _EARLY,
     "pbs_hosts": _EARLY,
+    "pve_guest_limit": "It limits a single run",
     "ceph_allow_wipe": "Consent to wipe disks is given for a single run",
     "pve_allow_reinstall": "Consent to erase installed machines is given for a single run",
     "pve_power_confirm": "Consent to shut the cluster down is given for a single run",

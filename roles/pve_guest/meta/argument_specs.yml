@@ -99,6 +99,12 @@ argument_specs:
         default: []
         description: >-
           Guests that may be removed with their data, each by VMID and host name, such as V(120 dns).
+      pve_guest_limit:
+        type: list
+        elements: str
+        version_added: 0.5.0
+        description: >-
+          Limits the plan or the run to these guests, each by name, by VMID, or as V(tag:NAME). Set it with C(-e).
       pve_guest_rebuild:
         type: list
         elements: str

@@ -39,6 +39,7 @@ from .images import GuestImage, volume_id
 from .placement import Files, Placement
 from .review import Review
 from .startup import in_startup_order
+from .summary import of_new
 
 
 class GuestChecks(GuestGoal):
@@ -94,6 +95,13 @@ class GuestChecks(GuestGoal):
         for change in gone:
             add(change)
         return in_startup_order([change for change in changes if change.action != "delete"]) + ordered
+
+    def summary(self, change: Change) -> str:
+        if change.action != "create":
+            return ""
+        # before Proxmox VE is installed, nothing is reviewed
+        predicted = self._review.predicted(change.key) if hasattr(self, "_review") else None
+        return of_new(predicted or change.goal.values, self.parts)
 
     def effects(self, change: Any) -> Iterable[str]:
         return impact.of_change(change, self.type, self.parts)

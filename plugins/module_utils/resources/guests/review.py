@@ -75,6 +75,9 @@ class Review:
             if finding not in inherited:
                 yield finding.inside(item.where)
 
+    def predicted(self, vmid: str) -> Item | None:
+        return self._outlooks[vmid].after if vmid in self._outlooks else None
+
     def addresses(self, changes: Sequence[Change]) -> Iterator[Finding]:
         removed = {change.key for change in changes if change.action == "delete"}
         return used_addresses.conflicts(self._api, self._outlooks, removed)

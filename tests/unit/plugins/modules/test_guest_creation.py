@@ -6,7 +6,7 @@
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import wording
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
@@ -14,6 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.approval im
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import ISO, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_entries import ERP, IMAGE, WEB, Node
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_settings import Estate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_vm import FOREIGN, from_esxi
 
 NEW = {"name": "new", "kind": "vm", "vmid": 400, "storage": "tank"}
@@ -135,3 +136,23 @@ def test_imported_disk_grows_before_the_conversion(node):
 def test_malformed_names_create_nothing(node, key):
     for name in (" ", ".", "..", "a/b", "-a", "..:a"):
         assert key in node.refusal(NEW | {key: name})
+
+
+@pytest.mark.parametrize(
+    ("kind", "more"), [("qemu", {}), ("lxc", {"ostemplate": "local:vztmpl/one.tar.zst", "storage": "tank"})]
+)
+def test_stand_in_takes_a_vmid_before_the_task_starts(tmp_path, monkeypatch, kind, more):
+    estate = Estate(tmp_path, monkeypatch)
+    monkeypatch.setattr("pvestandin.tasks.start", lambda *_words, **_arguments: "UPID")
+    estate.call("POST", f"/nodes/pve1/{kind}", vmid="100", **more)
+    with pytest.raises(AssertionError, match="100 already exists"):
+        estate.call("POST", f"/nodes/pve2/{kind}", vmid="100", **more)
+
+
+def test_plan_summarizes_what_a_new_clone_inherits(tmp_path, monkeypatch):
+    declared = []
+    monkeypatch.setattr(errors, "with_done", lambda result: declared.extend(wording.changes_in(result)) or result)
+    Estate(tmp_path, monkeypatch).play(
+        {"name": "a", "kind": "vm", "vmid": 100, "clone": 900, "address": "192.0.2.8"}, check=True
+    )
+    assert declared[0].summary == "on pve1, clone of 900, memory 1024 MiB, scsi0 4G on local-lvm, address 192.0.2.8/24"

@@ -126,7 +126,9 @@ def test_hash_that_an_update_would_hash_again_stays(node):
 
 
 def test_existing_password_in_clear_is_reported_until_it_is_written_again(node):
-    node.task("POST", "/nodes/pve1/qemu", vmid=330, name="shop", cipassword="canary-old", start=1)
+    node.task(
+        "POST", "/nodes/pve1/qemu", vmid=330, name="shop", cipassword="canary-old", ide2="tank:cloudinit", start=1
+    )
     assert node.apply(VirtualMachine, LOGIN) == []
     assert "cipassword: stored in clear" in node.result["warnings"][0]
     assert "canary" not in str(node.result["warnings"])

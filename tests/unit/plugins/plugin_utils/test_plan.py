@@ -47,6 +47,18 @@ def test_page_shows_values_in_80_columns():
     assert max(map(len, page([vm(new={"description": "x" * 500})]))) == 78
 
 
+def test_page_shows_an_interrupting_change_whole():
+    file = {"old": {"/etc/a": []}, "new": {"/etc/a": [f"line {number}" for number in range(30)]}}
+    assert page([vm(**file)])[-1].strip() == "and 24 more lines, see pve_plan_file"
+    assert page([vm(**file, effects=("interrupts",))])[-2].strip() == "+ line 29"
+
+
+def test_summary_of_a_new_guest_is_shown_but_not_approved():
+    one, other = ({**vm("create"), "summary": f"on {node}"} for node in ("pve1", "pve2"))
+    assert page([one])[1] == "  create vm 200 (erp)       on pve1"
+    assert approval.unapproved([one], [other]) == []
+
+
 BOTH = vm(old={"memory": 1, "cores": 1}, new={"memory": 2, "cores": 2})
 NEW = vm("create", new={"memory": 2, "running": True})
 

@@ -183,6 +183,9 @@ def run(job: dict[str, Any]) -> None:
         result = "TASK ERROR: " + error.message.replace("\n", " ")
     except Exception as error:  # the task's end must be in its log, whatever went wrong
         result = f"TASK ERROR: {type(error).__name__}: {error}".replace("\n", " ")
+    if result.startswith("TASK ERROR") and task.type in ("qmcreate", "vzcreate"):
+        # also after a fault that was injected before the work began
+        import_module(".reservations", __package__).release(task.type, task.node, task.id)
     sys.stdout.flush()
     if job["foreground"]:
         sys.stdout.write(f"{_RESULT}{result}\n")

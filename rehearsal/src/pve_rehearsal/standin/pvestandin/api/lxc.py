@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import configs, containers, devices, guests, paths, pvefiles, tasks, usercfg, vmids
+from .. import configs, containers, devices, guests, paths, pvefiles, reservations, tasks, usercfg, vmids
 from ..configs import CONTAINER
 from ..errors import ApiError, Failure, forbidden
 from ..permissions import Permissions
@@ -37,6 +37,8 @@ def create(ctx: Context, params: dict[str, Any]) -> str:
     configs.check_storages(CONTAINER, settings, ctx.node)
     arguments = {"node": ctx.node, "vmid": vmid, "template": params["ostemplate"], "settings": settings}
     about = {"start": truth(params.get("start")), "pool": params.get("pool"), "keys": params.get("ssh-public-keys", "")}
+    if not known:
+        reservations.reserve("lxc", ctx.node, vmid)
     return tasks.start(ctx, "vzcreate", vmid, create_work, **about, **arguments)
 
 

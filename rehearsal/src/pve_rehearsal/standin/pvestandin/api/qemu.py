@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import configs, guests, pvefiles, tasks, usercfg, vmids
+from .. import configs, guests, pvefiles, reservations, tasks, usercfg, vmids
 from ..configs import MACHINE
 from ..errors import Failure, forbidden
 from ..permissions import Permissions
@@ -34,6 +34,7 @@ def create(ctx: Context, params: dict[str, Any]) -> str:
     values = {key: value for key, value in params.items() if key not in (*ABOUT, *_CREATION)}
     configs.check_storages(MACHINE, values, ctx.node)
     about = {"start": truth(params.get("start")), "pool": params.get("pool")}
+    reservations.reserve("qemu", ctx.node, vmid)
     return tasks.start(ctx, "qmcreate", vmid, create_work, node=ctx.node, vmid=vmid, values=values, **about)
 
 

@@ -1,0 +1,24 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which phases take part in a run that C(pve_guest_limit) limits to some guests."""
+
+from __future__ import annotations
+
+from ..guests.limit import VARIABLE
+from .context import Host
+from .model import Phase
+
+_OF_GUESTS = {
+    *("reservation", "resources", "release", "templates", "guests", "guest_system", "file_accounts", "guest_files"),
+    *("before_guest_system", "after_guest_system", "compare", "outlook"),
+}
+
+
+def active(host: Host) -> bool:
+    return VARIABLE in host.run.variables
+
+
+def excludes(host: Host, phase: Phase) -> bool:
+    return phase.name not in _OF_GUESTS and active(host)
