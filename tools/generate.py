@@ -82,10 +82,13 @@ def suboptions(resource: Any) -> dict[str, Any]:
         if one is resource.key and name != "name" and resource().canonical({"name": ""}) == {name: ""}:
             text.append("Can also be written as C(name).")
         result[name] = documented(option, one.kind.option if one else {}, text)
+        if name == "state" and not one and version_added(resource.module) != "0.5.0":
+            result[name]["version_added"] = "0.5.0"
     return result
 
 
 COMMON = {
+    "state": ["V(absent) removes this item. Only the keys that identify it are required, and the others are ignored."],
     "recreate": [
         "Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise, such a"
         " difference is an error. Secrets have to be given again."

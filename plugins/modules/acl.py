@@ -46,6 +46,11 @@ options:
           - The entry also applies to everything below the path.
           - Proxmox defaults to V(true).
         type: bool
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -45,6 +45,11 @@ options:
       secret_value:
         description: Value of a setting that is a secret. It is compared but never shown.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -49,6 +49,12 @@ options:
         description: Create a storage definition with the name of the file system, unless it has one. V(false)
           does not remove an existing definition.
         type: bool
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others
+          are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

@@ -87,6 +87,11 @@ options:
         description: Create a storage definition with the name of the pool, unless the pool has one. V(true) by default
           for an erasure-coded pool. V(false) does not remove an existing definition.
         type: bool
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   default_size:
     description: C(size) of new pools that do not set it. Defaults to C(osd_pool_default_size) in C(ceph.conf), or else
       to 3.

@@ -35,6 +35,11 @@ options:
           - User who owns the bucket.
           - Required to create the item. Cannot be changed after creation.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -41,6 +41,11 @@ options:
         description: File for the keys, in the format of the AWS command line. Below C(/etc/pve/priv), it is available on
           all nodes, and only to root.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

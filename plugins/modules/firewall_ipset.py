@@ -53,6 +53,11 @@ options:
           comment:
             description: Comment.
             type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   allow_lockout:
     description: Apply changes even if they lock out the API client, or an address that is connected to this node through
       SSH.

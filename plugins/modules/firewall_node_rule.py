@@ -79,6 +79,10 @@ options:
       comment:
         description: Comment.
         type: str
+      state:
+        description: V(absent) removes every rule that is the same as this one.
+        type: str
+        choices: [present, absent]
   allow_lockout:
     description: Apply changes even if they lock out the API client, or an address that is connected to this node through
       SSH.

@@ -205,6 +205,12 @@ options:
           and would block VRRP with them, rules that accept it are added before all others.
         type: list
         elements: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others
+          are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -43,6 +43,11 @@ options:
       vmstate:
         description: Include the RAM of a running VM. Only used at creation, and ignored for containers.
         type: bool
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

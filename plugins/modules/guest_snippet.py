@@ -44,6 +44,11 @@ options:
           - Text of the file. It is compared, but never shown.
           - Required to create the item.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

@@ -60,6 +60,11 @@ options:
           - The devices support live migration (experimental).
           - Only for type V(pci). Proxmox defaults to V(false).
         type: bool
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

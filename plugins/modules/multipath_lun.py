@@ -47,6 +47,11 @@ options:
       paths_expected:
         description: Expected number of paths. With fewer, the LUN is degraded.
         type: int
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -75,6 +75,11 @@ options:
           - Disable the matcher.
           - Proxmox defaults to V(false).
         type: bool
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   keep:
     description: Matchers that V(overridden) does not remove.
     type: list

@@ -53,6 +53,11 @@ options:
       eab_hmac_key:
         description: HMAC key for external account binding.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

@@ -97,6 +97,12 @@ options:
         description: 'Maintenance mode: C(type) V(read-only) or V(offline), and optionally a C(message) without
           commas.'
         type: dict
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are
+          ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

@@ -83,6 +83,11 @@ options:
           - MTU for UDP datagrams.
           - Only for type V(influxdb-udp). Proxmox defaults to V(1500).
         type: int
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
       update_password:
         description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
           writes them on every run, which is always reported as a change.

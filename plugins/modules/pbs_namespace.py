@@ -39,6 +39,11 @@ options:
         description: Datastore that contains the namespace.
         type: str
         required: true
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

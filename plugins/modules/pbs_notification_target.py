@@ -129,6 +129,12 @@ options:
           - Secrets for the URL, headers and body, by name.
           - Only for type V(webhook).
         type: dict
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required,
+          and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
       update_password:
         description: Proxmox does not return secrets. V(on_create) only writes them when
           the item is created, V(always) writes them on every run, which is always reported

@@ -81,6 +81,11 @@ options:
       keep_yearly:
         description: Keep the newest backup of each of the last N years that have backups.
         type: int
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -142,6 +142,11 @@ options:
           - Requires Proxmox Backup Server 4.1.9 or later.
         type: list
         elements: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

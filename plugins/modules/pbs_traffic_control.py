@@ -61,6 +61,11 @@ options:
       burst_out:
         description: Limit for short bursts of outgoing traffic.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

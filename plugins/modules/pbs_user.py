@@ -60,6 +60,11 @@ options:
       password:
         description: Password, 8 to 64 characters. Only for the realm C(pbs).
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
       update_password:
         description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
           writes them on every run, which is always reported as a change.

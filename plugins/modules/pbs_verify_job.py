@@ -69,6 +69,11 @@ options:
           - Number of threads that verify chunks.
           - Proxmox defaults to V(4). Requires Proxmox Backup Server 4.0.20 or later.
         type: int
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

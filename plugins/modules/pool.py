@@ -55,6 +55,11 @@ options:
       allow_move:
         description: Take guests out of pools that are not in O(config).
         type: bool
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -65,6 +65,11 @@ options:
       comment:
         description: Description.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
       recreate:
         description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
           such a difference is an error. Secrets have to be given again.

@@ -38,6 +38,11 @@ options:
         description: Privileges of the role. The role V(Administrator) has all privileges of a release.
         type: list
         elements: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -109,6 +109,11 @@ options:
           - Seconds between keepalive packets.
           - Only for type V(wireguard). Proxmox defaults to V(0).
         type: int
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   controllers:
     description: List of SDN controllers. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
     type: list
@@ -208,6 +213,11 @@ options:
           - IS-IS network entity title of the node.
           - Only for type V(isis). Required.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
       recreate:
         description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
           such a difference is an error. Secrets have to be given again.
@@ -248,6 +258,11 @@ options:
         description: SHA-256 fingerprint of a certificate that the nodes do not trust otherwise. Proxmox compares it in
           upper case.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   ipams:
     description: List of SDN IPAM plugins. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
     type: list
@@ -283,6 +298,11 @@ options:
           - SHA-256 fingerprint of a certificate that the nodes do not trust otherwise. Proxmox compares it in upper case.
           - Only for types V(netbox) and V(phpipam).
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   zones:
     description: List of SDN zones. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
     type: list
@@ -414,6 +434,11 @@ options:
           - MAC address of the gateway on all nodes. Proxmox generates one.
           - Only for type V(evpn).
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
       recreate:
         description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
           such a difference is an error. Secrets have to be given again.
@@ -451,6 +476,11 @@ options:
           - Isolate the guests of the VNet from each other.
           - Proxmox defaults to V(false).
         type: bool
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   fabric_nodes:
     description: List of nodes of SDN fabrics. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
     type: list
@@ -507,6 +537,11 @@ options:
           - Keys are C(iface), C(node), C(node_iface), C(type), C(endpoint) and C(skip_route_generation).
         type: list
         elements: dict
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   subnets:
     description: List of SDN subnets. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
     type: list
@@ -542,6 +577,11 @@ options:
       dnszoneprefix:
         description: Prefix of the DNS domain of the zone for guests in this subnet.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
   apply_pending:
     description:
       - Also apply pending changes that are not from this module, even if it has nothing to change itself.

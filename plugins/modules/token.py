@@ -62,6 +62,11 @@ options:
           not exist) or V(always) (on every run). The old secret stops working. Defaults to V(never).'
         type: str
         choices: [never, lost, always]
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -72,6 +72,12 @@ options:
           - In the realm C(pam), it replaces the password of the Linux account on the node that answers.
           - An API token cannot change the password of an existing user.
         type: str
+      state:
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are
+          ignored.
+        type: str
+        choices: [present, absent]
+        version_added: 0.5.0
       update_password:
         description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
           writes them on every run, which is always reported as a change.

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import unknown, wording
@@ -27,7 +27,8 @@ HIDDEN = "(secret)"
 class Wanted:
     """One item of C(config), canonical. C(values) has only what the user named; None is "take away".
 
-    C(where): its place, such as C(config[nas]).
+    C(where): its place, such as C(config[nas]). C(absent): it is to be removed, and has no values.
+    C(unwanted): the absent entries of an ordered list.
     """
 
     key: str
@@ -36,6 +37,8 @@ class Wanted:
     values: Item
     recreate: bool = False
     always: bool = False
+    absent: bool = False
+    unwanted: Sequence[Item] = ()
 
     def finding(self, option: str, problem: str, hint: str = "", **more: Any) -> Finding:
         return Finding(option, problem, hint, **more).inside(self.where)
@@ -96,6 +99,10 @@ class Change:
     def label(self) -> str | None:
         """The type that the item has, or will have."""
         return (self.wanted and self.wanted.label) or (self.present.label if self.present else None)
+
+    @property
+    def absent(self) -> bool:
+        return bool(self.wanted and self.wanted.absent)
 
     @property
     def where(self) -> str:
@@ -192,13 +199,38 @@ def read_wanted(
             findings.append(Finding(where, "listed twice"))
             continue
         seen.add(identity)
+        if resource.is_absent(params):
+            items.append(Wanted(identity, where, label, {}, absent=True))
+            continue
+        if resource.listed and resource.listed in names:
+            problems, item = _read_entries(resource, params[resource.listed], Wanted(identity, where, label, {}))
+            findings += problems
+            items.append(item)
+            continue
         # without its name nothing else counts when an item is removed
-        known = [one for one in resource.fields if one.option in names and (state != "deleted" or resource.listed)]
-        problems, values = _read(known, params, where, resource.listed)
+        known = [one for one in resource.fields if one.option in names and state != "deleted"]
+        if params.get("state") == "present" and not resource.reads_absent:
+            known = [one for one in known if one.option != "state"]
+        problems, values = _read(known, params, where)
         findings += problems
         always = params.get("update_password") == "always"
         items.append(Wanted(identity, where, label, values, bool(params.get("recreate")), always))
     return items, findings
+
+
+def _read_entries(resource: Resource, entries: Sequence[Item], empty: Wanted) -> tuple[list[Finding], Wanted]:
+    """Read an ordered list, and set its absent entries apart."""
+    option = str(resource.listed)
+    plain = [{key: value for key, value in entry.items() if key != "state"} for entry in entries]
+    findings, values = _read(resource.fields, {option: plain}, empty.where, option)
+    if not values.get(option):
+        return findings, replace(empty, values=values)
+    staying: list[Item] = []
+    unwanted: list[Item] = []
+    for entry, read in zip(entries, values[option], strict=True):
+        side = unwanted if entry.get("state") == "absent" else staying
+        side.append(read)
+    return findings, replace(empty, values={option: staying or None}, unwanted=tuple(unwanted))
 
 
 def place(resource: Resource, item: Mapping[str, Any], number: int, option: str = "config") -> str:

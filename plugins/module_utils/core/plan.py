@@ -71,7 +71,7 @@ class Planner:
         """What this one item needs; None when nothing. Raises C(Refused)."""
         if isinstance(self.resource, OrderedList) and present:
             return self._in_order(self.resource, item, present)
-        if self.state == "deleted" or self.resource.gone(item.values):
+        if self.state == "deleted" or item.absent or self.resource.gone(item.values):
             return self._delete(item, present)
         change = self._change(item, present)
         if change and present and self.resource.built_in(present.raw):
@@ -84,7 +84,11 @@ class Planner:
         now, given = present.values.get(only.option) or [], item.values.get(only.option) or []
         if self.state != "deleted":
             self._check_item(item, None, {only.option: [{} if one in now else one for one in given]})
-        goal = list(resource.combine(self.state, now, given))
+        staying = list(now)
+        # an absent entry may exist more than once
+        while item.unwanted and (fewer := list(resource.combine("deleted", staying, item.unwanted))) != staying:
+            staying = fewer
+        goal = list(resource.combine(self.state, staying, given))
         if goal == now:
             return None
         return Change("update", item.key, item, present, *(({only.name: goal},) if goal else ({}, (only.name,))))
@@ -286,6 +290,8 @@ class Planner:
     def _delete(self, item: Wanted, present: Present | None) -> Change | None:
         if item.key in self.resource.protected or (present and self.resource.built_in(present.raw)):
             raise _refused(item, "", "built in and cannot be removed")
+        if item.absent and item.key in self.keep:
+            raise _refused(item, "", "cannot be absent, because something else defines it")
         if present and (reason := self.resource.held(present.raw)):
             raise _refused(item, "", f"cannot be removed: {reason}")
         if present and (reason := self._unallowed(present)):

@@ -25,6 +25,9 @@ _SOUNDS_SECRET = re.compile("key|pass|secret|token")
 # What PVE::Tools::encode_text writes as %XX, octet by octet
 _ENCODED = re.compile(rb"[^\x20-\x24\x26-\x39\x3b-\x7e]")
 
+# The values of an item's own key "state"
+PRESENCE = ("present", "absent")
+
 Version = tuple[int, ...]
 # An item in canonical form: option name -> value as Kind.read gives it; None is "take away".
 Item = dict[str, Any]
@@ -243,6 +246,7 @@ class Resource:
     separable     each setting means the same without the others, so that an unknown one does not hide the whole item
     awaited       other resources name these items, and have to wait for a new one that is postponed
     merges_keys   C(prepare) completes a dict with the keys that exist, so that only null removes one
+    reads_absent  its own field C(state) removes an item, and the other settings of that item still count
     options       further options of the module, with their C(description); C(api.options) has their values
 
     Where it belongs:
@@ -280,6 +284,7 @@ class Resource:
     separable: ClassVar[bool] = False
     awaited: ClassVar[bool] = False
     merges_keys: ClassVar[bool] = False
+    reads_absent: ClassVar[bool] = False
     options: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
 
     module: ClassVar[str] = ""
@@ -374,6 +379,24 @@ class Resource:
             result[str(key) if option in result or (option != key and option in item) else option] = value
         return result
 
+    def is_absent(self, item: Mapping[str, Any]) -> bool:
+        """Whether an item, as the user wrote it, only names something to remove."""
+        return item.get("state") == "absent" and not (self.single or self.reads_absent)
+
+    def identifying(self, item: Mapping[str, Any]) -> Item:
+        """Return the keys that say which item it is."""
+        heads = [*self.scope, self.key]
+        if self.typed and self.discriminator:
+            heads.append(self.discriminator)
+        return {one.option: item[one.option] for one in heads if one.option in item}
+
+    def essential(self, item: Mapping[Any, Any]) -> Item:
+        """Return the canonical item. One that is absent loses its leftover settings, which need not be valid."""
+        found = self.canonical(item)
+        if self.is_absent(found):
+            return {**self.identifying(found), "state": "absent"}
+        return found
+
     # -- what it is made of
 
     @classmethod
@@ -396,6 +419,9 @@ class Resource:
         if self.discriminator:
             result[self.discriminator.option] = self.discriminator.spec()
         result.update({one.option: one.spec() for one in self.fields})
+        if not (self.single or self.reads_absent):
+            own_states = result.get("state", {}).get("choices", ())
+            result["state"] = {"type": "str", "choices": [*own_states, *PRESENCE]}
         fixed = any(variant.fixed for variant in self.variants.values()) or (self.discriminator and not self.typed)
         if fixed and self.recreatable:
             result["recreate"] = {"type": "bool", "default": False}

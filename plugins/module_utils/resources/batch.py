@@ -14,9 +14,11 @@ from ansible.module_utils.common.arg_spec import ModuleArgumentSpecValidator
 
 from ..api.client import Client
 from ..api.connection import Api
+from ..core.absence import contradictions
 from ..core.changes import refuse
 from ..core.errors import ConnectionLost, InputError, ProxmoxError, Refused, collected
 from ..core.findings import Finding, did_you_mean
+from ..core.resource import Resource
 from . import postponing
 from .index import DEFINITIONS
 from .relations.state import Forecast
@@ -131,6 +133,7 @@ class Part:
         if connection["api_host"] and not runner.connection:
             raise InputError(f"{name}: not available with api_host, because it requires a node of the Ceph cluster.")
         self.wanted = runner.wanted(self, name)
+        self.listings = runner.listings(self, self.wanted)
         self.ceph = connections.monitors(runner)
 
     @property
@@ -167,8 +170,14 @@ def _parts(connections: Connections, config: Mapping[str, Any], given: Mapping[s
             parts.append(Part(connections, name, runner, options, given[name]))
         except Refused as error:
             findings += error.findings
+    findings += contradictions([listing for part in parts for listing in part.listings])
     refuse(findings)
     return parts
+
+
+def _rests_on(resource: type[Resource], other: Resource) -> bool:
+    """Whether items may refer to those of C(other), directly or not: an ACL entry names a token or its user."""
+    return any(isinstance(other, one) or _rests_on(one, other) for one in resource.built_on())
 
 
 class Batch:
@@ -229,7 +238,7 @@ class Batch:
         expansion: type[shipped.Expansion] = _imported(HA_EXPANSION)
         found = expansion.of(given, client)
         if given["missing"] == "skip" and client.installed:
-            sids = [one["sid"] for one in given["guests"] or ()]
+            sids = [one["sid"] for one in given["guests"] or () if one.get("state") != "absent"]
             api = Api(client)
             api.planned = self.planned
             self.connections.skipped |= postponing.missing_guests(api, sids)
@@ -237,8 +246,12 @@ class Batch:
         return found.modules
 
     def _removes_later(self, part: Part) -> bool:
-        """Whether another part may still refer to items that are not listed any more."""
-        if part.params["state"] != "overridden" or self.check_mode:
+        """Whether another part may still refer to items that are absent or not listed any more."""
+        if self.check_mode or part.name == "sdn":
+            return False
+        if any(item.absent for item in part.wanted):
+            return any(_rests_on(type(other.runner.resource), part.runner.resource) for other in self.parts)
+        if part.params["state"] != "overridden":
             return False
         return any(type(part.runner.resource) in other.runner.resource.built_on() for other in self.parts)
 

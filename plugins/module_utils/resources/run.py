@@ -17,6 +17,7 @@ from ansible.module_utils.common.validation import check_type_dict
 from ..api.client import CONNECTION_SPEC, Client, asking
 from ..api.connection import Api, failure_reason
 from ..core import errors
+from ..core.absence import Listing, contradictions
 from ..core.changes import Change, Present, Wanted, declared, judge, null, outcome, read_present, read_wanted, refuse
 from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
 from ..core.findings import Finding
@@ -59,7 +60,7 @@ def written(resource: Resource, config: Any) -> tuple[Any, list[set[str]]]:
     """The items in a form that Ansible takes, and the keys of each as the user wrote them."""
     rows = config if isinstance(config, list) else [config]
     items = [
-        tidied(resource.form, resource.canonical(item)) if isinstance(item, Mapping) else item
+        tidied(resource.form, resource.essential(item)) if isinstance(item, Mapping) else item
         for item in map(as_dict, rows)
     ]
     given = [set(item) if isinstance(item, dict) else set() for item in items]
@@ -136,6 +137,7 @@ class ResourceModule:
 
     def _main(self, module: _Module) -> dict[str, Any]:
         wanted = self.wanted(module)
+        refuse(list(contradictions(self.listings(module, wanted))))
         # Ansible may start the module again under another Python for this, so it comes first
         ceph = self.monitors(module)
         api = self.api(module, self.connect(module), ceph)
@@ -166,6 +168,12 @@ class ResourceModule:
         wanted, findings = read_wanted(self.resource, config or [], given, self._state(state), path)
         refuse(findings)
         return wanted
+
+    def listings(self, module: Options, wanted: Any) -> list[Listing]:
+        """Return the lists that say what should exist. C(wanted): the result of that method."""
+        if module.params["state"] in ("deleted", "gathered"):
+            return []
+        return [(self.resource, wanted)]
 
     def _state(self, state: str) -> str:
         return "replaced" if state == "deleted" and self.resource.single and not self.resource.listed else state
@@ -205,7 +213,7 @@ class Run:
         self.later: dict[str, str] = {}
 
     def result(self, state: str, wanted: Sequence[Wanted], *, unlisted: bool | None = None) -> dict[str, Any]:
-        """C(unlisted): only remove what C(overridden) finds unlisted, or do all but that. C(left) in the result: how many."""
+        """C(unlisted): only remove what is absent or unlisted, or do all but that. C(left) in the result: how many."""
         if not self.api.installed and not self.module.check_mode:
             raise not_installed(self.api)
         if (refusal := self._not_in_this_version()) and state != "gathered":
@@ -216,8 +224,7 @@ class Run:
             self.named = [item.key for item in wanted]
         present = {} if refusal else self._read()
         if self.api.installed and state != "deleted" and not refusal:
-            judge(self.module, self.resource.ignored(self.api, wanted))
-            wanted = self.resource.settle(self.api, wanted)
+            wanted = self._settled(wanted)
         self._hide(wanted, present)
         if state in ("gathered", "overridden"):
             self.warn_of_unknown(present)
@@ -232,7 +239,9 @@ class Run:
         judge(self.module, self.planner.warnings)
         left: list[Change] = []
         if unlisted is not None:
-            left = [one for one in changes if (one.action == "delete" and not one.wanted) is not unlisted]
+            left = [one for one in changes if _may_wait(one) is not unlisted]
+        if unlisted is False:
+            wanted = [item for item in wanted if not item.absent]
         changes = self._without_used([one for one in changes if one not in left])
         if changes:
             judge(self.module, self.problems(changes))
@@ -243,7 +252,8 @@ class Run:
             self._hide(wanted, after)
             self.compare(wanted, after)
         if self.api.forecast:
-            self.api.forecast.record(self.resource, self.api, wanted, self._left_behind(changes, after))
+            staying = [item for item in wanted if not item.absent]
+            self.api.forecast.record(self.resource, self.api, staying, self._left_behind(changes, after))
         return {
             "changed": bool(changes),
             "before": self._shown(self.listing(self._own(present))),
@@ -253,6 +263,11 @@ class Run:
             **self.api.results,
             **({"left": len(left)} if unlisted is not None else {}),
         }
+
+    def _settled(self, wanted: Sequence[Wanted]) -> list[Wanted]:
+        staying = [item for item in wanted if not item.absent]
+        judge(self.module, self.resource.ignored(self.api, staying))
+        return [*self.resource.settle(self.api, staying), *(item for item in wanted if item.absent)]
 
     def problems(self, changes: Sequence[Change]) -> Iterable[Finding]:
         problems = self.resource.problems if self.api.installed else self.resource.early_problems
@@ -509,6 +524,11 @@ class Run:
             for item in wanted:
                 if rest := self.planner.leftover(item, present.get(item.key)):
                     warn(item.finding("", f"still differs after the change: {rest}"))
+
+
+def _may_wait(change: Change) -> bool:
+    """Whether it is a removal that a batch makes after the changes of the other modules."""
+    return change.action == "delete" and (change.wanted is None or change.wanted.absent)
 
 
 def version_of(client: Client) -> Version | None:

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from ...module_utils.core.effects import Change
 from ..backups import sync_copies
-from . import alerts, base, debian, hooks, inner_servers, resources, server_certificate, server_settings
+from . import alerts, base, debian, hooks, inner_servers, removals, resources, server_certificate, server_settings
 from .context import READ, SEEN, Data, Host
 from .debian import PBS
 from .model import Call, Phase, Problem, Unknown, Work
@@ -299,6 +299,8 @@ def configuration(host: Host) -> Work:
     if alerts.routes(host) and "config" in (stores := config["pbs_datastore"]):
         # one that was created before release 4 mails to root by itself
         stores["config"] = [{"notification_mode": "notification-system", **one} for one in stores["config"]]
+    if not _recovering(host):
+        config = removals.added(host, config)
     later = _AFTER_RECOVERY if _recovering(host) else ()
     yield Call({"config": {module: options for module, options in config.items() if module not in later}})
 

@@ -13,7 +13,7 @@ from ...module_utils.core.findings import Finding
 from ...module_utils.health import ceph as ceph_health
 from ..ceph import checks as ceph_checks
 from ..ceph.layout import KINDS
-from . import ceph_cluster, hooks
+from . import ceph_cluster, hooks, removals
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import SEEN, Data, Host
 from .model import Call, Note, Phase, Problem, Unknown, Work
@@ -119,7 +119,7 @@ def manager(host: Host) -> Work:
 
 @PHASE.step("ceph_config", once=True, delegates=True, anywhere=True, leaf=True)
 def settings(host: Host) -> Work:
-    if config := host.values["pve_ceph_settings"]:
+    if config := [*host.values["pve_ceph_settings"], *host.values.absent("pve_ceph_settings")]:
         yield from administered(host, {"config": config})
 
 
@@ -168,7 +168,7 @@ def data(host: Host) -> Work:
             "config": [{"name": name, "value": one} for name, one in values.get("pve_ceph_flags", {}).items()]
         },
     }
-    return administered(host, {"config": config})
+    return administered(host, {"config": removals.added(host, config)})
 
 
 @PHASE.step("resources", once=True, delegates=True, anywhere=True)

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from . import ceph_cluster
+from . import ceph_cluster, removals
 from .ceph_cluster import administered, described, nodes, plan, satellites
 from .context import Host
 from .model import Call, Phase, Problem, Unknown, Work
@@ -76,7 +76,7 @@ def shared(host: Host) -> Work:
 def buckets(host: Host) -> Work:
     if wanted(host):
         config = {f"ceph_rgw_{kind}": {"config": host.values[f"pve_ceph_rgw_{kind}s"]} for kind in ("user", "bucket")}
-        yield from administered(host, {"config": config})
+        yield from administered(host, {"config": removals.added(host, config)})
 
 
 @PHASE.step("ceph_rgw", once=True, delegates=True, after=["gateways.gateway"])

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ..certificates import acme
+from . import removals
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -14,14 +15,13 @@ PHASE = Phase("certificate")
 _OPTIONS = "__pve_certificate_options"
 
 
-def _acme(host: Host, state: str) -> Work:
+def _acme(host: Host, state: str) -> Data:
     values = host.values
     if "pve_certificate_accounts" in values or "pve_certificate_plugins" in values:
         accounts = values.pick(config="pve_certificate_accounts", allow_remove="pve_certificate_allow_remove")
         plugins = values.pick(config="pve_certificate_plugins")
-        yield Call(
-            {"config": {"acme_account": {**accounts, "state": state}, "acme_plugin": {**plugins, "state": state}}}
-        )
+        return {"acme_account": {**accounts, "state": state}, "acme_plugin": {**plugins, "state": state}}
+    return {}
 
 
 def node_options(host: Host) -> Data:
@@ -34,7 +34,8 @@ def node_options(host: Host) -> Data:
 @PHASE.step("resources", once=True, leaf=True)
 def accounts(host: Host) -> Work:
     state = host.values["pve_certificate_state"]
-    return _acme(host, "replaced" if state == "overridden" else state)
+    if config := _acme(host, "replaced" if state == "overridden" else state):
+        yield Call({"config": config})
 
 
 @PHASE.step("node_options", leaf=True)
@@ -78,5 +79,7 @@ def removal(host: Host) -> Work:
 @PHASE.step("resources", once=True, leaf=True, after=["certificate.domains"])
 def unlisted(host: Host) -> Work:
     """Plugins and accounts in use cannot be removed, so this comes after the domains."""
-    if host.values["pve_certificate_state"] == "overridden":
-        yield from _acme(host, "overridden")
+    if host.values["pve_certificate_state"] == "overridden" and (config := _acme(host, "overridden")):
+        yield Call({"config": removals.added(host, config)})
+    elif config := removals.added(host, {}, ["acme_account", "acme_plugin"]):
+        yield Call({"config": config})

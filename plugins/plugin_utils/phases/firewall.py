@@ -10,11 +10,12 @@ from collections.abc import Iterable
 from typing import Any
 
 from ..validation import features, inventory
+from . import removals
 from .context import Data, Host
 from .model import Call, Phase, Work
 
 PHASE = Phase("firewall", title="resources")
-_OBJECTS = {"firewall_alias": "aliases", "firewall_ipset": "ipsets", "firewall_group": "groups"}
+OBJECTS = {"firewall_alias": "aliases", "firewall_ipset": "ipsets", "firewall_group": "groups"}
 
 
 def _options(host: Host, variable: str) -> dict[str, Any]:
@@ -44,7 +45,7 @@ def _cluster_rules(host: Host) -> dict[str, Any]:
 def modules(host: Host) -> Data:
     """Unlisted objects are removed after the rules of the nodes, which may use them."""
     kept = {"state": "replaced"} if host.values["pve_firewall_state"] == "overridden" else {}
-    objects = {module: _options(host, variable) | kept for module, variable in _OBJECTS.items()}
+    objects = {module: _options(host, variable) | kept for module, variable in OBJECTS.items()}
     return {**objects, "firewall_rule": _cluster_rules(host)}
 
 
@@ -54,8 +55,14 @@ def node_modules(host: Host) -> Data:
 
 @PHASE.step("resources", once=True, leaf=True, after=["resources.cluster", "node_options.node"])
 def unlisted(host: Host) -> Work:
-    if host.values["pve_firewall_state"] == "overridden":
-        yield Call({"config": {module: _options(host, variable) for module, variable in _OBJECTS.items()}})
+    config = {}
+    for module, variable in OBJECTS.items():
+        if host.values["pve_firewall_state"] == "overridden":
+            config[module] = _options(host, variable)
+        elif host.values.absent(f"pve_firewall_{variable}"):
+            config[module] = {**_options(host, variable), "config": []}
+    if config:
+        yield Call({"config": removals.added(host, config)})
 
 
 @PHASE.step("firewall_options", once=True, leaf=True)

@@ -57,8 +57,11 @@ def check(host: Host) -> Work:
 @PHASE.step("resources", once=True, leaf=True, after=guest.CHANGED)
 def resources(host: Host) -> Work:
     policy = datacenter_options(host)
-    if policy or wanted(host):
+    absent = {option: host.values.absent(f"pve_ha_{option}") for option in ("guests", "placement")}
+    if policy or wanted(host) or any(absent.values()):
         lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement", state="pve_ha_state")
+        for option in absent.keys() & lists.keys():
+            lists[option] = [*lists[option], *absent[option]]
         if host.run.postponed:
             lists["missing"] = "skip"
         yield Call({"config": {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}})

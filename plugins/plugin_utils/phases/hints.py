@@ -26,6 +26,8 @@ REMOVALS = {
     "ceph_fs": "pve_ceph_filesystems_remove",
     "ceph_pool": "pve_ceph_pools_remove",
     "container": "pve_guest_remove",
+    "guest_image": "pve_guest_files_remove",
+    "guest_snippet": "pve_guest_files_remove",
     "pbs_acme_account": "pbs_server_acme_accounts_remove",
     "pbs_datastore": "pbs_server_datastores_remove",
     "pbs_encryption_key": "pbs_server_encryption_keys_remove",

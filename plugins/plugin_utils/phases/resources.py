@@ -14,7 +14,7 @@ from ansible.release import __version__
 
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
-from . import alerts, backup, certificate, firewall, guest, ha, removed_guests, selection, storage
+from . import alerts, backup, certificate, firewall, guest, ha, removals, removed_guests, selection, storage
 from .context import Data, Host
 from .model import Call, Phase, Unknown, Work
 
@@ -91,7 +91,13 @@ def _selected(host: Host, parts: Parts) -> Data:
     if host.run.variables.get("__pve_before_guests") and parts is OF_CLUSTER:
         needed = {name for tag in ("mapping", "storage", "sdn", "firewall") for name in parts[tag](host)}
         return {name: one for name, one in found.items() if name in {*needed, "guest_image", "guest_snippet"}}
-    return found
+    if selection.active(host):
+        return found
+    # the step firewall.unlisted removes these objects, after the rules of the nodes
+    modules = found.keys() - firewall.OBJECTS.keys()
+    if "vm" in found:
+        modules.add("guest_firewall")
+    return removals.added(host, found, modules)
 
 
 def _owner(host: Host) -> str:

@@ -150,6 +150,9 @@ def _examine_nodes(host: Host, consumer: Consumer) -> Examination:
     """In check mode, HA and Ceph may still lack what this run would add."""
     values, nodes, early = host.values, _nodes(host), host.run.check_mode
     guests = [] if early or _skips(host, "ha") else values["pve_verify_ha_guests"]
+    # the default of that variable is a template, which sees the absent items, too
+    released = {one.get("sid") for one in values.absent("pve_ha_guests")}
+    guests = [sid for sid in guests if sid not in released]
     results = {one.name: _answer(one) or _without_answer(one) for one in _members(host)}
     names = {name: _node_name(host, name) for name in nodes}
     examination = Examination(consumer, _policy(host))

@@ -14,7 +14,7 @@ from ...module_utils.core import deprecated
 from ...module_utils.core.findings import Finding
 from ...module_utils.resources.all import RESOURCES
 from ..common.findings import Place, looks_secret
-from . import lae
+from . import lae, presence
 from .proposals import proposal
 from .specs import Specs
 from .values import Shared, Values, without_secrets
@@ -56,6 +56,8 @@ class Host:
     directory: object = None
     # variables that are written as dictionaries
     unordered: frozenset[str] = frozenset()
+    # by variable, see Reading
+    absent: Mapping[str, Mapping[int, dict[str, Any]]] = field(default_factory=dict)
 
     def get(self, variable: str, default: Any = None) -> Any:
         value = self.values.get(variable)
@@ -63,7 +65,8 @@ class Host:
 
     def items(self, variable: str) -> Iterator[tuple[Place, Any]]:
         """The valid items of a list, each with its place."""
-        for index, item in enumerate(self.get(variable, ())):
+        gaps = dict.fromkeys(self.absent.get(variable, ()))
+        for index, item in enumerate(presence.joined(self.get(variable, []), gaps)):
             if item is not None:
                 yield self.place(variable).item(index), item
 
@@ -135,6 +138,7 @@ class Reader:
             skipped=self.skipped,
             directory=variables.get("inventory_dir"),
             unordered=frozenset(variable for variable in given if isinstance(variables[variable], Mapping)),
+            absent={variable: one.absent for variable, one in readings.items() if one.absent},
         )
 
     def without_secrets(self, findings: Sequence[Finding]) -> list[Finding]:

@@ -12,13 +12,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...module_utils.core.absence import Absent, contradictions
 from ...module_utils.core.changes import Wanted, null, place, read_present, read_wanted
 from ...module_utils.core.errors import Refused
 from ...module_utils.core.findings import Finding, Invalid, nearest
 from ...module_utils.core.kinds import SWITCH
 from ...module_utils.core.parsers import tidied
 from ...module_utils.core.plan import Planner
-from ...module_utils.core.resource import Item, Resource
+from ...module_utils.core.resource import Item, Reference, Resource
 from ...module_utils.resources.access.directories import group_realm, realm_of
 from ...module_utils.resources.access.realms import Realm, RealmSyncJob
 from ...module_utils.resources.access.users import Group, User
@@ -31,6 +32,7 @@ from ...module_utils.resources.guests.images import GuestImage
 from ...module_utils.resources.jobs import BackupJob
 from ...module_utils.resources.storage import Storage
 from ..common.findings import Place, missing_reference
+from . import presence
 from .inventory import Host, Inventory
 from .specs import NOTHING, Checker
 
@@ -54,10 +56,10 @@ def lists(inventory: Inventory) -> Iterator[Finding]:
         for resource in (one() for one in HELD):
             state = host.get(resource.state_variable, "merged")
             config = host.get(resource.variable)
-            if config:
+            if config or resource.variable in host.absent:
                 # the same list on every host is read once
                 others = [host.get(one.variable) for one in sorted(resource.built_on(), key=lambda one: one.name)]
-                key = (resource.variable, state, *map(id, (config, *others)))
+                key = (resource.variable, state, *map(id, (config, *others, *host.absent.values())))
                 if key not in seen:
                     seen[key] = list(judge(inventory, host, resource, state))
                 yield from (replace(finding, host=host.name) for finding in seen[key])
@@ -75,6 +77,7 @@ def readable(host: Host, resource: Resource) -> dict[str, Item]:
 def _readable(host: Host, resource: Resource) -> dict[str, Item]:
     wanted, findings = _read(host, resource, "merged")
     faulty = {one.path[: end.start()] for one in findings for end in re.finditer(r"[.\[]|$", one.path)}
+    wanted = [item for item in wanted if not item.absent]
     return {
         item.key: {**resource.head(item.key, item.label), **_given(item)} for item in wanted if item.where not in faulty
     }
@@ -88,13 +91,33 @@ def judge(inventory: Inventory, host: Host, resource: Resource, state: str) -> I
     # what was probably meant by a misspelt key is not missing as well
     options = [one.option for one in resource.fields]
     seen |= {f"{path}.{nearest(key, options)}" for path, _dot, key in (one.rpartition(".") for one in seen)}
+    if resource.listed:
+        yield from contradictions([(resource, wanted)])
     for item in wanted if state != "deleted" else ():
+        if item.absent:
+            if item.key in resource.protected:
+                yield item.finding("", "built in and cannot be removed")
+            continue
         found = (
             *_planned(resource, item, state),
             *_references(inventory, host, resource, item),
             *_unsuited(host, resource, item),
         )
         yield from (one for one in found if one.path not in seen)
+
+
+def absent_items(host: Host) -> Absent:
+    def collect() -> Absent:
+        resources = [presence.LISTS[variable]() for variable in host.absent if variable in presence.LISTS]
+        return Absent((resource, _read(host, resource, "merged")[0]) for resource in resources)
+
+    return host.once("absent", list(host.absent.values()), collect)
+
+
+def needs_absent(host: Host, where: Place, target: type[Resource], name: str) -> list[Finding]:
+    """Return a finding if the item with this name has C(state: absent)."""
+    refusal = absent_items(host).refusal(Reference("", target, name)) if host.absent else None
+    return [where.finding(refusal.problem, refusal.hint)] if refusal else []
 
 
 def _given(item: Wanted) -> Item:
@@ -108,6 +131,8 @@ def _read(host: Host, resource: Resource, state: str) -> tuple[list[Wanted], lis
 
 def _wanted(host: Host, resource: Resource, state: str) -> tuple[list[Wanted], list[Finding]]:
     checker, config = Checker(), host.get(resource.variable)
+    if resource.variable in host.absent:
+        config = presence.joined(config or [], host.absent[resource.variable])
     items: list[Item] = []
     given: list[set[str]] = []
     if resource.listed:
@@ -172,7 +197,10 @@ def _references(inventory: Inventory, host: Host, resource: Resource, item: Want
     local = inventory.once("local storages", (), lambda: _on_nodes(inventory))
     for one in resource.references({**resource.head(item.key, item.label), **_given(item)}):
         where = Place(host.name, item.finding(one.option, "").path)
-        if one.resource is Node:
+        if refusals := needs_absent(host, where, one.resource, one.name):
+            if not resource.gone(item.values):
+                yield from refusals
+        elif one.resource is Node:
             if one.name not in nodes:
                 # the inventory of a single phase may list only some of the nodes
                 yield replace(missing_reference(where, "node", one.name, sorted(nodes)), pending=True)
@@ -221,6 +249,9 @@ def missing(host: Host, where: Place, target: Resource, name: str) -> Iterator[F
 
     It is a warning where the cluster may have more than the inventory lists.
     """
+    if refusals := needs_absent(host, where, type(target), name):
+        yield from refusals
+        return
     rows = host.get(target.variable) if target.variable else None
     # a list that is absent, or never complete, says nothing about the cluster, and other types have findings already
     if rows is None or not target.state_variable or target.variable in host.broken or target.always(name):

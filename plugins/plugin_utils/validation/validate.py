@@ -21,6 +21,7 @@ from . import placement, renamed, resources, surroundings
 from .files import ambiguous, orphans
 from .inventory import Inventory, Reader, unknown_variables
 from .rules import (
+    absent,
     accept,
     access,
     addresses,
@@ -277,7 +278,7 @@ RULES = (
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *relations.RULES, *controller_files.RULES,
     *sdn.RULES, *firewall.RULES, *traffic.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
-    *order.RULES,
+    *order.RULES, *absent.RULES,
 )  # fmt: skip
 
 

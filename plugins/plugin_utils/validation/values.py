@@ -22,6 +22,7 @@ from ...module_utils.core.errors import Refused
 from ...module_utils.core.findings import Finding, Invalid
 from ...module_utils.core.masking import masked
 from ..common.findings import HIDDEN, Place, looks_secret
+from . import presence
 from .answers import as_typed
 from .default_inputs import inputs
 from .forms import converted
@@ -55,6 +56,8 @@ class Reading:
     value: object = None
     findings: tuple[Finding, ...] = ()
     source: object = None
+    # the items with state: absent, by position. The value lacks them.
+    absent: Mapping[int, dict[str, Any]] = field(default_factory=dict)
 
 
 @dataclass
@@ -108,6 +111,10 @@ class Values(Mapping[str, Any]):
     def pick(self, **variables: str) -> dict[str, Any]:
         """Options of a module from those variables that are set."""
         return {option: self[name] for option, name in variables.items() if name in self}
+
+    def absent(self, name: str) -> list[dict[str, Any]]:
+        """Return the items of a list that have C(state: absent)."""
+        return list(self.read(name).absent.values())
 
     def assuming(self, **variables: object) -> Values:
         """The values that the host would have with these variables. A template's own default for one that is not set stays."""
@@ -226,7 +233,8 @@ class Values(Mapping[str, Any]):
         value = converted(name, option, value)
         checker = Checker(keep_null=self._shared is None)
         result = checker.value(Place("", "").inside(name, option), option, value)
-        return Reading(None if result is NOTHING else result, tuple(checker.findings), value)
+        result, absent = presence.split(name, result)
+        return Reading(None if result is NOTHING else result, tuple(checker.findings), value, absent)
 
 
 def without_secrets(finding: Finding, hidden: Collection[str]) -> Finding:

@@ -93,6 +93,11 @@ argument_specs:
         description: >-
           How the lists are applied. V(merged) adds and updates guests, V(replaced) also resets omitted options to their
           defaults, V(overridden) also removes guests that are not listed, V(deleted) removes the listed guests.
+      pve_guest_files_remove:
+        type: list
+        elements: str
+        version_added: 0.5.0
+        description: Absent images and snippets that may be deleted, each as C(STORAGE NAME).
       pve_guest_remove:
         type: list
         elements: str

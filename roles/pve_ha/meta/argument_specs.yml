@@ -20,9 +20,13 @@ argument_specs:
             type: str
             required: true
             description: Name of the HA group or rule.
+          state:
+            type: str
+            choices: [present, absent]
+            version_added: 0.5.0
+            description: V(absent) removes the group or rule. Any other entry requires C(how) and C(guests).
           how:
             type: str
-            required: true
             choices: [pin, prefer, exclude, avoid, together, apart]
             description: >-
               Type of placement. V(pin) restricts the guests to the nodes, V(prefer) lets them run elsewhere if none of the
@@ -32,7 +36,6 @@ argument_specs:
           guests:
             type: list
             elements: str
-            required: true
             description: Guests to place, such as vm:110. They must be listed in C(pve_ha_guests).
           nodes:
             type: list

@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...core.findings import Finding
-from ...core.resource import Field, Item, OrderedList, Reference, Resource, Variant
+from ...core.resource import PRESENCE, Field, Item, OrderedList, Reference, Resource, Variant
 from ..sdn.objects import Vnet
 from . import existing, icmp, lockout, reorder, rules
 from .lockout import CLUSTER, FirewallResource
@@ -26,6 +26,14 @@ _STATES = (
     "With O(state=replaced) or O(state=overridden), the result is exactly the given list, except that rules with settings"
     " that this collection does not know are kept.",
     "With O(state=deleted), the given rules are removed.",
+)
+_STATE = {
+    "type": "str",
+    "choices": list(PRESENCE),
+    "description": "V(absent) removes every rule that is the same as this one.",
+}
+_LISTED_RULES = replace(
+    rules.GIVEN_RULES, option={**rules.GIVEN_RULES.option, "options": {**rules.SPEC, "state": _STATE}}
 )
 
 
@@ -90,7 +98,7 @@ class ClusterRules(_Rules):
 """
 
     path = f"{CLUSTER}/rules"
-    fields = (Field("rules", "Firewall rules in their order.", rules.GIVEN_RULES),)
+    fields = (Field("rules", "Firewall rules in their order.", _LISTED_RULES),)
 
     def after(self, api: Any, firewall: Firewall, changes: Sequence[Any]) -> Firewall:
         return replace(firewall, rules=changes[0].to_set.get("rules") or [])

@@ -29,5 +29,5 @@ class ListsModule(ResourceModule):
 
     def result(self, module: Options, api: Api, wanted: Sequence[Wanted], **limits: Any) -> dict[str, Any]:
         self.resource.state = module.params["state"]
-        self.resource.stated = frozenset(item.key for item in wanted)
+        self.resource.stated = frozenset(item.key for item in wanted if not item.absent)
         return super().result(module, api, wanted, **limits)

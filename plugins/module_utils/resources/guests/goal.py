@@ -37,6 +37,8 @@ from .slots import Entry, is_rounded, merged, number_of_bytes
 class GuestGoal(GuestNeeds):
     """The part of a guest's definition that says how the guest should be."""
 
+    reads_absent = True
+
     # of a new volume, as in Proxmox's own dialog
     new_size: ClassVar[str]
 

@@ -24,6 +24,8 @@ class ImageModule(ResourceModule):
         if module.params["state"] in ("gathered", "deleted") or not versions.records.available:
             return found
         for item in wanted:
+            if item.absent:
+                continue
             copies = self.resource.copies.get(item.key, {})
             for finding in versions.findings(item, copies, may_read=not module.check_mode):
                 found.setdefault("outdated", []).append(str(finding))

@@ -310,7 +310,7 @@ class GuestImage(Resource):
         yield from super().problems(api, changes)
         removed = {change.key: change for change in changes if change.action == "delete" and change.wanted}
         for key, users in (self.users(api, list(removed)) if removed else {}).items():
-            yield removed[key].finding("", f"cannot be removed: used by {listed(users)}")
+            yield removed[key].finding("", f"cannot be removed: used by {listed(users)}", pending=removed[key].absent)
         storages, expected = Storages(api, self._inactive), api.expected(Storage)
         templates: dict[str, set[str]] = {}
         for change in changes:

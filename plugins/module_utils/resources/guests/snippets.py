@@ -115,7 +115,7 @@ class GuestSnippet(Resource):
         yield from super().problems(api, changes)
         storages, by_key = Storages(api), {one.key: one for one in changes}
         for key, users in self.users(api, [one.key for one in changes if one.action == "delete"]).items():
-            yield by_key[key].finding("", f"cannot be removed: used by {listed(users)}")
+            yield by_key[key].finding("", f"cannot be removed: used by {listed(users)}", pending=by_key[key].absent)
         edited = [one.key for one in changes if one.to_set and set(_copies(one).values()) - {one.to_set["content"]}]
         for key, users in _users(api, edited, _INSTANCE).items():
             yield by_key[key].finding(

@@ -33,11 +33,27 @@ def options(given: Mapping[str, Any], *, rules: Collection[str] | None) -> dict[
     guests, places, state = given.get("guests"), given.get("placement"), given.get("state") or "merged"
     if not guests and not places and (state != "overridden" or (guests is None and places is None)):
         return {}
-    refuse(findings(places, guests or (), with_rules=rules is not None))
-    found = by_groups(places, guests or ()) if rules is None else by_rules(places, guests or (), rules)
+    managed, released = _by_presence(guests or ())
+    staying, removed = _by_presence(places or ())
+    places = None if places is None else staying
+    refuse([Finding("pve_ha_placement", "an absent entry requires its name") for one in removed if not one.get("name")])
+    refuse(findings(places, managed, with_rules=rules is not None))
+    if rules is None:
+        found = by_groups(places, managed)
+        found["ha_group"]["config"] += [{"group": one["name"], "state": "absent"} for one in removed]
+    else:
+        found = by_rules(places, managed, rules)
+        found["ha_rule"]["config"] += [{"rule": _name_of_rule(one, rules), "state": "absent"} for one in removed]
+    found["ha_resource"]["config"] += released
     for name, one in found.items():
         one["state"] = "merged" if (guests if name == "ha_resource" else places) is None else state
     return found
+
+
+def _by_presence(items: Sequence[Mapping[str, Any]]) -> tuple[list[Options], list[Options]]:
+    """Return the items that stay, and the absent ones."""
+    staying = [dict(one) for one in items if one.get("state") != "absent"]
+    return staying, [dict(one) for one in items if one.get("state") == "absent"]
 
 
 def notes(places: Iterable[Mapping[str, Any]], rules: Collection[str]) -> list[str]:
@@ -90,6 +106,8 @@ def placement_findings(
         path = f"pve_ha_placement[{name}]"
         if names.count(name) > 1:
             yield Finding(path, "listed twice")
+        if one.get("state") not in (None, "present"):
+            yield Finding(f"{path}.state", f"expected present or absent, found {one['state']!r}")
         if how not in HOW:
             yield Finding(f"{path}.how", f"expected one of {', '.join(HOW)}, found {how!r}")
         if how in ON_NODES and not one.get("nodes"):

@@ -13,6 +13,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ...api.client import Client
 from ...core import effects, wording
+from ...core.absence import Listing
 from ...core.changes import Change, Present, Wanted, declared, judge, read_wanted, refuse
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError, Refused
@@ -70,6 +71,11 @@ class SdnModule(ResourceModule):
             findings += problems
         refuse(findings)
         return wanted
+
+    def listings(self, module: Options, wanted: Any) -> list[Listing]:
+        if module.params["state"] in ("deleted", "gathered"):
+            return []
+        return [(TABLES[option], items) for option, items in wanted.items() if items]
 
     def result(self, module: Options, api: Any, wanted: Any) -> dict[str, Any]:
         return _SdnRun(module, api, wanted).result()

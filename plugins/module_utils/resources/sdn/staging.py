@@ -145,7 +145,7 @@ class Stage:
             detached = (one.kind, one.state, one.settings) == ("fabric_nodes", "changed", {"peers"})
             return self.state == "overridden" and (one.state == "deleted" or detached)
         item = items[one.key]
-        if self.state != "merged" or one.state != "changed" or item.recreate:
+        if self.state != "merged" or one.state != "changed" or item.recreate or item.absent:
             return True
         generated = {field.option for field in TABLES[one.kind].fields if field.generated}
         return one.settings <= item.values.keys() | generated

@@ -27,7 +27,7 @@ from pve_rehearsal.rehearsal.model import QDEVICE, Host
 
 def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataLoader) -> Host:
     # Only Ansible's loader finds the collection
-    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import renamed
+    from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import presence, renamed
     from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation.values import SPECS, Shared, Values
 
     if group is None:
@@ -40,7 +40,12 @@ def _host(name: str, group: str | None, variables: dict[str, Any], loader: DataL
     return Host(
         name,
         group,
-        given={one: read.source for one, read in ours.items() if one in variables and read.value is not None},
+        # a twin is new, so it has nothing to remove
+        given={
+            one: presence.split(one, read.source)[0]
+            for one, read in ours.items()
+            if one in variables and read.value is not None
+        },
         values={one: read.value for one, read in ours.items() if read.value is not None},
         others={one: str(value) for one, value in rest.items() if isinstance(value, (str, int))},
         renamed=old,

@@ -10,10 +10,14 @@ A module without a case here, and without a reason in ELSEWHERE, is held to the 
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Present, read_wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Refused
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.plan import Planner
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     contract,
@@ -228,6 +232,35 @@ def test_deleted_removes_what_is_listed(subject: Subject) -> None:
     done = subject.done_as_predicted([case.head(first)], "deleted")
     assert [change["action"] for change in done["changes"]] == ["delete"]
     assert subject.gathered() == {key: item for key, item in before.items() if key != case.key(first)}
+
+
+@each()
+@pytest.mark.parametrize("leftovers", [False, True])
+def test_absent_removes_one_item(subject: Subject, leftovers: bool) -> None:
+    case = subject.case
+    subject.run([{"state": "present", **item} for item in case.items])
+    before = subject.gathered()
+    first, *others = case.items
+    absent = {**(first if leftovers else case.head(first)), "state": "absent"}
+    done = subject.done_as_predicted([absent, *others], "merged")
+    assert [change["action"] for change in done["changes"]] == ["delete"]
+    assert subject.gathered() == {key: item for key, item in before.items() if key != case.key(first)}
+
+
+@pytest.mark.parametrize("resource", [one() for one in RESOURCES if not one.single], ids=lambda one: one.name)
+def test_every_list_plans_absent_like_deleted(resource: Any) -> None:
+    """This includes the lists of ELSEWHERE, whose own tests cover the calls of a removal."""
+    assert "absent" in resource.spec()["state"]["choices"]
+    label = next(iter(resource.variants))
+    params = {**dict.fromkeys(resource.spec(), "100"), "type": label, "state": "absent"}
+    (item,), _findings = read_wanted(resource, [params], [["state"]], "merged")
+    present = Present(item.key, label, {}, defaultdict(str))
+    planner = Planner(resource, "merged", lambda: None, [resource.consent(item.key, present.raw)])
+    assert planner.item(item, present).action == "delete"
+    assert planner.item(item, None) is None
+    if resource.guarded:
+        with pytest.raises(Refused, match="allow_remove"):
+            Planner(resource, "merged", lambda: None).item(item, present)
 
 
 @each()

@@ -1,0 +1,4 @@
+---
+minor_changes:
+  - >-
+    ``state: absent`` removes a single item of any resource list, in modules and in the inventory. See ``docs/removing.md``.
