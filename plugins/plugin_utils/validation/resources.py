@@ -32,7 +32,7 @@ from ...module_utils.resources.guests.images import GuestImage
 from ...module_utils.resources.jobs import BackupJob
 from ...module_utils.resources.storage import Storage
 from ..common.findings import Place, missing_reference
-from . import presence
+from . import guest_uses, presence
 from .inventory import Host, Inventory
 from .specs import NOTHING, Checker
 
@@ -102,6 +102,7 @@ def judge(inventory: Inventory, host: Host, resource: Resource, state: str) -> I
             *_planned(resource, item, state),
             *_references(inventory, host, resource, item),
             *_unsuited(host, resource, item),
+            *_uses_absent(host, resource, item),
         )
         yield from (one for one in found if one.path not in seen)
 
@@ -208,6 +209,12 @@ def _references(inventory: Inventory, host: Host, resource: Resource, item: Want
             continue
         elif one.resource is not Storage or one.name not in local:
             yield from missing(host, where, one.resource(), one.name)
+
+
+def _uses_absent(host: Host, resource: Resource, item: Wanted) -> Iterator[Finding]:
+    if host.absent and isinstance(resource, ManagedGuest) and not resource.gone(item.values):
+        for one in guest_uses.references(_given(item)):
+            yield from needs_absent(host, Place(host.name, f"{item.where}.{one.option}"), one.resource, one.name)
 
 
 def _from_directory(host: Host, name: str) -> bool:

@@ -97,7 +97,7 @@ argument_specs:
         type: list
         elements: str
         version_added: 0.5.0
-        description: Absent images and snippets that may be deleted, each as C(STORAGE NAME).
+        description: Absent images and snippets that may be deleted, as the error names them, such as C(local:iso/old.iso).
       pve_guest_remove:
         type: list
         elements: str

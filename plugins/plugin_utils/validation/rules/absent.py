@@ -24,9 +24,6 @@ _USES: tuple[tuple[str, str, str, type[Resource]], ...] = (
     ("pve_access_acls", "path", "/pool/", Pool),
     ("pve_access_acls", "path", "/storage/", Storage),
     ("pbs_server_acls", "path", "/datastore/", Datastore),
-    ("pve_guests", "pool", "", Pool),
-    ("pve_guest_containers", "pool", "", Pool),
-    ("pve_guest_vms", "pool", "", Pool),
     ("pve_storage_local", "name", "", Storage),
     ("pve_storage_shared", "name", "", Storage),
     ("pve_backup_storages", "storage", "", Storage),
@@ -49,7 +46,7 @@ def _on_host(host: Host) -> Iterator[Finding]:
     for variable, key, prefix, target in _USES:
         for place, item in host.items(variable):
             text = str(item.get(key, ""))
-            if text.startswith(prefix) and item.get("state") != "absent":
+            if text.startswith(prefix):
                 yield from needs_absent(host, place.inside(key), target, text.removeprefix(prefix))
 
 

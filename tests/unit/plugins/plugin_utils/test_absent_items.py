@@ -22,7 +22,8 @@ STEPS = (
 # the flags are a dictionary
 VARIABLES = [name for name, one in LISTS.items() if not one.reads_absent and name != "pve_ceph_flags"]
 ABSENT = {"state": "absent"}
-GUEST = {"name": "web", "vmid": 100, "type": "vm", "disk": "8G", "storage": "nas", "pool": "lab"}
+GUEST = {"name": "web", "vmid": 100, "kind": "vm", "disk": "8G", "storage": "nas"}
+ON_POOL = {"path": "/pool/lab", "ugid": "eva@pve", "roleid": "PVEAdmin"}
 RULE = {"type": "in", "action": "ACCEPT", "source": "office"}
 
 
@@ -88,7 +89,7 @@ def test_only_identifying_keys_count(errors):
             "has state: absent",
         ),
         ({"pve_storage_definitions": [{"storage": "nas", **ABSENT}], "pve_guests": [GUEST]}, "has state: absent"),
-        ({"pve_access_pools": [{"poolid": "lab", **ABSENT}], "pve_guests": [GUEST]}, "has state: absent"),
+        ({"pve_access_pools": [{"poolid": "lab", **ABSENT}], "pve_access_acls": [ON_POOL]}, "has state: absent"),
         (
             {"pve_sdn_vnets": [{"vnet": "old", **ABSENT}], "pve_guests": [{**GUEST, "bridge": "old"}]},
             "has state: absent",

@@ -35,10 +35,11 @@ def fixture_texts():
 def test_refused_removal_names_the_variable(module, state):
     resource = batch.runners([module])[module].resource
     label = next(iter(resource.variants))
-    listed = [Wanted("700", f"{module}[700]", label, {})] if state == "deleted" else []
+    key = "700 old.iso" if resource.scope else "700"
+    listed = [Wanted(key, f"{module}[700]", label, {})] if state == "deleted" else []
     with pytest.raises(Refused, match="set allow_remove") as refusal:
         Planner(resource, state, lambda: None).plan(
-            listed, {"700": Present("700", label, {}, {"name": "old", "applications": []})}
+            listed, {key: Present(key, label, {}, {"name": "old", "applications": []})}
         )
     config = {name: {} for name in hints.REMOVALS if name.startswith("pbs") == module.startswith("pbs")}
     answer = hints.with_variables("resources", {"config": config}, refusal.value.fail_args())
