@@ -47,6 +47,8 @@ def of_vm(outlook: Outlook) -> Iterator[Finding]:
     memory = after.get("memory") or _MEMORY
     if before and resized and isinstance(memory, int) and (after.get("balloon") or 0) > memory:
         yield outlook.item.finding("memory", f"{memory} MiB is less than balloon, {after['balloon']} MiB")
+    if after.get("agent") not in (None, before.get("agent")) and "enabled" not in after["agent"]:
+        yield outlook.item.finding("agent.enabled", "required with the other keys of agent")
     if before.get("tpmstate") and after.get("tpmstate"):
         version = before["tpmstate"].get("version", "v1.2")
         if after["tpmstate"].get("version", "v1.2") != version:
@@ -97,11 +99,13 @@ def _memory(outlook: Outlook) -> Iterator[Finding]:
 
 
 def _storage_of_guest(outlook: Outlook, parts: Sequence[Part]) -> Iterator[Finding]:
-    """The key C(storage) has had its effect if any volume is there."""
+    """The key C(storage) has had its effect if any disk or file system is there."""
     values = outlook.item.values
     wanted = {"storage": values.get("storage"), "source.storage": (values.get("source") or {}).get("storage")}
     used = set()
     for part in parts:
+        if part.option in ("efidisk", "tpmstate") and outlook.after.get("disks"):
+            continue
         used |= {entry.get("storage") for entry in part.by_slot(outlook.after.get(part.option)).values()}
         for slot, entry in given(part.by_slot(values.get(part.option))).items():
             wanted[f"{part.place(slot)}.storage"] = entry.get("storage")

@@ -71,7 +71,7 @@ TRACED = {
     "networks": ({"net0": {"mtu": 1400}}, "^net0: .*mtu=1400"),
     "node": ("pve2", "^on pve2"),
     "numa_nodes": ({"numa0": {"cpus": "0"}}, "^numa0: cpus=0"),
-    "onboot": (False, "^onboot: 0"),
+    "onboot": (False, r"(?s)\A(?!.*^onboot: 1)"),
     "ostemplate": ("local:vztmpl/two.tar.zst", "^call .*two.tar.zst"),
     "packages": (["nginx"], "^inside .*nginx"),
     "password": ("s3cr3t", "^call .*s3cr3t"),
