@@ -216,6 +216,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     hardware_mapping:
       action_plugin: baremetal.proxmox.node_module
+    history_info:
+      action_plugin: baremetal.proxmox.node_module
     inventory_info:
       action_plugin: baremetal.proxmox.node_module
     kernel_command_line:

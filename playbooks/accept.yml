@@ -14,3 +14,6 @@
       ansible.builtin.import_role:
         name: baremetal.proxmox.pve_accept
         rolespec_validate: false
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

@@ -23,6 +23,7 @@
       - {name: deploy, playbook: site, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true, ask_tags_on_launch: true}}
       - {name: verify, playbook: verify, job: {ask_limit_on_launch: true}}
       - {name: report, playbook: report, job: {ask_limit_on_launch: true}}
+      - {name: history, playbook: history}
       - {name: accept, playbook: accept, job: {ask_job_type_on_launch: true, ask_tags_on_launch: true}}
       - {name: restore guests, playbook: restore, job: {ask_job_type_on_launch: true, extra_vars: {pve_restore_site: false}}}
       - name: restore the whole site
@@ -114,6 +115,11 @@
 
     - name: Create the job templates
       awx.awx.job_template: "{{ __awx_options }}"
+      register: __awx_template
+      # A project of an earlier release lacks this playbook
+      failed_when:
+        - __awx_template is failed
+        - item.playbook != 'history' or 'Playbook not found' not in __awx_template | string
       loop: "{{ awx_templates }}"
       loop_control:
         label: "{{ item.name }}"

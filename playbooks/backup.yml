@@ -29,3 +29,8 @@
       loop: "{{ query('baremetal.proxmox.decided', 'after_resources.tasks') }}"
       loop_control: {loop_var: __pve_hook}
       vars: {__pve_phases: [backup]}
+
+    - name: Record the end of the run
+      baremetal.proxmox.history_record:
+      run_once: true
+      when: __pve_site is undefined

@@ -56,3 +56,6 @@
       loop: "{{ query('baremetal.proxmox.decided', 'after_guest_system.tasks') }}"
       loop_control: {loop_var: __pve_hook}
       when: not ansible_check_mode
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

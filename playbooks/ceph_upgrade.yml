@@ -19,3 +19,6 @@
         name: baremetal.proxmox.pve_ceph
         tasks_from: upgrade
         rolespec_validate: false
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

@@ -22,7 +22,7 @@
 # Last, so that the report shows a failed drill
 - name: Judge the drills
   hosts: "{{ pve_hosts | default('pve') }}"
-  become: false
+  become: true
   gather_facts: false
   any_errors_fatal: true
   strategy: ansible.builtin.linear
@@ -32,3 +32,7 @@
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_drill
         tasks_from: verdict
+
+    - name: Record the end of the run
+      baremetal.proxmox.history_record:
+      run_once: true

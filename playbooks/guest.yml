@@ -35,3 +35,6 @@
 
 - name: Templates with packages, and their clones
   ansible.builtin.import_playbook: guest_template.yml
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

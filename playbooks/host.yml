@@ -39,3 +39,8 @@
         tasks_from: packages
       when: lookup('baremetal.proxmox.due', 'ceph.ahead')
       vars: {__pve_background: true}
+
+    - name: Record the end of the run
+      baremetal.proxmox.history_record:
+      run_once: true
+      when: __pve_site is undefined

@@ -68,3 +68,6 @@
   ansible.builtin.import_playbook: restore_phases/from_resources.yml
   vars: *site
   when: *builds
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

@@ -3,7 +3,7 @@
 # an ill cluster does not hold up the phases after its verification.
 - name: Result
   hosts: "{{ pve_hosts | default('pve') }}"
-  become: false
+  become: true
   gather_facts: false
   any_errors_fatal: true
   strategy: ansible.builtin.linear
@@ -11,4 +11,8 @@
   tasks:
     - name: Fail if a host is off, or the cluster is not healthy
       baremetal.proxmox.step: {name: verify.result}
+      run_once: true
+
+    - name: Record the end of the run
+      baremetal.proxmox.history_record:
       run_once: true

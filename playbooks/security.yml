@@ -39,3 +39,8 @@
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'after_security.tasks') }}"
       loop_control: {loop_var: __pve_hook}
+
+    - name: Record the end of the run
+      baremetal.proxmox.history_record:
+      run_once: true
+      when: __pve_site is undefined

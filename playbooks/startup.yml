@@ -41,3 +41,6 @@
         name: baremetal.proxmox.pve_power
         tasks_from: startup
         rolespec_validate: false
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

@@ -124,3 +124,6 @@
 - name: Verify
   ansible.builtin.import_playbook: verify.yml
   vars: {__pve_upgraded: true}
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

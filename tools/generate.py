@@ -395,6 +395,7 @@ QUESTIONS = {
     "restore": ("pve_restore_guests", "pve_restore_before", "pve_restore_replace"),
     "restore_site": ("pve_restore_confirm", "pve_restore_before", "pve_restore_exclude", "pve_restore_replace"),
     "accept": ("pve_accept_confirm", "pve_accept_with_guests", "pve_accept_burn_in_minutes", "pve_accept_earlier"),
+    "history": ("pve_history_object", "pve_history_runs"),
     "drill": ("pve_drill_guests", "pve_drill_count", "pve_drill_checks"),
     "backup_server_recovery": ("pbs_server_recover",),
     "shutdown": ("pve_power_confirm", "pve_power_force", "pve_power_offline", "pve_power_ceph_accept"),

@@ -154,6 +154,21 @@ awx_surveys:
         variable: pve_accept_earlier
         required: false
         type: text
+  history:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_history_object
+        question_description: Show only the changes of this object, such as alice@pve, vm 100, or the name of a guest or
+          host. Without an answer, the inventory decides.
+        variable: pve_history_object
+        required: false
+        type: text
+      - question_name: pve_history_runs
+        question_description: How many of the latest runs to show. Without an answer, the inventory decides.
+        variable: pve_history_runs
+        required: false
+        type: integer
   drill:
     name: ''
     description: ''

@@ -6,14 +6,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.errors import AnsibleActionFail, AnsibleFilterError
+from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleFilterError
 from ansible.executor import module_common
-from ansible.plugins.action import ActionBase
 
 from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
 from ..plugin_utils.common import repeats
 from ..plugin_utils.common.turns import TakesTurns
+from ..plugin_utils.history.actions import Recorded
+from ..plugin_utils.history.steps import RecordsSteps
 from ..plugin_utils.phases import hints
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
@@ -27,7 +28,7 @@ SPEC = {"name": {"type": "str", "required": True}, "item": {"type": "raw"}, "onl
 _OVERTAKINGS = 10
 
 
-class ActionModule(ActionBase):
+class ActionModule(RecordsSteps):
     """Makes the calls of a step as if each was the module of this task."""
 
     TRANSFERS_FILES = False
@@ -35,6 +36,15 @@ class ActionModule(ActionBase):
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         given, variables = plain(self.validate_argument_spec(SPEC)[1]), task_vars or {}
         run = Run(variables, self._loader, check_mode=self._task.check_mode, only=given["only"])
+        try:
+            result = self._run_step(run, given, variables)
+        except AnsibleConnectionFailure:
+            self.record_outcome(run, {"unreachable": True})
+            raise
+        self.record_outcome(run, result)
+        return result
+
+    def _run_step(self, run: Run, given: Data, variables: dict[str, Any]) -> dict[str, Any]:
         try:
             task = tasks.task(run, given["name"])
         except (ProxmoxError, AnsibleFilterError) as error:
@@ -101,11 +111,18 @@ class ActionModule(ActionBase):
         if isinstance(action, TakesTurns):
             action.compared = compared
             action.waits = step is recheck.STEP and not variables.get("__pve_planning")
+        if isinstance(action, Recorded):
+            action.reads = step.reads
+            action.intent = "; ".join(map(str, call.changes or ()))
         if isinstance(action, SendsBundle):
             task.args = subjects.reduced(step.module, task.args)
             action.send_only(step.module, subjects.code(step.module, task.args))
         try:
-            answer = dict(action.run(task_vars=variables))
+            if isinstance(action, Recorded) or step.reads or (own and step.part_of):
+                answer = dict(action.run(task_vars=variables))
+            else:
+                run = Run(variables, self._loader)
+                answer = dict(self.record_call(run, call, lambda: action.run(task_vars=variables)))
         except AnsibleActionFail as error:
             # failed_when does not apply to an exception
             return {"failed": True, "msg": error.message}

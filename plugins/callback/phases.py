@@ -23,6 +23,7 @@ requirements:
     P(baremetal.proxmox.summary#callback).
 """
 
+import atexit
 import contextlib
 import json
 import os
@@ -51,6 +52,7 @@ from ..plugin_utils.common.task_output import (
     title,
     values_of,
 )
+from ..plugin_utils.history import ledger
 from ..plugin_utils.validation.files import unreadable
 
 # Seconds after which a running task is shown
@@ -58,6 +60,10 @@ LONG = {True: 1.0, False: 15.0}
 # Seconds after which the duration of a task is remembered
 MEMORABLE = 10
 COLORS = {"ok": C.COLOR_OK, "changed": C.COLOR_CHANGED, "ended": None}
+INTERRUPTED = (
+    "The run was interrupted. It may have made changes that are not shown above, and a step may still be running on a host.",
+    "To see what was done and begun, run baremetal.proxmox.history. To complete the work, run this playbook again.",
+)
 
 
 def duration(seconds: float) -> str:
@@ -173,6 +179,8 @@ class CallbackModule(Default):
     # -- phases
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
+        # Ansible has no callback for Ctrl-C
+        atexit.register(self._interrupted)
         for finding in unreadable(context.CLIARGS.get("inventory") or ()):
             self._display.error(str(finding), wrap_text=False)
         if self.verbose:
@@ -342,7 +350,14 @@ class CallbackModule(Default):
     def _show(self, text: str, color: str | None = None) -> None:
         self._display.display(wrapped(text) if self.running.terminal else text, color=color)
 
+    def _interrupted(self) -> None:
+        self._flush()
+        if ledger.get(ledger.STARTED):
+            for line in INTERRUPTED:
+                self._show(line, C.COLOR_WARN)
+
     def v2_playbook_on_stats(self, stats: Any) -> None:
+        atexit.unregister(self._interrupted)
         if self.verbose:
             super().v2_playbook_on_stats(stats)
             return

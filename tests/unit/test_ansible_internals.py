@@ -11,11 +11,13 @@ import pytest
 from ansible.executor import module_common
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible.playbook.block import Block
 from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.plugins.callback.default import CallbackModule
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.vault import decrypted
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.history.steps import has_rescue
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints
 
 MODULE = """
@@ -49,6 +51,14 @@ def test_decrypted_keeps_every_byte(tmp_path, content, encrypt):
     loader.set_vault_secrets(secrets)
     (tmp_path / "file").write_bytes(VaultLib(secrets).encrypt(content) if encrypt else content)
     assert decrypted(str(tmp_path / "file"), loader) == content
+
+
+def test_task_knows_whether_it_is_rescued():
+    outer = Block()
+    inner = Block(parent_block=outer)
+    tried, rescuing = Task(block=inner), Task(block=outer)
+    inner.block, outer.block, outer.rescue = [tried], [inner], [rescuing]
+    assert (has_rescue(tried.copy()), has_rescue(rescuing.copy())) == (True, False)
 
 
 def test_step_can_apply_module_defaults():

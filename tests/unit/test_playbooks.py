@@ -42,7 +42,7 @@ def test_restore_has_the_phases_of_site() -> None:
     expected = [one for one in imports("site.yml") if one[0] not in ("compare.yml", "packages.yml")]
     resources = [name for name, _variables in expected].index("resources.yml")
     expected.insert(resources, ("resources.yml", {**expected[resources][1], "__pve_before_guests": True}))
-    assert imports("restore.yml") == expected
+    assert imports("restore.yml") == [*expected, ("record.yml", {})]
     assert all(IMPORT in one for one in yaml.safe_load((PLAYBOOKS / "site.yml").read_text()))
 
 

@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ..core.errors import ApiError, ProxmoxError
+from ..core.timed_calls import TimedCalls
 from ..node import ceph_keys, hangs
 from ..node.certificates import fingerprint
-from ..node.files import TimedCalls
 from ..node.machine import Machine
 from .client import Client, local_session
 from .direct import DirectReader

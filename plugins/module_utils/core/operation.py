@@ -12,7 +12,8 @@ from typing import Any, ClassVar
 
 from ansible.module_utils.basic import AnsibleModule
 
-from . import errors, masking
+from . import masking
+from .history import recording
 
 Result = Mapping[str, Any]
 
@@ -50,4 +51,4 @@ class Operation(ABC):
         spec = {**self.arguments, **self.connection}
         options = {"argument_spec": spec, "supports_check_mode": True, **self.relations}
         secret = masking.has_secrets(spec)
-        errors.run(masking.Module(no_log=True, **options) if secret else AnsibleModule(**options), self.converge)
+        recording.run(masking.Module(no_log=True, **options) if secret else AnsibleModule(**options), self.converge)

@@ -14,8 +14,8 @@ from typing import Any
 from ..api import disk_health
 from ..api.client import Client
 from ..core.errors import ApiError, ProxmoxError
+from ..core.timed_calls import TimedCalls
 from ..node import hangs
-from ..node.files import TimedCalls
 from ..node.hardware import bonds
 from ..node.machine import Machine
 from . import server_pools

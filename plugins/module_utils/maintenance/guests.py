@@ -18,6 +18,7 @@ from ..core import wording
 from ..core.changes import refuse
 from ..core.errors import ApiError, InputError, TaskError
 from ..core.findings import Finding
+from ..core.history import recording
 from ..lease.away import HOME_TAG
 from ..resources.guests import located
 from ..resources.guests.actions import Named
@@ -86,7 +87,8 @@ class Guests:
         if not (step.target and any(tag.startswith(HOME_TAG) for tag in tags(guest.row))):
             self._tag(guest, [*tags(guest.row), HOME_TAG + self.node])
         if step.target:
-            Move(guest, step.options).carry_out(self.api, seconds)
+            with recording.making_entry(step.summary()):
+                Move(guest, step.options).carry_out(self.api, seconds)
         else:
             limit = guest.startup.down or min(round(seconds), SHUTDOWN)
             self.api.post_within(limit + 10, f"{guest.path}/status/shutdown", timeout=limit)
@@ -161,7 +163,8 @@ class Guests:
         stopped = f"{HOME_TAG}{guest.row['node']}".lower()
         moved = Named(self.api, guest.item, {**guest.row, "node": self.node})
         if step.target:
-            Move(guest, step.options).carry_out(self.api, seconds)
+            with recording.making_entry(step.summary()):
+                Move(guest, step.options).carry_out(self.api, seconds)
         if stopped in map(str.lower, tags(guest.row)) and not moved.running:
             try:
                 self.api.post_within(seconds, f"{moved.path}/status/start")

@@ -28,6 +28,7 @@ from ..core.changes import judge
 from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
 from ..core.findings import Finding, listed
+from ..core.history import recording
 from ..core.wait import Deadline
 from ..lease.lock import held
 from ..lease.record import Record
@@ -223,5 +224,6 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
             return {"changed": False, "changes": []}
         judge(module, removal.findings())
         if not module.check_mode:
+            recording.announce(f"remove node {removal.node}")
             removal.apply()
     return {"changed": True, "changes": removal.summary()}

@@ -20,6 +20,7 @@ from ..core.changes import judge
 from ..core.effects import Change, Declared
 from ..core.errors import ProxmoxError
 from ..core.findings import listed
+from ..core.history import recording
 from ..core.wait import Deadline
 from ..lease.lock import held
 from ..node import ceph_record, grub_devices, kernel_pin, nic_pins, secure_boot
@@ -128,6 +129,7 @@ def _upgrade(apt: Apt, *, check: bool) -> PackageChanges:
     if plan.packages and not check:
         if any(RENAMES_NICS.fullmatch(one["name"]) for one in plan.packages):
             nic_pins.pin(apt.machine)
+        recording.announce("upgrade the packages")
         apt.check("cannot upgrade the packages", UPGRADE)
     return plan
 
@@ -148,6 +150,7 @@ def _next_release(module: Options, machine: Machine, apt: Apt) -> PackageChanges
     if not module.check_mode:
         switch.begin()
         apt.update()
+        recording.announce("upgrade the packages")
         apt.check("cannot upgrade the packages", UPGRADE)
         switch.require_boot_loader(accept)
         switch.end()

@@ -19,8 +19,8 @@ from typing import Any
 from urllib.parse import quote
 
 from ..core.errors import CliError, NotInstalled, ProxmoxError, Timeout
+from ..core.timed_calls import TimedCalls
 from .commands import Command
-from .files import TimedCalls
 from .machine import Machine
 
 NOTES = "/run/baremetal-proxmox-hung"

@@ -19,9 +19,9 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from ..core.errors import CliError, InputError, NotInstalled, ProxmoxError
+from ..core.timed_calls import TimedCalls
 from . import commands
 from .certificates import fingerprint, served_file
-from .files import TimedCalls
 
 # {unit: process}, for machines without systemd as init
 SERVICES = {

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from typing import Any
 
@@ -16,12 +17,12 @@ from ansible.module_utils.common.validation import check_type_dict
 
 from ..api.client import CONNECTION_SPEC, Client, asking
 from ..api.connection import Api, failure_reason
-from ..core import errors
 from ..core.absence import Listing, contradictions
 from ..core.changes import Change, Present, Wanted, declared, judge, null, outcome, read_present, read_wanted, refuse
 from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
 from ..core.findings import Finding
 from ..core.grouping import Sentence, collecting
+from ..core.history import recording
 from ..core.masking import Module
 from ..core.options import Options
 from ..core.parsers import tidied
@@ -133,7 +134,7 @@ class ResourceModule:
             no_log=True,
             required_if=self.required_if(),
         )
-        errors.run(module, self._main)
+        recording.run(module, self._main)
 
     def _main(self, module: _Module) -> dict[str, Any]:
         wanted = self.wanted(module)
@@ -393,7 +394,8 @@ class Run:
     def _apply(self, wanted: Sequence[Wanted], changes: list[Change]) -> None:
         self.resource.ready(self.api, changes)
         if isinstance(self.resource, AtOnce):
-            self._all_at_once(self.resource, wanted, changes)
+            with self._recorded(changes):
+                self._all_at_once(self.resource, wanted, changes)
             return
         for change in changes:
             require_reader()
@@ -401,14 +403,18 @@ class Run:
 
     def make(self, change: Change) -> None:
         try:
-            if change.action == "recreate":
-                self._recreate(change)
-            else:
-                self._converge(change)
+            with self._recorded([change]):
+                if change.action == "recreate":
+                    self._recreate(change)
+                else:
+                    self._converge(change)
         except ProxmoxError as error:
             self._word(error, change)
             raise
         self.done.append(change)
+
+    def _recorded(self, changes: Sequence[Change]) -> AbstractContextManager[None]:
+        return recording.making(line for change in changes for line in declared(self.resource, change).changes)
 
     def _all_at_once(self, resource: AtOnce, wanted: Sequence[Wanted], changes: list[Change]) -> None:
         for attempt in range(_ATTEMPTS):

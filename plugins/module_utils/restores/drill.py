@@ -18,6 +18,7 @@ from ..core.changes import refuse
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, Invalid, expected
 from ..core.grouping import collecting
+from ..core.history import recording
 from ..node.machine import Machine
 from ..resources.backups import gaps
 from ..resources.backups.catalog import Catalog, reason
@@ -85,6 +86,7 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
         vmids = [one["vmid"] for one in options["guests"]]
         catalog = Catalog(api, list(filter(None, [options["backup_storage"]])), vmids if all(vmids) else ())
         for subject in _subjects(session, catalog, options):
+            recording.announce(f"drill guest {subject.vmid} {subject.name}")
             outcome = _drill(session.restorer, catalog, subject, options, module.check_mode)
             drills.append({"vmid": subject.vmid, "name": subject.name, **outcome})
             if outcome["left_out"]:

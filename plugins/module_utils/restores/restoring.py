@@ -14,6 +14,7 @@ from ..api.connection import Api
 from ..core import wording
 from ..core.changes import judge
 from ..core.errors import ProxmoxError
+from ..core.history import recording
 from ..node.machine import Machine
 from ..resources.backups.catalog import reason
 from ..resources.backups.saved import Saved
@@ -61,7 +62,8 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
         starts = dict(plan.resumed)
         for job in plan.jobs:
             if not module.check_mode:
-                session.waiting[job.vmid] = _carry_out(session.restorer, job, options["spare_vmid"])
+                with recording.making_entry(job.summary()):
+                    session.waiting[job.vmid] = _carry_out(session.restorer, job, options["spare_vmid"])
                 starts[job.vmid] = job.start
             session.changes.append(job.summary())
         resumed = [

@@ -57,7 +57,7 @@ def this_run(variables: Mapping[str, Any]) -> Run:
     if "awx_job_id" in variables:
         owner = f"{variables.get('awx_user_name') or 'a schedule'} (AWX job {variables['awx_job_id']})"
     else:
-        owner = f"{_user()}@{socket.gethostname()} (process {pid})"
+        owner = f"{login()}@{socket.gethostname()} (process {pid})"
     process = _process(pid)
     return Run(
         _digest(socket.gethostname(), constants.DEFAULT_LOCAL_TMP), owner, _controller() if process else "", process
@@ -99,7 +99,7 @@ def _controller() -> str:
         return ""
 
 
-def _user() -> str:
+def login() -> str:
     try:
         return pwd.getpwuid(os.getuid()).pw_name
     except KeyError:

@@ -44,6 +44,7 @@ PLAYBOOKS = {
     "backup_server_recovery": "Recover a backup server",
     "ceph_upgrade": "Upgrade Ceph",
     "drill": "Test the backups",
+    "history": "Show who has changed what",
     "install": "Install bare machines",
     "plan": "Show what site.yml would do",
     "preflight": "Check the machines",

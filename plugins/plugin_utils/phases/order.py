@@ -249,6 +249,7 @@ ORDER = (
     "templates.finish",
     "after_guest_system.tasks",
     "report.accounts",
+    "report.history",
     "report.data",
     "report.files",
     "verify.result",

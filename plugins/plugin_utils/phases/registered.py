@@ -9,6 +9,7 @@
 from __future__ import annotations
 
 REGISTERED = {
+    "__awx_template",
     "__guest_system",
     "__pve_accept_answer",
     "__pve_accept_arm",
@@ -85,6 +86,7 @@ REGISTERED = {
     "__pve_guest_gathered",
     "__pve_guest_reserved",
     "__pve_guest_result",
+    "__pve_history_read",
     "__pve_host_repositories",
     "__pve_host_settings",
     "__pve_host_upgraded",
@@ -122,6 +124,7 @@ REGISTERED = {
     "__pve_recovery_shared",
     "__pve_report_accounts",
     "__pve_report_data",
+    "__pve_report_history",
     "__pve_resources_cluster",
     "__pve_restore_plan",
     "__pve_sdn_prepare",

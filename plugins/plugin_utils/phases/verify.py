@@ -21,6 +21,7 @@ from ..ceph.findings import examine_ceph
 from ..ceph.layout import Daemons
 from ..ceph.status import first_answer
 from ..common import repeats
+from ..common.runs import this_run
 from ..report import access, ages, checks
 from ..report.change_summary import plan_summary
 from ..report.document import Readings, report_text
@@ -309,7 +310,9 @@ def result(host: Host) -> Work:
 def _for_report(host: Host) -> tuple[Readings, list[str]]:
     """Return the readings of a report, and its problems."""
     outcome = _outcome(host, Consumer.REPORT)
-    return replace(_readings(host), remarks=[*outcome.warnings, *outcome.accepted]), outcome.failures
+    return replace(
+        _readings(host), history=_earlier_runs(host), remarks=[*outcome.warnings, *outcome.accepted]
+    ), outcome.failures
 
 
 def all_findings(host: Host) -> list[str]:
@@ -336,6 +339,18 @@ def report_data(host: Host, findings: list[str]) -> dict[str, Any]:
 def accounts(host: Host) -> Work:
     if _source(host) is host and _answering(host):
         yield Call()
+
+
+@REPORT.step("history_info", reads=True)
+def history(host: Host) -> Work:
+    if _source(host) is host and _answering(host):
+        yield Call({"runs": 10, "changes": 3})
+
+
+def _earlier_runs(host: Host) -> list[dict[str, Any]]:
+    """The run that writes the report has no result yet."""
+    own = this_run(host.run.variables).id
+    return [one for one in _source(host).answer("report.history").get("runs", ()) if one["run"] != own]
 
 
 def _changes(host: Host) -> list[str]:

@@ -32,6 +32,8 @@ class Readings:
     access: Mapping[str, list[str]] | None = None
     policy: Policy = field(default_factory=Policy)
     remarks: Sequence[str] = ()
+    # the latest runs, from history_info
+    history: Sequence[Mapping[str, Any]] = ()
 
     def data(self, findings: Sequence[str] = (), changes: Sequence[str] = ()) -> dict[str, Any]:
         """Return the JSON format of a report, as of now."""
@@ -40,6 +42,7 @@ class Readings:
         report["backup_servers"] = [{"name": name, **health} for name, health in self.servers.items()]
         report["advice"] = list(dict.fromkeys([*advice(report, self.usage, self.policy), *self.remarks]))
         report["access"] = self.access
+        report["history"] = list(self.history)
         return report
 
 

@@ -17,6 +17,7 @@ from ..common.payloads import KeepsPayloads
 from ..common.runs import PartOfRun
 from ..common.turns import TakesTurns
 from ..common.untrusted_results import WithoutFacts
+from ..history.actions import Recorded
 from . import bundle
 
 
@@ -43,5 +44,5 @@ class SendsBundle(ActionBase):
         return dict(result)
 
 
-class RunsOwnModule(WithoutFacts, TakesTurns, PartOfRun, SendsBundle, KeepsPayloads):
+class RunsOwnModule(WithoutFacts, Recorded, TakesTurns, PartOfRun, SendsBundle, KeepsPayloads):
     """The base of the action C(node_module). C(step) imports it before Ansible forks, so that no worker compiles it."""

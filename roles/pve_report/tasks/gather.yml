@@ -10,6 +10,10 @@
   baremetal.proxmox.step: {name: report.accounts}
   register: __pve_report_accounts
 
+- name: Gather the latest runs
+  baremetal.proxmox.step: {name: report.history}
+  register: __pve_report_history
+
 - name: Gather hardware and guests
   ansible.builtin.include_role:
     name: baremetal.proxmox.pve_verify

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import files, machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node import machine
 
 
-class DirectCalls(files.TimedCalls):
+class DirectCalls(TimedCalls):
     def call(self, function, path):
         return function(path)
 

@@ -13,6 +13,7 @@ from typing import Any
 
 from ...api.client import Client
 from ...core.errors import ConnectionLost, ProxmoxError, TaskError
+from ...core.history import recording
 from ...core.reader import require_reader
 from ...core.wait import Deadline
 from ...node import commands
@@ -82,9 +83,11 @@ class Applier:
             try:
                 require_reader()
                 if isinstance(step, steps.Destroy) and not drained:
+                    recording.announce("move the data off the OSDs that are removed")
                     self._drain(leaving)
                     drained = True
-                self._take(step)
+                with recording.making_entry(step.summary()):
+                    self._take(step)
             except ProxmoxError as error:
                 error.message = f"{step.where}: {error.message}"
                 if self.done:

@@ -15,6 +15,7 @@ from ...api import guest_locks
 from ...api.connection import Api, failure_reason
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
+from ...core.history import recording
 from . import located
 from .startup import Startup
 
@@ -97,7 +98,8 @@ def each(work: Sequence[Any], do: Callable[[Any], None]) -> None:
     done: list[dict[str, Any]] = []
     for one in work:
         try:
-            do(one)
+            with recording.making_entry(one.summary()):
+                do(one)
         except ProxmoxError as error:
             reason = failure_reason(error) or error.message
             error.message = f"{one.guest.title}: {reason}"

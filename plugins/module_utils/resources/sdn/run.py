@@ -18,6 +18,7 @@ from ...core.changes import Change, Present, Wanted, declared, judge, read_wante
 from ...core.effects import Declared
 from ...core.errors import ProxmoxError, Refused
 from ...core.findings import Finding, listed, missing
+from ...core.history import recording
 from ...core.options import Options
 from ...core.plan import Planner
 from ...core.resource import Reference, undocumented
@@ -334,6 +335,11 @@ class _SdnRun:
 
     def _write(self, present: Presents, changes: Changes, *, clean: bool, apply: bool) -> None:
         order = self._order(present, changes)
+        # as a whole, because a failure rolls back what is staged
+        with recording.making(line for entry in _summaries(order) for line in entry.changes):
+            self._write_in_order(order, changes, clean=clean, apply=apply)
+
+    def _write_in_order(self, order: list[tuple[str, Change]], changes: Changes, *, clean: bool, apply: bool) -> None:
         last = [(option, one) for option, one in order if TABLES[option].immediate and one.action == "delete"]
         done: list[tuple[str, Change]] = []
         self.api.stage = self.stage

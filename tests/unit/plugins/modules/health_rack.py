@@ -19,9 +19,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.direct impor
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product import BACKUP_SERVER
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import Ceph
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health import backup_server
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands, machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.files import TimedCalls
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.devices import Devices
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.journal import Journal
 from ansible_collections.baremetal.proxmox.plugins.modules import node_info, usage_info

@@ -15,9 +15,11 @@ from dataclasses import replace
 from typing import Any
 
 from ....api.connection import Api
+from ....core import effects
 from ....core.changes import Change, Present, Wanted, judge
 from ....core.errors import ProxmoxError, Refused
 from ....core.findings import Finding
+from ....core.history import recording
 from ....core.options import Options
 from ....lease.lock import held
 from ...cluster import Guest
@@ -122,7 +124,8 @@ class GuestRun(Run):
     def make(self, change: Change) -> None:
         self.api.doomed = ()
         if change.key in self._rebuilds and change.action == "create":
-            self._destroy(change.key)
+            with recording.making([effects.Change("delete", f"{self.resource.module} {change.key}")]):
+                self._destroy(change.key)
         super().make(change)
         if change.key in self._rebuilds:
             self._finish(change.key)

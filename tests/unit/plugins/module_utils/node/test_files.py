@@ -10,7 +10,8 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.files import TimedCalls, draft, write
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.files import draft, write
 
 
 def opened(_path: str) -> list[str]:

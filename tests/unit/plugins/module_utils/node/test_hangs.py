@@ -8,9 +8,9 @@ import os
 import signal
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import hangs
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.commands import Command
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node.files import TimedCalls
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 
 

@@ -10,7 +10,8 @@ import ssl
 from pathlib import Path
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.node import certificates, files
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node import certificates
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import machine as node_machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 
@@ -244,7 +245,7 @@ def test_a_cluster_file_system_that_died(machine: Machine, monkeypatch: pytest.M
     def dead(*_given: object) -> None:
         raise OSError(107, "Transport endpoint is not connected")
 
-    monkeypatch.setattr(files.TimedCalls, "call", dead)
+    monkeypatch.setattr(TimedCalls, "call", dead)
     assert machine.read("/etc/pve/corosync.conf") is None
     assert machine.certificate("pve1") is None
 

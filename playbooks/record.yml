@@ -1,0 +1,12 @@
+---
+# Records the end of a run in the history. As a part of site.yml, it has no hosts: result.yml ends that run.
+- name: Record the run
+  hosts: "{{ pve_hosts | default('pve' if 'pve' in groups else 'all:!all') if __pve_site is undefined else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  tags: [always]
+  tasks:
+    - name: Record the end of the run
+      baremetal.proxmox.history_record:
+      run_once: true

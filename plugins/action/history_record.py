@@ -1,0 +1,30 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from ..module_utils.core.history.events import RUN_SUCCEEDED, Event
+from ..plugin_utils.common.payloads import KeepsPayloads
+from ..plugin_utils.history import ledger
+from ..plugin_utils.history.actions import Delivers, event, target
+
+
+class ActionModule(Delivers, KeepsPayloads):
+    """Ends the record of a run. Other hosts, such as guests, may have failed although this node got here."""
+
+    TRANSFERS_FILES = False
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        self.validate_argument_spec({})
+        variables = task_vars or {}
+        if self._task.check_mode or not ledger.get(ledger.CHANGED):
+            return {"changed": False, "recorded": False}
+        end = event(RUN_SUCCEEDED, target(self._task, variables))
+        if failure := ledger.get(ledger.FAILURE):
+            end = replace(Event.parse(failure), call=end.call)
+        self.deliver([end], variables, with_kept=True)
+        return {"changed": False, "recorded": True}

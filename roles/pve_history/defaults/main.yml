@@ -1,0 +1,2 @@
+---
+pve_history_runs: 20
