@@ -61,13 +61,13 @@
 
         - name: Require a Galaxy credential
           ansible.builtin.assert:
-            that: query('awx.awx.controller_api', 'organizations', query_params=__awx_with_galaxy) | length > 0
+            that: >-
+              query('awx.awx.controller_api', 'organizations',
+                    query_params={'name': awx_organization, 'galaxy_credentials__isnull': false}) | length > 0
             fail_msg: >-
               awx_organization: {{ awx_organization }} does not exist or has no Galaxy credential. Without one, AWX ignores
               collections/requirements.yml. Edit the organization, and add the credential Ansible Galaxy.
             quiet: true
-          vars:
-            __awx_with_galaxy: {name: "{{ awx_organization }}", galaxy_credentials__isnull: false}
 
     - name: Create the execution environment
       awx.awx.execution_environment:

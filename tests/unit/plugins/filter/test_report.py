@@ -220,6 +220,16 @@ def with_server(name: str) -> str:
 
 
 @pytest.mark.parametrize("name", ["html", "md"])
+def test_latest_runs(name: str) -> None:
+    changes = [{"change": "create vm 7", "state": "begun"}]
+    run = {"time": 0, "user": "<i>ana", "job": "12", "result": "unfinished", "count": 3, "changes": changes}
+    text = document.report_text(document.Readings(*rack(), history=[run]), name, [], [], "").partition("<script")[0]
+    for part in ("AWX job 12: unfinished", "create vm 7", "outcome unknown", "2 more", "controller has claimed"):
+        assert part in text
+    assert "<i>ana" not in text
+
+
+@pytest.mark.parametrize("name", ["html", "md"])
 def test_backup_servers_and_access(name: str) -> None:
     text = with_server(name).partition("<script")[0]
     for part in ("rack/vm/100", "it is not mounted", "has not run yet", "will be full in", "without a second factor"):
