@@ -101,7 +101,7 @@ def _controller() -> str:
 
 def login() -> str:
     try:
-        return pwd.getpwuid(os.getuid()).pw_name
+        return os.environ.get("SUDO_USER") or pwd.getpwuid(os.getuid()).pw_name
     except KeyError:
         return str(os.getuid())
 

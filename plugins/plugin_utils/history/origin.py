@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import json
-import os
 import socket
 import subprocess
 from collections.abc import Mapping
@@ -30,7 +29,7 @@ def of_run(variables: Mapping[str, Any]) -> Origin:
         values["job"] = variables["awx_job_id"]
         values["commit"] = variables.get("awx_project_revision") or ""
     else:
-        values["user"] = os.environ.get("SUDO_USER") or runs.login()
+        values["user"] = runs.login()
         values |= checkout(Path(variables.get("inventory_dir") or project.directory()))
     origin = Origin.of(values)
     ledger.put(ledger.ORIGIN, origin.line())

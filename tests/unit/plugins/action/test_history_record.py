@@ -15,7 +15,7 @@ PLAYBOOK = """
 - hosts: STEP_HOSTS
   gather_facts: false
   vars:
-    pve_host_settings: {unattended_upgrades: absent}
+    pve_host_unattended_upgrades: absent
     __pve_read:
       node: {proxmox: {installed: true}, cluster: {member: false}, packages: {unattended-upgrades: '2.9'}}
   tasks:
