@@ -15,7 +15,7 @@ from ..plugin_utils.common import repeats
 from ..plugin_utils.common.turns import TakesTurns
 from ..plugin_utils.history.actions import Recorded
 from ..plugin_utils.history.steps import RecordsSteps
-from ..plugin_utils.phases import hints
+from ..plugin_utils.phases import hints, tracking
 from ..plugin_utils.phases.context import Data, Run
 from ..plugin_utils.phases.model import Call, Step
 from ..plugin_utils.plan import recheck, tasks
@@ -56,7 +56,7 @@ class ActionModule(RecordsSteps):
         done: list[str] = []
         calls = [one for one in task.calls if given["item"] in (None, one.key)]
         for call in (one for one in calls if one.changes or task.step.checkable or not run.check_mode):
-            answer = self._make_approved(run, task.step, call, variables)
+            answer = self._make_approved(run, task.step, tracking.recorded(run.own, task.step, call), variables)
             done += _done(task.step, call, answer)
             result |= {**answer, **call.returns, "changed": bool(result.get("changed") or answer.get("changed"))}
             if answer.get("failed") or answer.get("unreachable"):

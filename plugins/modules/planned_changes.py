@@ -11,7 +11,8 @@ short_description: List what a run would change on a host
 version_added: 0.1.0
 description:
   - Runs the modules of several steps in check mode, in one remote execution, and returns one line for each change.
-  - The playbook C(compare.yml) uses it for everything that C(site.yml) does. Nothing is changed.
+  - The playbook C(compare.yml) uses it for everything that C(site.yml) does. Nothing is changed, except for the record
+    of O(tracking).
   - What a module refuses is a line of the kind V(problem), and the other modules are still compared.
 options:
   steps:
@@ -71,6 +72,14 @@ options:
     type: bool
     default: false
     version_added: 0.4.0
+  tracking:
+    description:
+      - What the inventory declares, for the record that lets a plan name the objects that it no longer declares.
+      - The playbooks set this option, and its format is private. Check mode never writes the record.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.5.0
 extends_documentation_fragment:
   - baremetal.proxmox.node.read_only
 author:
@@ -133,6 +142,12 @@ planned:
       type: list
       elements: str
   sample: [{step: storage, host: pve1, change: create storage backup, kind: change, effects: []}]
+undeclared:
+  description: The objects that exist and that the inventory does not declare. C(former) says whether it once did.
+  returned: with O(tracking)
+  type: list
+  elements: dict
+  version_added: 0.5.0
 warned:
   description: The warnings of the modules.
   returned: with O(return_warnings)
@@ -154,6 +169,7 @@ from ..module_utils.core.wording import changes_in
 from ..module_utils.lease.turn import after_others
 from ..module_utils.operations import planned as operations
 from ..module_utils.resources import batch
+from ..module_utils.resources.tracking import run as tracking
 
 TEXTS = {"type": "list", "elements": "str", "default": []}
 STEP: dict[str, Any] = {
@@ -223,13 +239,26 @@ def compare(module: _Module) -> dict[str, Any]:
             lines += sorted(found, key=lambda line: line.kind != "change")
             lines += [Line(Change("", text), "unknown") for text in step["unknown"]]
             planned += [_item(module, step, line) for line in lines]
+        tracked = _track(module, connections, planned)
     if stopped := module.params["stopped"]:
         line = Line(Change("", f"what the API manages, because {', '.join(stopped)} does not run"), "unknown")
         planned.append(_item(module, module.params["steps"][-1], line))
     if module.params["return_warnings"]:
         warned = [masked(text, module.no_log_values, HIDDEN) for text in module.warned]
-        return {"changed": False, "planned": planned, "warned": warned}
-    return {"changed": False, "planned": planned}
+        return {"changed": False, "planned": planned, "warned": warned, **tracked}
+    return {"changed": False, "planned": planned, **tracked}
+
+
+def _track(module: _Module, connections: batch.Connections, planned: list[dict[str, Any]]) -> dict[str, Any]:
+    """If resources differ, the run may still be refused, and the step that changes them writes the record."""
+    if module.params["stopped"] or not module.params["tracking"]:
+        return {}
+    differs = any(line["id"] == "resources.cluster" for line in planned if line["kind"] != "unknown")
+    return {
+        "undeclared": tracking.track(
+            connections, module.params["tracking"], may_write=not (module.check_mode or differs)
+        )
+    }
 
 
 def _work(entry: object) -> Line:
@@ -295,6 +324,7 @@ def main() -> None:
             "steps": {"type": "list", "elements": "dict", "required": True, "options": STEP},
             "host": {"type": "str"},
             "stopped": TEXTS,
+            "tracking": tracking.OPTION,
             "return_warnings": {"type": "bool", "default": False},
         },
         supports_check_mode=True,

@@ -16,6 +16,14 @@ description:
   - All items are validated before anything is changed.
   - The result has the secrets of new API tokens without C(secret_file). Before ansible-core 2.17.6, set C(no_log) on the task.
 options:
+  tracking:
+    description:
+      - What the inventory declares, for the record that lets a plan name the objects that it no longer declares.
+      - The playbooks set this option, and its format is private. Check mode never writes the record.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.5.0
   config:
     description:
       - The options of each module, by the name of the module without its collection.
@@ -84,6 +92,7 @@ from ..module_utils.lease.turn import in_turn
 from ..module_utils.node import shutdown_record
 from ..module_utils.node.machine import Machine
 from ..module_utils.resources import batch
+from ..module_utils.resources.tracking import run as tracking
 
 
 class _Module(Module):
@@ -104,16 +113,26 @@ class _Module(Module):
         return {**self.argument_spec, "config": batch.spec(self.used)}
 
 
+def _apply(module: _Module, connections: batch.Connections) -> dict[str, Any]:
+    work = batch.Batch(module.params["config"], module.given, connections)
+    try:
+        return work.result()
+    finally:
+        # a run that fails may have created objects, too
+        if not module.params["api_host"]:
+            tracking.track(connections, module.params["tracking"], may_write=not module.check_mode)
+
+
 def _main(module: _Module) -> dict[str, Any]:
     if not module.params["api_host"]:
         # it would start guests, and restore HA states and Ceph flags, out of order
         shutdown_record.require_closed(Machine())
     with batch.Connections(module) as connections:
-        return in_turn(lambda: batch.Batch(module.params["config"], module.given, connections).result(), module.warn)
+        return in_turn(lambda: _apply(module, connections), module.warn)
 
 
 def main() -> None:
-    spec = {"config": {"type": "dict", "required": True}, **ANY_CONNECTION_SPEC}
+    spec = {"config": {"type": "dict", "required": True}, "tracking": tracking.OPTION, **ANY_CONNECTION_SPEC}
     recording.run(_Module(argument_spec=spec, supports_check_mode=True, no_log=True), _main)
 
 

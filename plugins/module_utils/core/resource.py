@@ -728,6 +728,10 @@ class OrderedList(Settings):
             (only,) = cls.fields
             cls.listed = only.option
 
+    def entry(self, entry: Mapping[str, Any]) -> tuple[str, Item]:
+        """Return what an entry is known by, and the keys that identify it."""
+        raise NotImplementedError
+
     def combine(self, state: str, present: Sequence[Any], given: Sequence[Any]) -> Sequence[Any]:
         """What a state makes of the list that exists and the one that is given."""
         return given

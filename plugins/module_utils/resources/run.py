@@ -170,6 +170,9 @@ class ResourceModule:
         refuse(findings)
         return wanted
 
+    def resources(self) -> list[Resource]:
+        return [self.resource]
+
     def listings(self, module: Options, wanted: Any) -> list[Listing]:
         """Return the lists that say what should exist. C(wanted): the result of that method."""
         if module.params["state"] in ("deleted", "gathered"):

@@ -98,6 +98,17 @@ def items(host: Host) -> Stages:
     return _items(host)
 
 
+def unlimited(host: Host) -> Stages:
+    """All items, also in a run that is limited to some guests."""
+    return _all_items(host) if selection.active(host) else items(host)
+
+
+def images(host: Host) -> list[Data]:
+    """All images, under the names that they have on their storages."""
+    found = unlimited(host)
+    return _wanted(host).site.downloads([*found.first["vm"], *found.late["vm"]])
+
+
 def declared(host: Host) -> list[Data]:
     """The options for all guests that the inventory wants, templates and their clones included."""
     if host.values.get("pve_guest_state") == "deleted":

@@ -250,6 +250,7 @@ ORDER = (
     "after_guest_system.tasks",
     "report.accounts",
     "report.history",
+    "report.objects",
     "report.data",
     "report.files",
     "verify.result",

@@ -125,6 +125,7 @@ REGISTERED = {
     "__pve_report_accounts",
     "__pve_report_data",
     "__pve_report_history",
+    "__pve_report_objects",
     "__pve_resources_cluster",
     "__pve_restore_plan",
     "__pve_sdn_prepare",

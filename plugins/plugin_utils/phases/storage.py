@@ -26,11 +26,16 @@ def modules(host: Host) -> Data:
 
 def _elsewhere(host: Host) -> Iterator[str]:
     """Storages that other variables define or use."""
+    yield from defined_elsewhere(host)
+    yield from (one["storage"] for one in host.values.get("pve_backup_jobs", ()) if one.get("storage"))
+
+
+def defined_elsewhere(host: Host) -> Iterator[str]:
     values = host.values
     local = [one for name in {host.name, *host.run.nodes} for one in host.run.host(name).values["pve_storage_local"]]
     yield from sorted(one["name"] for one in (*values["pve_ceph_pools"], *values["pve_ceph_filesystems"], *local))
     yield from (one["name"] for one in values["pve_storage_shared"])
-    for variable in ("pve_ceph_external", "pve_backup_storages", "pve_backup_jobs"):
+    for variable in ("pve_ceph_external", "pve_backup_storages"):
         yield from (one["storage"] for one in values.get(variable, ()) if one.get("storage"))
 
 

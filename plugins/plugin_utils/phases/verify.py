@@ -22,14 +22,14 @@ from ..ceph.layout import Daemons
 from ..ceph.status import first_answer
 from ..common import repeats
 from ..common.runs import this_run
-from ..report import access, ages, checks
+from ..report import access, ages, checks, undeclared
 from ..report.change_summary import plan_summary
 from ..report.document import Readings, report_text
 from ..validation import handover
 from ..verify.findings import bonds, examine_cluster
 from ..verify.outcome import Outcome, outcome_of
 from ..verify.summary import summary_lines
-from . import backup, guest_system, health_policy, result_files, verify_servers
+from . import backup, guest_system, health_policy, result_files, tracking, verify_servers
 from .context import SEEN, Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -310,9 +310,9 @@ def result(host: Host) -> Work:
 def _for_report(host: Host) -> tuple[Readings, list[str]]:
     """Return the readings of a report, and its problems."""
     outcome = _outcome(host, Consumer.REPORT)
-    return replace(
-        _readings(host), history=_earlier_runs(host), remarks=[*outcome.warnings, *outcome.accepted]
-    ), outcome.failures
+    remarks = [*outcome.warnings, *outcome.accepted]
+    readings = replace(_readings(host), history=_earlier_runs(host), undeclared=_undeclared(host), remarks=remarks)
+    return readings, outcome.failures
 
 
 def all_findings(host: Host) -> list[str]:
@@ -351,6 +351,27 @@ def _earlier_runs(host: Host) -> list[dict[str, Any]]:
     """The run that writes the report has no result yet."""
     own = this_run(host.run.variables).id
     return [one for one in _source(host).answer("report.history").get("runs", ()) if one["run"] != own]
+
+
+@REPORT.step("planned_changes", reads=True)
+def objects(host: Host) -> Work:
+    """One host asks all that answer."""
+    run = host.run
+    if host.name != run.play[0]:
+        return
+    scopes = {name: [tracking.NODE] for name in _answering(host)}
+    if scopes:
+        scopes[_source(host).name].append(tracking.CLUSTER)
+    for name in verify_servers.healths(host):
+        scopes.setdefault(name, []).append(tracking.SERVER)
+    for name, own in scopes.items():
+        yield Call({"steps": [], "tracking": [tracking.survey(run.host(name), scope) for scope in own]}, on=name)
+
+
+def _undeclared(host: Host) -> dict[str, list[str]] | None:
+    answers = host.run.host(host.run.play[0]).answer("report.objects").get("results", ())
+    found = {one["item"]: one["undeclared"] for one in answers if "undeclared" in one}
+    return undeclared.listing(found) if found else None
 
 
 def _changes(host: Host) -> list[str]:

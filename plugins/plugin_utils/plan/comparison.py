@@ -16,7 +16,18 @@ from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.node import shutdown_record
 from ..common import awx, repeats
-from ..phases import debian, guest, guest_system, inner_servers, registry, resources, selection, server_guest, survivors
+from ..phases import (
+    debian,
+    guest,
+    guest_system,
+    inner_servers,
+    registry,
+    resources,
+    selection,
+    server_guest,
+    survivors,
+    tracking,
+)
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
 from . import approval, pending, postponement, releases
@@ -195,7 +206,11 @@ def check(host: Host) -> Work:
         lines, entries = describe(host)
         states = node.get("services", {})
         stopped = [name for kind in kinds for name in _API.get(kind, ()) if states.get(name) in ("failed", "inactive")]
-        arguments = {"steps": entries, "host": host.name, "stopped": stopped if entries else []}
+        arguments: dict[str, object] = {"steps": entries, "host": host.name, "stopped": stopped if entries else []}
+        if node:
+            arguments["tracking"] = tracking.of_comparison(
+                host, entries, _selected(host.run), first=_first(host.run) is host
+            )
         yield Call({**arguments, "return_warnings": True}, returns={"declared": lines})
 
 
@@ -337,6 +352,11 @@ def file(host: Host) -> Work:
         content = json.dumps(host.result(PLAN)["lines"], indent=4, sort_keys=True) + "\n"
         # Ansible would take the directory of the playbook
         yield Call({"content": content, "dest": os.path.realpath(os.path.expanduser(path)), "mode": "0644"})
+
+
+def undeclared(run: Run) -> dict[str, list[Data]]:
+    """By host, the objects that exist and that the inventory does not declare."""
+    return {name: run.host(name).result(_COMPARED).get("undeclared", []) for name in taking_part(run)}
 
 
 def silent(run: Run) -> list[str]:

@@ -12,7 +12,7 @@ from ..common import awx
 from ..phases import preflight, selection, server_preflight, verify
 from ..phases.context import SEEN, Host, Run
 from ..phases.model import Call, Phase, Work
-from . import artifacts, comparison
+from . import artifacts, comparison, undeclared
 from .lines import Line, remark
 from .page import for_approval, page
 from .schedule import PLAN
@@ -107,10 +107,11 @@ def plan(host: Host) -> Work:
 def messages(host: Host) -> list[dict[str, object]]:
     """The page of the plan. A terminal shows the end of a message, and AWX only its beginning."""
     result = host.result(PLAN)
+    notes = undeclared.notes(comparison.undeclared(host.run))
     if awx.has_events(host.run.variables):
-        parts = awx.events(for_approval(result["lines"], result["last_line"]))
+        parts = awx.events([*for_approval(result["lines"], result["last_line"]), *notes])
     else:
-        parts = [[*page(result["lines"]), result["last_line"]]]
+        parts = [[*page(result["lines"]), *notes, result["last_line"]]]
     return [{"label": f"{number} of {len(parts)}", "lines": part} for number, part in enumerate(parts, 1)]
 
 

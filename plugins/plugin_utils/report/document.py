@@ -34,6 +34,7 @@ class Readings:
     remarks: Sequence[str] = ()
     # the latest runs, from history_info
     history: Sequence[Mapping[str, Any]] = ()
+    undeclared: Mapping[str, list[str]] | None = None
 
     def data(self, findings: Sequence[str] = (), changes: Sequence[str] = ()) -> dict[str, Any]:
         """Return the JSON format of a report, as of now."""
@@ -43,6 +44,7 @@ class Readings:
         report["advice"] = list(dict.fromkeys([*advice(report, self.usage, self.policy), *self.remarks]))
         report["access"] = self.access
         report["history"] = list(self.history)
+        report["undeclared"] = self.undeclared
         return report
 
 

@@ -15,7 +15,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from ...module_utils.core.units import age, moment, size
-from . import access, history, plots, verdict
+from . import access, history, plots, undeclared, verdict
 
 _DATA = re.compile(r'<script type="application/json" id="report">(.*?)</script>', re.DOTALL)
 
@@ -33,12 +33,13 @@ def render(report: dict[str, Any], name: str) -> str:
     )
     environment.filters |= {"size": size, "age": age, "moment": moment, "cell": cell, "sections": access.sections}
     environment.filters["run"] = history.summary
+    environment.filters["undeclared"] = undeclared.sections
     environment.filters["dots"] = plots.dots
     environment.filters["verdict"] = verdict.of_acceptance
     # "<" would end the script, or begin a comment
     data = Markup(json.dumps(report, separators=(",", ":")).replace("<", "\\u003c"))
     return environment.get_template(f"page.{name}.j2").render(
-        {"backup_servers": [], "access": None, "history": [], "acceptance": None, **report},
+        {"backup_servers": [], "access": None, "history": [], "undeclared": None, "acceptance": None, **report},
         data=data,
         claim=history.CLAIM,
     )

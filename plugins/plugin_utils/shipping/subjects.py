@@ -11,6 +11,7 @@ from typing import Any
 
 from ...module_utils.operations import planned
 from ...module_utils.resources import batch
+from ...module_utils.resources.tracking.existing import module_of
 from . import sources
 
 # They import every subject, so that Ansible ships them all for a direct call
@@ -39,6 +40,8 @@ def code(module: str, arguments: Mapping[str, Any]) -> dict[str, str]:
             roots += _files(step["modules"])
     else:
         return sources.collect(roots)
+    for request in arguments.get("tracking", ()):
+        roots += _files(dict.fromkeys(map(module_of, request["kinds"])))
     return sources.collect(roots, _REGISTRIES)
 
 

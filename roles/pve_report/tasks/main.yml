@@ -5,6 +5,13 @@
     - name: Gather what the report shows
       ansible.builtin.import_tasks: gather.yml
 
+    - name: Look for objects that the inventory does not declare
+      baremetal.proxmox.step: {name: report.objects, item: "{{ item }}"}
+      loop: "{{ query('baremetal.proxmox.decided', 'report.objects') }}"
+      delegate_to: "{{ item }}"
+      register: __pve_report_objects
+      ignore_unreachable: true
+
     - name: Compile the report
       baremetal.proxmox.step: {name: report.data}
       register: __pve_report_data

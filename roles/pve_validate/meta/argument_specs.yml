@@ -28,6 +28,17 @@ argument_specs:
         type: bool
         default: false
         description: Whether C(plan.yml) fails if there is something to do, so that C(ansible-playbook) exits with 2.
+      pve_inventory_name:
+        type: str
+        version_added: 0.5.0
+        description: >-
+          Tells this inventory from others that manage the same cluster, for the plan's notes on what it no longer declares.
+          Without a name, an inventory is recognized by its path or its content.
+      pve_untracked:
+        type: list
+        elements: str
+        version_added: 0.5.0
+        description: Objects that the inventory no longer declares and that the plan should not name, such as C(user alice@pve).
       pve_read_timeout:
         type: int
         default: 180

@@ -62,6 +62,10 @@ class _Rules(FirewallResource, OrderedList):
         for change in changes:
             yield from icmp.problems(api, change, "", self.named_anew(change)["rules"])
 
+    def entry(self, entry: Mapping[str, Any]) -> tuple[str, Item]:
+        head = rules.matching(entry)
+        return rules.shown(head), head
+
     def combine(self, state: str, present: Sequence[Any], given: Sequence[Any]) -> Sequence[Any]:
         return reorder.combine(state, present, given)
 

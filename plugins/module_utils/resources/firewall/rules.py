@@ -231,6 +231,11 @@ def key(rule: Mapping[str, Any]) -> tuple[str, ...]:
     return tuple({**values, "macro": values["macro"].lower()}.values())
 
 
+def matching(rule: Mapping[str, Any]) -> Rule:
+    """Return the C(key) of a rule as a rule."""
+    return {name: value for name, value in zip(_MATCH, key(rule), strict=True) if value}
+
+
 def references(rule: Mapping[str, Any]) -> Iterator[tuple[str, str, str]]:
     """What a rule names: the option, C(alias), C(ipset) or C(group), and the name. IP sets of SDN are left out."""
     if rule.get("type") == "group":

@@ -21,7 +21,7 @@ from ...core.findings import Finding, listed, missing
 from ...core.history import recording
 from ...core.options import Options
 from ...core.plan import Planner
-from ...core.resource import Reference, undocumented
+from ...core.resource import Reference, Resource, undocumented
 from ..run import STATES, ResourceModule, Run, kept, not_installed, written
 from . import checks, cutoff, fabric_checks, hosts, ipam_checks, wireguard
 from .common import SdnObject
@@ -72,6 +72,9 @@ class SdnModule(ResourceModule):
             findings += problems
         refuse(findings)
         return wanted
+
+    def resources(self) -> list[Resource]:
+        return list(TABLES.values())
 
     def listings(self, module: Options, wanted: Any) -> list[Listing]:
         if module.params["state"] in ("deleted", "gathered"):

@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lists the objects of one kind. A kind is the name of a module, or C(sdn_) and the name of one of its lists."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from ...api.connection import Api
+from ...core.changes import Present, read_present
+from ...core.resource import Item, OrderedList, Resource
+from .. import batch
+from ..run import version_of
+
+GUESTS = {"vm": "qemu", "container": "lxc"}
+
+
+@dataclass(frozen=True)
+class Existing:
+    """C(head): the keys that identify it in its list. C(name): that of a guest. C(standard): no person has created it."""
+
+    identity: str
+    head: Item
+    name: str = ""
+    standard: bool = False
+
+
+def kind_of(resource: Resource | type[Resource]) -> str:
+    option = getattr(resource, "option", "")
+    return f"{resource.module}_{option}" if option else resource.module
+
+
+def module_of(kind: str) -> str:
+    """Return the module whose code lists this kind."""
+    return "sdn" if kind.startswith("sdn_") else kind
+
+
+def read(connections: batch.Connections, kind: str, identities: Sequence[str] | None) -> list[Existing]:
+    """Return at least the objects with these identities, or all of them."""
+    module = module_of(kind)
+    runner = batch.runners([module])[module]
+    options = {"state": "gathered"}
+    part = batch.Part(connections, module, runner, options, runner.written(options))
+    api = runner.api(part, connections.client(runner), part.ceph)
+    if not api.installed:
+        return []
+    if kind in GUESTS:
+        return list(_guests(api, kind))
+    (resource,) = (one for one in runner.resources() if kind_of(one) == kind)
+    version = version_of(api.client) if resource.since or resource.until else None
+    if version and not resource.known_in(version):
+        return []
+    rows = resource.rows(api) if identities is None else resource.named(api, identities)
+    fresh = read_present(resource, resource.fresh)
+    found: list[Existing] = []
+    for present in read_present(resource, rows).values():
+        found += _described(resource, present, fresh=present.key in fresh)
+    return found
+
+
+def _guests(api: Api, kind: str) -> Iterator[Existing]:
+    for row in api.get("/cluster/resources", type="vm"):
+        if row["type"] == GUESTS[kind]:
+            yield Existing(str(row["vmid"]), {"vmid": int(row["vmid"])}, str(row.get("name") or ""))
+
+
+def _described(resource: Resource, present: Present, *, fresh: bool) -> Iterator[Existing]:
+    """Yield nothing for what cannot be removed, because it is built in."""
+    if isinstance(resource, OrderedList):
+        for entry in present.values.get(str(resource.listed), ()):
+            yield Existing(*resource.entry(entry))
+    elif present.key not in resource.protected and not resource.built_in(present.raw):
+        name = resource.place(present.key)[1]
+        standard = fresh or resource.always(name) or not resource.in_inventory(present.raw)
+        yield Existing(present.key, resource.identifying(present.config(resource)), standard=standard)

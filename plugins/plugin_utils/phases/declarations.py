@@ -1,0 +1,91 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The identities of the objects that an inventory declares, removes, or derives from other variables."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...module_utils.core.resource import OrderedList, Resource
+from ...module_utils.resources.all import RESOURCES
+from ...module_utils.resources.tracking.existing import GUESTS, kind_of
+from ...module_utils.resources.tracking.record import mark
+from ..validation.presence import LISTS, PLACEMENT
+from . import alerts, firewall, guest, storage
+from .context import Data, Host
+from .hints import REMOVALS
+
+_PLACEMENTS = ("ha_group", "ha_rule")
+KINDS = {kind_of(one): one for one in RESOURCES if one.variable in LISTS or one.module in _PLACEMENTS}
+# its variable is a dictionary of switches
+del KINDS["ceph_flags"]
+
+
+def variable_of(kind: str) -> str:
+    return KINDS[kind].variable or PLACEMENT
+
+
+def state_of(host: Host, kind: str) -> str:
+    """A list that is not set is not managed, whatever its state."""
+    variable = "pve_ha_state" if kind in _PLACEMENTS else KINDS[kind].state_variable
+    if variable and variable_of(kind) in host.values:
+        return str(host.values.get(variable, "merged"))
+    return "merged"
+
+
+def declared(host: Host, kind: str) -> dict[str, str]:
+    """Return the identities with their marks."""
+    if state_of(host, kind) == "deleted":
+        return {}
+    resource, found = KINDS[kind](), {}
+    for item in _items(host, kind):
+        if item.get("state") != "absent":
+            name = item.get("hostname", item.get("name")) if kind in GUESTS else ""
+            found.update(dict.fromkeys(_identities(resource, item), mark(name)))
+    return found
+
+
+def accounted(host: Host, kind: str) -> list[str]:
+    """Return what the list does not declare, although the inventory says what becomes of it."""
+    resource = KINDS[kind]()
+    items = host.values.absent(variable_of(kind))
+    deletes_all = state_of(host, kind) == "deleted"
+    items += [dict(item) for item in _items(host, kind) if deletes_all or item.get("state") == "absent"]
+    return [identity for item in (*items, *_derived(host, kind)) for identity in _identities(resource, item)]
+
+
+def _items(host: Host, kind: str) -> list[Data]:
+    if kind == "guest_image":
+        return guest.images(host)
+    items = list(host.values.get(variable_of(kind), ()))
+    if kind in (*GUESTS, "guest_firewall"):
+        stages = guest.unlimited(host)
+        items += [*stages.first.get(kind, ()), *stages.late.get(kind, ())]
+    return items
+
+
+def _derived(host: Host, kind: str) -> list[Data]:
+    if kind == "storage":
+        return [{"storage": name} for name in storage.defined_elsewhere(host)]
+    if kind == "firewall_rule":
+        return list(firewall.modules(host)[kind].get("config", ()))
+    if kind in ("ceph_pool", "ceph_fs"):
+        return [{"name": name} for name in host.values.get(REMOVALS[kind], ())]
+    if "notification" in kind and (routes := alerts.routes(host)):
+        return list(routes.targets()) if kind.endswith("target") else [routes.matcher()]
+    return []
+
+
+def _identities(resource: Resource, written: Data) -> Iterator[str]:
+    if isinstance(resource, OrderedList):
+        given = {key: value for key, value in written.items() if key != "state"}
+        yield resource.entry(resource.fields[0].read([given])[0])[0]
+        return
+    item = resource.canonical(written)
+    *scopes, key = (one.read(str(item.get(one.option))) for one in (*resource.scope, resource.key))
+    yield resource.identity(item.get("type"), str(key), scopes)
+    if resource.module == "ha_rule":
+        # the name that an upgrade gives to a group
+        yield f"ha-group-{key}"

@@ -1,0 +1,117 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Adds the tracking of declared objects to calls that a run makes anyway. See module_utils/resources/tracking."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from dataclasses import replace
+
+from ansible.errors import AnsibleError
+
+from ...module_utils.core.errors import ProxmoxError
+from ...module_utils.core.findings import Invalid
+from ...module_utils.resources.tracking.run import SERVER, Request
+from ..validation.values import SPECS
+from . import declarations, selection
+from .context import Data, Host
+from .declarations import KINDS
+from .model import Call, Step
+
+CLUSTER, NODE = "cluster", "node"
+_SCOPE_OF_PART = {"node": NODE, "backup_server": SERVER}
+_SCOPE_OF_STEP = {
+    **dict.fromkeys(
+        ("resources.cluster", "ha.resources", "certificate.accounts", "ceph.data", "gateways.buckets"), CLUSTER
+    ),
+    "node_options.node": NODE,
+    "backup_server.configuration": SERVER,
+}
+# Listing all of these is slow, or finds what Ceph and the backups of a cluster have created for themselves
+_UNCOUNTED = (
+    *("guest_image", "guest_snippet", "guest_firewall", "multipath_lun"),
+    *("ceph_config", "ceph_crush_rule", "ceph_rgw_user", "ceph_rgw_bucket"),
+    *("pbs_user", "pbs_token", "pbs_acl", "pbs_namespace", "pbs_prune_job"),
+)
+# A variable that cannot be read is reported by the phase that needs it
+_UNREADABLE = (ProxmoxError, AnsibleError, Invalid)
+
+
+def _source(host: Host) -> str:
+    """AWX gives every inventory the same path."""
+    variables = host.run.variables
+    paths = sorted(os.path.realpath(str(path)) for path in variables.get("ansible_inventory_sources", ()))
+    return hashlib.sha256(str(variables.get("awx_inventory_id", paths)).encode()).hexdigest()[:12]
+
+
+def _request(host: Host, scope: str) -> Request:
+    """It has all lists, whatever the tags are, so that the inventory is recognized by them."""
+    declared = {}
+    for kind, resource in KINDS.items():
+        if _SCOPE_OF_PART.get(resource.part, CLUSTER) == scope:
+            with suppress(*_UNREADABLE):
+                declared[kind] = declarations.declared(host, kind)
+    values = host.values
+    place = f"{NODE}-{values.read('pve_host_name').value}" if scope == NODE else scope
+    untracked = values.get("pve_untracked", [])
+    return Request(place, values.get("pve_inventory_name", ""), _source(host), declared, untracked=untracked)
+
+
+def _modules_with_items(config: Data) -> Iterator[str]:
+    for module, options in config.items():
+        if module == "ha":
+            yield from ("ha_group", "ha_resource", "ha_rule")
+        elif options.get("config") or (module == "sdn" and any(isinstance(one, list) for one in options.values())):
+            yield module
+
+
+def recording(host: Host, scope: str, configs: Collection[Data]) -> Data:
+    """C(configs): the options by module that the same call has. Only their code is on the host."""
+    request = _request(host, scope)
+    modules = {module for config in configs for module in _modules_with_items(config)}
+    request.kinds = [kind for kind in request.declared if KINDS[kind].module in modules]
+    request.write = True
+    return vars(request)
+
+
+def survey(host: Host, scope: str, tags: Collection[str] | None = None) -> Data:
+    """With C(tags), it is for a plan, which has its own lines for what C(overridden) removes."""
+    request = _request(host, scope)
+    accounted = {}
+    for kind in request.declared:
+        with suppress(*_UNREADABLE):
+            if tags is None or (_tag(kind) in tags and declarations.state_of(host, kind) != "overridden"):
+                accounted[kind] = declarations.accounted(host, kind)
+    request.accounted, request.kinds = accounted, list(accounted)
+    if not host.node.get("ceph", {}).get("answers"):
+        request.kinds = [kind for kind in request.kinds if KINDS[kind].part != "ceph"]
+    request.counted = [kind for kind in request.kinds if kind not in _UNCOUNTED]
+    return vars(request)
+
+
+def _tag(kind: str) -> str:
+    role = SPECS.roles[declarations.variable_of(kind)]
+    return "backup_server" if role == "pbs_server" else role.removeprefix("pve_")
+
+
+def of_comparison(host: Host, entries: Collection[Data], tags: Collection[str], *, first: bool) -> list[Data]:
+    """C(first): this node speaks for the cluster. A run without changes has no other call that could write the record."""
+    run = host.run
+    applies = {CLUSTER: first, NODE: host.name in run.nodes, SERVER: host.name in run.servers}
+    scopes = [scope for scope in applies if applies[scope] and not selection.active(host)]
+    if run.variables.get("__pve_planning"):
+        return [survey(host, scope, tags) for scope in scopes]
+    return [recording(host, scope, [entry["modules"] for entry in entries]) for scope in scopes]
+
+
+def recorded(host: Host, step: Step, call: Call) -> Call:
+    """Return the call of a step, which also updates the record if it applies lists of the inventory."""
+    if step.id not in _SCOPE_OF_STEP or host.run.check_mode:
+        return call
+    request = recording(host, _SCOPE_OF_STEP[step.id], [call.arguments["config"]])
+    return replace(call, arguments={**call.arguments, "tracking": [request]})

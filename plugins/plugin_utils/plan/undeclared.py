@@ -1,0 +1,69 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The plan's notes on objects that the inventory does not declare. They are no lines, so they are neither drift nor approved."""
+
+from __future__ import annotations
+
+import json
+import re
+import sys
+from collections.abc import Iterator, Mapping, Sequence
+
+import yaml
+
+from ...module_utils.resources.tracking.existing import GUESTS
+from ..phases.context import Data
+from ..phases.declarations import KINDS, variable_of
+from ..phases.hints import REMOVALS
+from ..report.undeclared import label, title
+from ..validation.presence import PLACEMENT
+
+# Further objects are only named
+_MOST_EXPLAINED = 20
+
+
+def notes(by_host: Mapping[str, Sequence[Data]]) -> list[str]:
+    """Return lines for the page. Those to copy are not wrapped."""
+    lines = []
+    others = 0
+    for host, objects in by_host.items():
+        former = [one for one in objects if one["former"] and one["kind"] in KINDS]
+        others += len(objects) - len(former)
+        if former:
+            lines.append(f"No longer in the inventory, but still on {host}:")
+        for number, one in enumerate(former):
+            lines.append(f"  {title(one)}")
+            if number < _MOST_EXPLAINED:
+                lines += _choices(one)
+    if others:
+        lines.append(f"Objects that this inventory does not manage: {others}. report.yml lists them.")
+    # names come from hosts, which must not control the terminal
+    return [re.sub(r"[\x00-\x1f\x7f-\x9f]", " ", line) for line in lines]
+
+
+def _choices(one: Data) -> Iterator[str]:
+    if one["shared"]:
+        yield "    another inventory declares it"
+    else:
+        yield from _removal(one)
+    yield f"    to stop tracking it, set pve_untracked: {_flow([label(one)])}"
+
+
+def _removal(one: Data) -> Iterator[str]:
+    kind, keys = one["kind"], one["keys"]
+    variable, resource = variable_of(kind), KINDS[kind]()
+    if variable == PLACEMENT:
+        keys = {"name": one["id"]}
+    yield f"    to remove it, add to {variable}:"
+    yield f"      - {_flow({**keys, 'state': 'absent'})}"
+    if resource.guarded:
+        consent = f"{one['id']} {one['name']}".strip() if kind in GUESTS else resource.consent(one["id"], {})
+        yield f"      and set {REMOVALS[kind]}: {_flow([consent])}"
+
+
+def _flow(value: object) -> str:
+    # YAML cannot write the types with which Ansible marks texts
+    plain = json.loads(json.dumps(value))
+    return str(yaml.safe_dump(plain, default_flow_style=True, sort_keys=False, width=sys.maxsize)).strip()

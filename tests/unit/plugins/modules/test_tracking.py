@@ -1,0 +1,160 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""From an inventory to the record on the stand-in, and back to the notes of the plan."""
+
+import pytest
+import yaml
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import record
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import run as tracker
+from ansible_collections.baremetal.proxmox.plugins.modules import resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import declarations, tracking
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.undeclared import notes
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_contract import CASES, DERIVED, Subject
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import run_with
+
+
+class Site:
+    def __init__(self, name, root, monkeypatch):
+        self.subject = Subject(name, CASES[name].releases[-1], root / "node", monkeypatch)
+        self.scope = tracking.SERVER if name.startswith("pbs_") else tracking.CLUSTER
+        self.file = root / "etc/pve/priv/baremetal-proxmox-declared/cluster/1.json"
+        self.monkeypatch = monkeypatch
+        (root / "etc/pve/priv").mkdir(parents=True)
+        monkeypatch.setattr(tracker, "Machine", lambda: Machine(root))
+
+    def _send(self, request, check=False):
+        found = []
+
+        def track(*arguments, real=tracker.track, **options):
+            found.extend(real(*arguments, **options))
+
+        def start(connect):
+            with self.monkeypatch.context() as patch:
+                patch.setattr(batch.Connections, "client", lambda own, _runner: connect(own.module))
+                patch.setattr(tracker, "track", track)
+                resources.main()
+
+        result = self.subject.api.run(start, check=check, config={}, tracking=[request])
+        assert (result["failed"], result["changed"], self.subject.api.writes) == (False, False, [])
+        self.warnings = " ".join(result["warnings"])
+        return found
+
+    def run(self, path="/a", check=False, **variables):
+        host = run_with(ansible_inventory_sources=[path], **variables).own
+        self._send(
+            tracking.recording(host, self.scope, [{"user": {"config": variables.get("pve_access_users")}}]), check
+        )
+
+    def plan(self, path="/a", tags=None, **variables):
+        return self._send(
+            tracking.survey(run_with(ansible_inventory_sources=[path], **variables).own, self.scope, tags)
+        )
+
+    def former(self, path="/a", **variables):
+        return [one["id"] for one in self.plan(path, **variables) if one["former"]]
+
+
+def users(*names):
+    return {"pve_access_users": [{"userid": f"{name}@pve"} for name in names]}
+
+
+@pytest.fixture
+def site(tmp_path, monkeypatch):
+    found = Site("user", tmp_path, monkeypatch)
+    found.subject.run(users("eva", "max", "ida", "tom")["pve_access_users"])
+    return found
+
+
+@pytest.mark.parametrize(
+    "name", [one for one in CASES if one.replace(".", "_") in declarations.KINDS and one not in DERIVED]
+)
+def test_deleted_variable_is_named_with_lines_that_end_the_notes(name, tmp_path, monkeypatch):
+    site, kind = Site(name, tmp_path, monkeypatch), name.replace(".", "_")
+    variable, items = declarations.variable_of(kind), list(CASES[name].items)
+    site.subject.run(items)
+    if variable == "pve_ha_placement":
+        items = [{"name": CASES[name].key(one)[0]} for one in items]
+    site.run(**{variable: items})
+    assert site.former(**{variable: items}) == []
+    lines = notes({"pve1": site.plan()})
+    absent = yaml.safe_load("\n".join(line for line in lines if "state: absent" in line))
+    assert len(absent) == len(items)
+    assert site.former(**{variable: absent}) == []
+    untracked = [yaml.safe_load(line.partition(": ")[2])[0] for line in lines if "pve_untracked" in line]
+    site.run(pve_untracked=untracked)
+    assert site.former() == []
+
+
+def test_objects_of_others_are_only_counted(site):
+    found = [one for one in site.plan(**users("eva")) if one["kind"] != "group"]
+    assert notes({"pve1": found}) == ["Objects that this inventory does not manage: 3. report.yml lists them."]
+
+
+def test_plan_and_check_mode_write_nothing(site):
+    site.plan(**users("eva"))
+    site.run(check=True, **users("eva"))
+    assert not site.file.parent.parent.exists()
+
+
+def test_note_outlasts_runs_but_not_its_object(site):
+    site.run(**users("eva", "max"))
+    site.run(**users("max"))
+    assert site.former(**users("max")) == ["eva@pve"]
+    assert site.former(tags=["guest"]) == []
+    site.subject.run([{"userid": "eva@pve"}], "deleted")
+    site.run(**users("max"))
+    site.subject.run([{"userid": "eva@pve"}])
+    assert site.former(**users("max")) == []
+
+
+def test_copies_share_a_record_and_other_inventories_do_not(site):
+    site.run("/a", **users("eva", "max"))
+    site.run("/other", **users("ida", "tom"))
+    assert site.former("/copy", **users("max")) == ["eva@pve"]
+    assert site.former("/other", **users("ida")) == ["tom@pve"]
+    assert site.former("/similar", pve_inventory_name="lab", **users("max")) == []
+    site.run("/a", pve_inventory_name="main", **users("max"))
+    assert site.former("/anywhere", pve_inventory_name="main") == ["eva@pve", "max@pve"]
+
+
+def test_no_removal_is_proposed_for_what_another_inventory_declares(site):
+    site.run(pve_inventory_name="old", **users("eva"))
+    site.run(pve_inventory_name="new", **users("eva"))
+    text = " ".join(notes({"pve1": site.plan(pve_inventory_name="old")}))
+    assert "another inventory declares it" in text
+    assert "absent" not in text
+
+
+@pytest.mark.parametrize("content", [b"", b"\xff", b"[]", b'{"name": "", "sources": [], "declared": {"user": 1}}'])
+def test_damaged_record_is_replaced(site, content):
+    site.run(**users("eva"))
+    site.file.write_bytes(content)
+    site.run(**users("max"))
+    assert "is damaged" in site.warnings
+    assert (site.former(), site.warnings) == (["max@pve"], "")
+
+
+def test_unwritable_record_is_a_warning(site):
+    site.file.parent.parent.write_text("")
+    site.run(**users("eva"))
+    assert "Cannot track" in site.warnings
+
+
+def test_record_stays_bounded_with_5000_changing_guests(tmp_path):
+    sizes, warnings = [], []
+    for start in range(100_000, 125_000, 5000):
+        vmids = range(start, start + 5000)
+        declared = {"vm": {str(vmid): record.mark("x" * 200) for vmid in vmids}}
+        for kind, form in (("ha_resource", "vm:{}"), ("guest_firewall", "{}"), ("replication_job", "{}-0")):
+            declared[kind] = dict.fromkeys(map(form.format, vmids), "")
+        shelf = record.Shelf(tmp_path, warnings.append)
+        shelf.select("", "here", declared)
+        shelf.save()
+        sizes.append(sum(file.stat().st_size for file in tmp_path.iterdir()))
+    assert sizes[0] < 300 * 1024
+    assert max(sizes) <= record.MOST_BYTES
+    assert "is full" in warnings[0]
