@@ -157,6 +157,7 @@ class CrushRule(CephResource):
                     "",
                     f"cannot be {change.action}d: {reason}",
                     "Set another crush_rule for the pool (module ceph_pool)",
+                    pending=change.absent,
                 )
 
     def explain(self, item: Item, reason: str) -> str | None:

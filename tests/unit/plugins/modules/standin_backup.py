@@ -79,6 +79,9 @@ class BackupStandIn:
 
     def module(self, resource: type[Resource], *, check: bool = False, **arguments: Any) -> dict[str, Any]:
         """Runs the module of a resource; C(writes) has the calls of this run only."""
+        return self.run(lambda connect: BackupServerModule(resource, connect).run(), check=check, **arguments)
+
+    def run(self, main: Any, *, check: bool = False, **arguments: Any) -> dict[str, Any]:
         self.writes = []
         arguments |= {"_ansible_check_mode": True} if check else {}
 
@@ -86,6 +89,6 @@ class BackupStandIn:
             def connect(_module: Any) -> FakeClient:
                 return FakeClient(self, product=BACKUP_SERVER)
 
-            BackupServerModule(resource, connect).run()
+            main(connect)
 
         return run_module(self._monkeypatch, start, arguments, transport=self)

@@ -76,6 +76,8 @@ def test_deleted_variable_is_named_with_lines_that_end_the_notes(name, tmp_path,
     site, kind = Site(name, tmp_path, monkeypatch), name.replace(".", "_")
     variable, items = declarations.variable_of(kind), list(CASES[name].items)
     site.subject.run(items)
+    # reading all other kinds each time would be slow
+    monkeypatch.setattr(tracking, "KINDS", {kind: declarations.KINDS[kind]})
     if variable == "pve_ha_placement":
         items = [{"name": CASES[name].key(one)[0]} for one in items]
     site.run(**{variable: items})
@@ -92,6 +94,10 @@ def test_deleted_variable_is_named_with_lines_that_end_the_notes(name, tmp_path,
 def test_objects_of_others_are_only_counted(site):
     found = [one for one in site.plan(**users("eva")) if one["kind"] != "group"]
     assert notes({"pve1": found}) == ["Objects that this inventory does not manage: 3. report.yml lists them."]
+
+
+def test_new_backup_server_has_no_objects_of_others(tmp_path, monkeypatch):
+    assert Site("pbs_user", tmp_path, monkeypatch).plan() == []
 
 
 def test_plan_and_check_mode_write_nothing(site):
