@@ -26,9 +26,8 @@ from .model import Call, Step
 CLUSTER, NODE = "cluster", "node"
 _SCOPE_OF_PART = {"node": NODE, "backup_server": SERVER}
 _SCOPE_OF_STEP = {
-    **dict.fromkeys(
-        ("resources.cluster", "ha.resources", "certificate.accounts", "ceph.data", "gateways.buckets"), CLUSTER
-    ),
+    **dict.fromkeys(("resources.cluster", "firewall.unlisted", "ha.resources"), CLUSTER),
+    **dict.fromkeys(("certificate.accounts", "certificate.unlisted", "ceph.data", "gateways.buckets"), CLUSTER),
     "node_options.node": NODE,
     "backup_server.configuration": SERVER,
 }

@@ -77,6 +77,7 @@ class Shelf:
 
     def __init__(self, directory: Path, warn: Callable[[str], None]) -> None:
         self._warn = warn
+        self._directory = directory
         self._files = [directory / f"{number}.json" for number in range(1, MOST_INVENTORIES + 1)]
         self._damaged: list[Path] = []
         self._file: Path | None = None
@@ -96,6 +97,11 @@ class Shelf:
 
     def select(self, name: str, source: str, declared: Objects) -> None:
         """Find the record of this inventory, and bring it up to date in memory."""
+        is_emptied = not (self.others or self._damaged) and self._directory.is_dir()
+        if is_emptied and any(declared.values()):
+            self._warn(
+                f"The record in {self._directory} is lost, so the plan cannot name what the inventory once declared."
+            )
         self._file = self._match(name, source, declared)
         if self._file:
             self.own = self.others.pop(self._file)
@@ -146,4 +152,4 @@ class Shelf:
         for file in self._files:
             if file not in self.others:
                 return file
-        raise ProxmoxError(f"{self._files[0].parent} has {MOST_INVENTORIES} inventories already. Delete an unused file")
+        raise ProxmoxError(f"{self._directory} has {MOST_INVENTORIES} inventories already. Delete an unused file")

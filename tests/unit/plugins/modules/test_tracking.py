@@ -144,6 +144,14 @@ def test_damaged_record_is_replaced(site, content):
     assert (site.former(), site.warnings) == (["max@pve"], "")
 
 
+def test_lost_record_is_a_warning(site):
+    site.run(**users("eva"))
+    site.file.unlink()
+    site.run(**users("max"))
+    assert "is lost" in site.warnings
+    assert site.former() == ["max@pve"]
+
+
 def test_unwritable_record_is_a_warning(site):
     site.file.parent.parent.write_text("")
     site.run(**users("eva"))
@@ -157,10 +165,10 @@ def test_record_stays_bounded_with_5000_changing_guests(tmp_path):
         declared = {"vm": {str(vmid): record.mark("x" * 200) for vmid in vmids}}
         for kind, form in (("ha_resource", "vm:{}"), ("guest_firewall", "{}"), ("replication_job", "{}-0")):
             declared[kind] = dict.fromkeys(map(form.format, vmids), "")
-        shelf = record.Shelf(tmp_path, warnings.append)
+        shelf = record.Shelf(tmp_path / "records", warnings.append)
         shelf.select("", "here", declared)
         shelf.save()
-        sizes.append(sum(file.stat().st_size for file in tmp_path.iterdir()))
+        sizes.append(sum(file.stat().st_size for file in tmp_path.glob("records/*")))
     assert sizes[0] < 300 * 1024
     assert max(sizes) <= record.MOST_BYTES
     assert "is full" in warnings[0]
