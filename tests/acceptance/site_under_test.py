@@ -52,6 +52,7 @@ PATIENCE = {
         "latency_fail_ms": 5000,
     },
 }
+HISTORY = "/etc/pve/priv/baremetal-proxmox-history"
 SNAPSHOT = r"""
 import hashlib, json, os, sys
 found = {}
@@ -316,9 +317,9 @@ class Site:
         return done.stdout
 
     def snapshot(self, node: str, *tops: str) -> dict[str, str]:
-        """{path: content below /etc/pve, or hash elsewhere}, without what a cluster writes by itself."""
+        """{path: content below /etc/pve, or hash elsewhere}, without the history and what a cluster writes by itself."""
         found = json.loads(self.run(node, ["python3", "-c", SNAPSHOT, *tops]))
-        return {path: content for path, content in found.items() if not VOLATILE.search(path)}
+        return {path: content for path, content in found.items() if not (VOLATILE.search(path) or HISTORY in path)}
 
     def cluster_files(self, node: str) -> dict[str, str]:
         """/etc/pve in a form that can be compared between two racks: what is made anew for each cluster only by name."""
