@@ -24,7 +24,7 @@ notes:
   - A node in maintenance takes no guests.
 options:
   guests:
-    description: Guests and their nodes. They are migrated one after another.
+    description: Guests and their nodes. A guest waits for the earlier ones that leave its target.
     type: list
     elements: dict
     default: []
@@ -49,6 +49,20 @@ options:
     description: Allow running containers to be restarted. They cannot be migrated live.
     type: bool
     default: false
+  workers:
+    description:
+      - Most migrations at once from or to each node. V(1) handles all guests one after another.
+      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries
+        no link of corosync, and otherwise one.
+    type: int
+    version_added: 0.5.0
+  pairs:
+    description:
+      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
+      - By default, this applies to all guests.
+    type: list
+    elements: raw
+    version_added: 0.5.0
   timeout:
     description: Time limit for each guest in seconds.
     type: int
@@ -75,7 +89,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 changes:
-  description: The guests that were migrated, in this order.
+  description: The guests that were migrated, in the order of O(guests).
   returned: success
   type: list
   elements: dict

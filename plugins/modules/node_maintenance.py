@@ -73,6 +73,20 @@ options:
     description: Time in seconds to wait for running tasks, and for Ceph to be healthy.
     type: int
     default: 600
+  workers:
+    description:
+      - Most migrations at once from or to each node. V(1) handles all guests one after another.
+      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries
+        no link of corosync, and otherwise one.
+    type: int
+    version_added: 0.5.0
+  pairs:
+    description:
+      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
+      - By default, this applies to all guests.
+    type: list
+    elements: raw
+    version_added: 0.5.0
   timeout:
     description:
       - Time limit for each guest in seconds.

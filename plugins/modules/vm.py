@@ -446,6 +446,9 @@ options:
         type: str
         choices: [on_create, always]
         default: on_create
+  workers:
+    description: Most tasks that run at once on each node, 2 by default. V(1) makes all changes one after another.
+    type: int
   written_as:
     description: 'For the warnings about options that have no effect: by VMID, the key that the user has written for the
       path of an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it.'

@@ -23,6 +23,7 @@ from ..core.errors import ApiError, AuthError, ConnectionLost, InputError, Proxm
 from ..core.http_secrets import header_value
 from ..core.identifiers import has_dot_segment
 from ..core.repeated import Repeated
+from ..core.workers import idle
 from ..node.certificates import TrustError
 from ..node.machine import Machine
 from . import backup_server, session
@@ -224,7 +225,8 @@ class Client:
                         service = self.product.service
                         error.hint = f"Check 'systemctl status {service}' on this node."
                     raise
-                time.sleep(pause)
+                with idle():
+                    time.sleep(pause)
         raise AssertionError("unreachable")
 
     def task(self, upid: str, timeout: float = 600.0) -> str:
@@ -241,7 +243,8 @@ class Client:
                 break
             if time.monotonic() + pause >= deadline:
                 raise Timeout(f"task {upid}", timeout, status["status"])
-            time.sleep(pause)
+            with idle():
+                time.sleep(pause)
         result = str(status.get("exitstatus", "no exit status"))
         if result == "OK" or result.startswith("WARNINGS:"):
             return result

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import Any
 
 from .errors import Timeout
+from .workers import idle
 
 
 class Deadline:
@@ -48,4 +49,5 @@ class Deadline:
                 return seen
             if last_chance:
                 raise Timeout(what, self.seconds, seen)
-            self._sleep(min(interval, max(self.left, 0.01)))
+            with idle():
+                self._sleep(min(interval, max(self.left, 0.01)))

@@ -26,6 +26,7 @@ from ..lease import away, lock
 from ..lease.identity import Run
 from ..lease.record import Maintenance, Record, moment
 from ..node.machine import Machine
+from ..resources.guests import convoy
 from .drain import Drain, Return, Undone
 from .guests import GuestChange
 from .ha import Ha
@@ -39,6 +40,7 @@ ARGUMENTS: dict[str, Any] = {
     "accept": {"type": "list", "elements": "str", "default": []},
     "patience": {"type": "int", "default": 600},
     "timeout": {"type": "int", "default": 3600},
+    **convoy.ARGUMENTS,
 }
 _SETTINGS = {"ha": "the maintenance mode of the HA manager", "noout": "the Ceph flag noout"}
 
@@ -65,7 +67,9 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     params, machine, node = module.params, record.machine, record.machine.hostname
     others = {name: why for name, why in away.in_maintenance(api, machine).items() if name != node}
     checks.patiently(module, Ha(api, machine.cli, node).until_calm)
-    drain = Drain(api, machine, params["guests"], others, retry_jobs=not module.check_mode)
+    drain = Drain(
+        api, machine, params["guests"], others, retry_jobs=not module.check_mode, convoy=convoy.Convoy(api, params)
+    )
     hint = "remove their HA resources first" if drain.ha else "set quorum: false (pve_upgrade_quorum)"
     hint = f"Bring the other nodes back. If there are only two, {hint}"
     # without quorum, HA restarts the nodes
@@ -107,7 +111,7 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
         stays = noted.found if noted else _set_by_hand(api, node, daemons)
         for name in stays:
             module.warn(f"{node} keeps {_SETTINGS[name]}. End it with node_maintenance and state: absent.")
-    back = Return(api, machine, ha="ha" not in stays)
+    back = Return(api, machine, ha="ha" not in stays, convoy=convoy.Convoy(api, params))
     release = daemons is not None and daemons.flagged and "noout" not in stays
     changed = back.changed or release or noted is not None
     unfinished = Finding("", f"{node} has half-installed packages", "Run upgrade.yml first", pending=True)

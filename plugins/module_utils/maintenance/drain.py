@@ -14,9 +14,10 @@ from ..api.connection import Api
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed
 from ..core.wait import Deadline
+from ..core.workers import idle
 from ..node.machine import Machine
 from ..resources.guests import located
-from ..resources.guests.actions import each
+from ..resources.guests.convoy import Convoy
 from ..resources.guests.migration import Cluster
 from ..resources.replication import runs
 from .departures import Departures
@@ -43,7 +44,9 @@ class Drain:
         closed: Collection[str] = (),
         *,
         retry_jobs: bool = False,
+        convoy: Convoy | None = None,
     ) -> None:
+        self._convoy = convoy or Convoy(api, {})
         self._api, self._machine, node = api, machine, machine.hostname
         self._guests, self._manager = Guests(api, node, rules), Ha(api, machine.cli, node)
         self.ha = bool(self._manager.resources)
@@ -83,13 +86,13 @@ class Drain:
             runs.await_idle(self._api, self._machine.hostname, managed, timeout)
             self._manager.enable(Deadline(patience))
         own = [step for step in self.steps if not step.managed]
-        each([step for step in own if step.live], lambda step: self._guests.leave(step, timeout))
+        self._convoy.each([step for step in own if step.live], lambda step: self._guests.leave(step, timeout))
         # no guest is interrupted for a drain that the HA manager cannot finish
         rest = [step for step in own if not step.live]
         self._until_gone([*self.kept, *(step.guest.vmid for step in rest)], timeout)
         # a guest that ignores its shutdown should not keep the others from leaving
         rest.sort(key=lambda step: (-step.guest.startup.order, step.action == "stop", -step.guest.vmid))
-        each(rest, lambda step: self._guests.leave(step, timeout))
+        self._convoy.each(rest, lambda step: self._guests.leave(step, timeout))
         self._until_gone(self.kept, timeout)
         if moved := {sid_of(step.guest.row) for step in self.steps if step.managed}:
             self._manager.until_settled(Deadline(timeout), lambda sid, _service: sid in moved)
@@ -132,7 +135,7 @@ class Drain:
         if self.ha:
             # also if the manager has not taken the request yet
             self._manager.ask("disable")
-        return Return(self._api, self._machine).carry_out(timeout)
+        return Return(self._api, self._machine, convoy=self._convoy).carry_out(timeout)
 
 
 class Return:
@@ -141,7 +144,8 @@ class Return:
     Without C(ha), the maintenance mode of the HA manager and its guests are left alone.
     """
 
-    def __init__(self, api: Api, machine: Machine, *, ha: bool = True) -> None:
+    def __init__(self, api: Api, machine: Machine, *, ha: bool = True, convoy: Convoy | None = None) -> None:
+        self._convoy = convoy or Convoy(api, {})
         node = machine.hostname
         self._guests, self._manager = Guests(api, node, {}), Ha(api, machine.cli, node)
         self.ha = ha and bool(self._manager.resources)
@@ -179,9 +183,10 @@ class Return:
             delays = step in starts[:-1] and (step.target or not step.guest.running)
             self._guests.come_back(step, timeout)
             if delays and step.guest.startup.up:
-                time.sleep(step.guest.startup.up)
+                with idle():
+                    time.sleep(step.guest.startup.up)
 
-        each([*starts, *(one for one in steps if one.live)], bring)
+        self._convoy.each([*starts, *(one for one in steps if one.live)], bring)
 
     def _from_manager(self, timeout: float) -> list[Finding]:
         """The next drain may take away the partner of a guest, so this one has to run again first."""

@@ -36,7 +36,7 @@ notes:
   - A node in maintenance takes no guests.
 options:
   guests:
-    description: Guests and their nodes. They are migrated one after another.
+    description: Guests and their nodes. A guest waits for the earlier ones that leave its target.
     suboptions:
       vmid:
         description: VMID of the guest.
@@ -50,6 +50,17 @@ options:
       - Each of them goes to the node that has promised the smallest part of its memory and can take it.
   restart:
     description: Allow running containers to be restarted. They cannot be migrated live.
+  workers:
+    description:
+      - Most migrations at once from or to each node. V(1) handles all guests one after another.
+      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries no link of
+        corosync, and otherwise one.
+    version_added: 0.5.0
+  pairs:
+    description:
+      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
+      - By default, this applies to all guests.
+    version_added: 0.5.0
   timeout:
     description: Time limit for each guest in seconds.
 """
@@ -70,7 +81,7 @@ options:
 """
     returns = """
 changes:
-  description: The guests that were migrated, in this order.
+  description: The guests that were migrated, in the order of O(guests).
   returned: success
   type: list
   elements: dict

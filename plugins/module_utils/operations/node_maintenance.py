@@ -69,6 +69,17 @@ options:
     description: Health checks of Ceph that do not matter, such as V(POOL_NO_REDUNDANCY).
   patience:
     description: Time in seconds to wait for running tasks, and for Ceph to be healthy.
+  workers:
+    description:
+      - Most migrations at once from or to each node. V(1) handles all guests one after another.
+      - The default is the datacenter option C(max_workers). Without it, there are two if the migration network carries no link of
+        corosync, and otherwise one.
+    version_added: 0.5.0
+  pairs:
+    description:
+      - Lists of guests, by name or VMID, of which only one is restarted at a time. With V([]), there are no such guests.
+      - By default, this applies to all guests.
+    version_added: 0.5.0
   timeout:
     description:
       - Time limit for each guest in seconds.

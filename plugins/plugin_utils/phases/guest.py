@@ -163,7 +163,10 @@ def _files(host: Host, found: Stages) -> Data:
         used = used_files([*found.guests, *_limit(host).among(_listed(host))])
         images = [one for one in images if image_volume(one) in used]
         snippets = [one for one in snippets if f"{one.get('storage')}:snippets/{one.get('name')}" in used]
-    return {"guest_image": {"config": images}, "guest_snippet": {"config": snippets}}
+    return {
+        "guest_image": {"config": images, **host.values.pick(workers="pve_guest_workers")},
+        "guest_snippet": {"config": snippets},
+    }
 
 
 def modules(host: Host) -> Data:
@@ -173,6 +176,7 @@ def modules(host: Host) -> Data:
         allow_remove="pve_guest_remove",
         require_backup="pve_guest_remove_backup_max_age",
         protect_backups="pve_guest_protect_backups",
+        workers="pve_guest_workers",
     )
     how |= _skipping(host) | _rebuilding(host) | _limited_state(host)
     guests = {
@@ -289,6 +293,10 @@ def finish(host: Host) -> Work:
     if any(late.values()) and not host.run.planning and (host.run.limited or not host.run.check_mode):
         late = _items(host, ready=list(_ready(host))).late
     if any(late.values()):
-        how = host.values.pick(protect_backups="pve_guest_protect_backups") | _skipping(host) | _rebuilding(host)
+        how = (
+            host.values.pick(protect_backups="pve_guest_protect_backups", workers="pve_guest_workers")
+            | _skipping(host)
+            | _rebuilding(host)
+        )
         guests = {kind: {"config": late[kind], **_written_as(items(host), kind), **how} for kind in KINDS}
         yield Call({"config": {**guests, **_firewalls(host, late)}})

@@ -27,7 +27,9 @@ def _limits(host: Host) -> dict[str, Any]:
 
 
 def _maintenance(host: Host, **options: object) -> Call:
-    return Call({"reason": "upgrade", "temporary": True, **_limits(host), **options})
+    pairs = [list(pair["guests"]) for pair in host.values.get("pve_guest_pairs", ())]
+    together = {"pairs": pairs, **host.values.pick(workers="pve_guest_workers")}
+    return Call({"reason": "upgrade", "temporary": True, **_limits(host), **together, **options})
 
 
 def _automatic(host: Host) -> bool:

@@ -110,6 +110,12 @@ argument_specs:
         version_added: 0.5.0
         description: >-
           Limits the plan or the run to these guests, each by name, by VMID, or as V(tag:NAME). Set it with C(-e).
+      pve_guest_workers:
+        type: int
+        version_added: 0.5.0
+        description: >-
+          Most tasks that run at once on each node while guests are created, removed or migrated. V(1) does everything one
+          after another. By default, there are two, and migrations follow the datacenter option C(max_workers).
       pve_guest_rebuild:
         type: list
         elements: str

@@ -99,9 +99,13 @@ class GuestChecks(GuestGoal):
     def summary(self, change: Change) -> str:
         if change.action != "create":
             return ""
+        return of_new(self.predicted(change), self.parts)
+
+    def predicted(self, change: Change) -> Item:
+        """Return the options of a new guest, with those that it inherits."""
         # before Proxmox VE is installed, nothing is reviewed
         predicted = self._review.predicted(change.key) if hasattr(self, "_review") else None
-        return of_new(predicted or change.goal.values, self.parts)
+        return predicted or change.goal.values
 
     def effects(self, change: Any) -> Iterable[str]:
         return impact.of_change(change, self.type, self.parts)

@@ -18,6 +18,7 @@ from ...core.errors import ProxmoxError, TaskError
 from ...core.findings import Finding
 from ...core.kinds import TAGS
 from ...core.resource import Item
+from ...core.workers import claimed
 from ...lease.away import HOME_TAG
 from .. import linked_clones
 from ..storage import Storage
@@ -139,7 +140,9 @@ class Cloning:
         if node != route.target:
             option = "targetstorage" if self._guest.type == "qemu" else "target-storage"
             storage = route.storage if route.stranded else None
-            self._api.post(f"{self._path(node, vmid)}/migrate", target=route.target, **{option: storage})
+            # several at once could starve corosync
+            with claimed({"migration": 1}):
+                self._api.post(f"{self._path(node, vmid)}/migrate", target=route.target, **{option: storage})
         clone = self._read(vmid, route.target)
         linked = linked_clones.templates_of(clone.raw["texts"].values())
         if not linked:

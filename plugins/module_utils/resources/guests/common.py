@@ -18,6 +18,7 @@ from typing import Any, ClassVar
 from ...core.grouping import Sentence, collecting
 from ..backups import guards
 from ..run import ResourceModule
+from . import many
 from .checks import GuestChecks
 from .rebuild.run import GuestApi, GuestRun
 from .writing import GuestWriter
@@ -66,6 +67,7 @@ class ManagedGuest(GuestChecks, GuestWriter):
     merges_keys = True
     recreatable = False
     options = {
+        "workers": many.OPTION,
         "written_as": {
             "description": (
                 "For the warnings about options that have no effect: by VMID, the key that the user has written for the path of"

@@ -6,17 +6,40 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from functools import partial
 from typing import Any
 
+from ...api.connection import Api
+from ...core.changes import Change
+from ...core.options import Options
+from ...core.workers import ALL, Job
 from ..run import ResourceModule
 from .image_versions import ImageVersions
 from .images import GuestImage
+from .many import ManyAtOnce
+
+
+class ParallelImages(ManyAtOnce):
+    noun = "images"
+
+    def jobs(self, changes: Sequence[Change]) -> list[Job]:
+        """All nodes download an image at the same time. No image is removed unless all downloads have succeeded."""
+        downloads = [change.key for change in changes if change.action != "delete"]
+        jobs = []
+        for change in changes:
+            after = downloads if change.action == "delete" else ()
+            jobs.append(Job(change.key, partial(self.make, change), {ALL: self.per_node}, after))
+        return jobs
 
 
 class ImageModule(ResourceModule):
     """Warns of files that are not the listed ones."""
 
     resource: GuestImage
+
+    def flow(self, module: Options, api: Api) -> ParallelImages:
+        return ParallelImages(self.resource, module, api)
 
     def result(self, module: Any, api: Any, wanted: Any, **limits: Any) -> dict[str, Any]:
         found = super().result(module, api, wanted, **limits)

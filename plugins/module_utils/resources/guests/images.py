@@ -21,7 +21,7 @@ from ...core.resource import Field, Item, Reference, Resource, Variant
 from .. import cluster
 from ..cluster import Node
 from ..storage import Storage
-from . import active_storages, unpacking
+from . import active_storages, many, unpacking
 from .downloading import Downloads, file_names
 from .image_names import COMPRESSIONS, stored_name
 from .image_versions import SHARED, Copy, ImageVersions
@@ -89,6 +89,7 @@ class GuestImage(Resource):
     name = "image"
     plural = "images"
     module = "guest_image"
+    options = {"workers": many.OPTION}
     runner = "resources.guests.image_module.ImageModule"
     variable = "pve_guest_images"
     # Nobody can tell where an existing file came from, so an inventory that is gathered has none

@@ -18,7 +18,7 @@ from functools import cached_property
 from typing import Any
 
 from ...api.connection import Api
-from ...core import wording
+from ...core import wording, workers
 from ...core.changes import judge
 from ...core.effects import INTERRUPTS, MOVES_DATA
 from ...core.errors import ApiError, InputError, ProxmoxError, TaskError, Timeout
@@ -28,8 +28,8 @@ from ...core.wait import Deadline
 from .. import versions
 from ..replication import runs
 from ..replication.readiness import Readiness
-from . import identity, located, settling
-from .actions import Named, each, named
+from . import convoy, identity, located, lock_timeouts, settling
+from .actions import Named, named
 from .active_storages import HINT, ActiveStorages
 from .local_volumes import Transfer
 from .placement import Placement
@@ -48,6 +48,7 @@ ARGUMENTS: dict[str, Any] = {
     "all_of": {"type": "str"},
     "restart": {"type": "bool", "default": False},
     "timeout": {"type": "int", "default": 3600},
+    **convoy.ARGUMENTS,
 }
 _NOT_MOVED = "See 'ha-manager status' and the task log of its node."
 _MOUNT = re.compile(r"rootfs|mp\d+")
@@ -64,6 +65,10 @@ class Move:
     @property
     def target(self) -> str:
         return str(self.guest.item["node"])
+
+    @property
+    def live(self) -> bool:
+        return not self.options.get("restart")
 
     def summary(self) -> dict[str, Any]:
         row = self.guest.row
@@ -107,11 +112,8 @@ class Move:
                 )
             return row["node"] == self.target, f"on {row['node']}"
 
-        def migrate() -> None:
-            api.post_within(deadline.left, f"{guest.path}/migrate", target=self.target, **self.options)
-
         runs.await_idle(api, guest.row["node"], [guest.vmid], deadline.left)
-        runs.between_runs(api, guest.row["node"], guest.vmid, migrate)
+        runs.between_runs(api, guest.row["node"], guest.vmid, lambda: self._migrate(api, guest, deadline))
         idle = Deadline(settling.SECONDS)
         try:
             deadline.until(f"it to arrive on {self.target}", arrived, interval=1)
@@ -120,12 +122,25 @@ class Move:
                 error.hint = f"The HA manager has not migrated it. {_NOT_MOVED}"
             raise
 
+    def _migrate(self, api: Api, guest: Named, deadline: Deadline) -> None:
+        """A container is not restarted again for a lock that has timed out."""
+        for attempt in range(1, lock_timeouts.ATTEMPTS + 1):
+            try:
+                api.post_within(deadline.left, f"{guest.path}/migrate", target=self.target, **self.options)
+                return
+            except TaskError as error:
+                repeats = self.live and attempt < lock_timeouts.ATTEMPTS and lock_timeouts.is_repeatable(error)
+                if not repeats or self._located(api).row["node"] != guest.row["node"]:
+                    raise
+            workers.fewer([f"node {self.target}"])
+
     def _located(self, api: Api) -> Named:
         return Named(api, self.guest.item, located.guests(api)[str(self.guest.vmid)])
 
 
 def converge(module: Any, api: Api) -> dict[str, Any]:
     seconds, source = module.params["timeout"], module.params["all_of"]
+    together = convoy.Convoy(api, module.params)
     cluster = Cluster(api, retry_jobs=not module.check_mode)
     common = {"storage": None, "restart": module.params["restart"]}
     items = [{**common, **item} for item in module.params["guests"]]
@@ -146,7 +161,7 @@ def converge(module: Any, api: Api) -> dict[str, Any]:
         moves += [] if any(not one.warning for one in wrong) else [Move(guest, options)]
     judge(module, findings)
     if not module.check_mode:
-        each(moves, lambda one: one.carry_out(api, seconds))
+        together.each(moves, lambda one: one.carry_out(api, seconds))
     return {
         "changed": bool(moves),
         "changes": [one.summary() for one in moves],

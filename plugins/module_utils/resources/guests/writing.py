@@ -17,14 +17,17 @@ from ...core.changes import Change, read_present
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding
 from ...core.grouping import Sentence
+from ...core.kinds import read_bool
 from ...core.plan import Planner
 from ...core.resource import Item
 from ...core.wait import Deadline
+from ...core.workers import claimed
 from ..replication import runs
 from ..replication.removal import ReplicaRemoval
 from . import (
     creation,
     located,
+    lock_timeouts,
     moving,
     passwords,
     rewriting,
@@ -211,7 +214,14 @@ class GuestWriter(GuestGoal):
         if change.present.raw["lock"] in (None, "suspended"):
             for finding in ReplicaRemoval(api, located.node_in(path), self.type, int(change.key)).carry_out():
                 self.warn(finding.inside(change.where))
-        api.delete(path, purge=True)
+        # freeing a large volume holds the lock of its storage for longer than another task waits
+        with claimed(dict.fromkeys(self._freeing(api, change, located.node_in(path)), 1)):
+            lock_timeouts.complete_removal(api, api.delete(path, purge=True))
+
+    def _freeing(self, api: Api, change: Any, node: str) -> list[str]:
+        names = {name for _place, name in self.storages(change.present.values)}
+        shared = {row["storage"] for row in api.get("/storage") if read_bool(row.get("shared", 0))}
+        return [f"freeing {name}" if name in shared else f"freeing {name} on {node}" for name in names]
 
     def _path(self, change: Any) -> str:
         return f"/nodes/{change.present.raw['location']}/{self.type}/{change.key}"

@@ -23,8 +23,8 @@ from ....core.history import recording
 from ....core.options import Options
 from ....lease.lock import held
 from ...cluster import Guest
-from ...run import Run
 from ..origins import Origins
+from ..parallel_run import ParallelGuests
 from ..writing import GuestWriter
 from . import guards, lines
 from .journal import Rebuild
@@ -45,7 +45,7 @@ class GuestApi(Api):
         return answer
 
 
-class GuestRun(Run):
+class GuestRun(ParallelGuests):
     resource: GuestWriter
     api: GuestApi
 
@@ -120,6 +120,9 @@ class GuestRun(Run):
         # its data is given up on purpose
         predecessors = self.resource.predecessors
         predecessors.found = [one for one in predecessors.found if str(one.backup.vmid) not in self._rebuilds]
+
+    def rebuilt(self) -> Collection[str]:
+        return self._rebuilds
 
     def make(self, change: Change) -> None:
         self.api.doomed = ()

@@ -173,6 +173,7 @@ def _follow(process: subprocess.Popen[str], task: Task) -> None:
 def run(job: dict[str, Any]) -> None:
     """The body of the worker process. Its stdout is the log, or in the foreground a pipe to who writes the log."""
     task = decode(job["upid"])
+    _warnings.clear()
     try:
         if job["fail"]:
             raise Failure(job["fail"])

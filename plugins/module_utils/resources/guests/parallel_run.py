@@ -1,0 +1,49 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Changes several guests at once, and goes on with fewer after a lock timeout."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import cast
+
+from ...core import workers
+from ...core.changes import Change
+from ...core.errors import TaskError
+from . import located, lock_timeouts
+from .checks import GuestChecks
+from .many import ManyAtOnce
+from .scheduling import Schedule
+
+
+class ParallelGuests(ManyAtOnce):
+    _schedule: Schedule
+
+    def rebuilt(self) -> Collection[str]:
+        """Return the VMIDs whose creation first destroys a guest."""
+        return ()
+
+    def jobs(self, changes: Sequence[Change]) -> list[workers.Job]:
+        self._schedule = Schedule(cast("GuestChecks", self.resource), self.api, self.per_node, self.rebuilt())
+        return self._schedule.jobs(changes, self.make)
+
+    def _converge(self, first: Change) -> None:
+        schedule = self._schedule
+        storages = schedule.storages(first) if first.action == "create" else ()
+        leftovers = lock_timeouts.Leftovers(self.api, first.key, schedule.nodes(first), storages)
+        change: Change | None = first
+        attempts = 0
+        while change:
+            try:
+                super()._converge(change)
+                return
+            except TaskError as error:
+                attempts += 1
+                if attempts == lock_timeouts.ATTEMPTS or not lock_timeouts.is_repeatable(error):
+                    raise
+            workers.fewer(schedule.storage_locks(first))
+            if first.key not in located.guests(self.api):
+                leftovers.free()
+            change = self._again(first)
