@@ -38,6 +38,9 @@
       changed_when: false
       when: __pve_upgrade_left.active
 
+    - name: Download the packages on all nodes
+      baremetal.proxmox.step: {name: upgrade.download}
+
     - name: Remember the object gateways outside of the cluster
       ansible.builtin.add_host:
         name: "{{ item }}"

@@ -12,7 +12,6 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 
 from ..module_utils.security.options import ARGUMENTS
-from ..plugin_utils.common.payloads import KeepsPayloads
 from ..plugin_utils.common.untrusted_results import WithoutFacts
 from ..plugin_utils.history.actions import Recorded
 
@@ -23,7 +22,7 @@ GRACE = 120
 PAUSE = 8
 
 
-class ActionModule(WithoutFacts, Recorded, KeepsPayloads):
+class ActionModule(WithoutFacts, Recorded):
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         variables = task_vars or {}
         result = {**super().run(tmp, task_vars), **self._execute_module(module_name=MODULE, task_vars=variables)}

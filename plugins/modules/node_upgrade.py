@@ -52,6 +52,13 @@ options:
       - With a pin, whoever has set it, a newer kernel is installed, but is no reason for a reboot.
     type: str
     version_added: 0.3.0
+  download_only:
+    description:
+      - Only download the packages, and return only RV(downloaded). With O(release), the sources of the node stay as they
+        are.
+    type: bool
+    default: false
+    version_added: 0.5.0
   timeout:
     description: Seconds to wait for other installations.
     type: int
@@ -83,6 +90,12 @@ packages:
   type: list
   elements: dict
   sample: [{name: pve-manager, from: 9.2.10, to: 9.2.11}]
+downloaded:
+  description: The files that were not in the cache of apt.
+  returned: with O(download_only)
+  type: list
+  elements: str
+  version_added: 0.5.0
 removed:
   description: Removed packages.
   returned: success

@@ -39,7 +39,9 @@ def test_guests_leave_and_return() -> None:
     running = {vmid for vmid, (node, state, _tags) in before.items() if (node, state) == (NODE, "running")}
     assert running
     raw(NODE, OUTDATE)
+    raw(NODE, "apt-get clean")
     output = upgrade(NODE)
+    assert output.index(f"{NODE}: download ") < output.index(f"{NODE}: migrate guest")
     for vmid in running:
         assert f"{NODE}: migrate guest {vmid} " in output
     raw(NODE, "dpkg --compare-versions $(dpkg-query --show --showformat='${Version}' pve-manager) gt 8")

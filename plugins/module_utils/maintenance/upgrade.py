@@ -27,6 +27,7 @@ from ..node import ceph_record, grub_devices, kernel_pin, nic_pins, secure_boot
 from ..node.commands import Command
 from ..node.machine import Machine, require_root
 from ..node.packages import RENAMES_NICS, UPDATE, UPGRADE, Apt, booted_unfinished
+from . import downloads
 from .release import RELEASES, TRY, Switch, begun
 
 if TYPE_CHECKING:
@@ -36,6 +37,7 @@ ARGUMENTS: dict[str, Any] = {
     "release": {"type": "str", "choices": list(RELEASES)},
     "accept": {"type": "list", "elements": "str", "default": []},
     "kernel": {"type": "str"},
+    "download_only": {"type": "bool", "default": False},
     "timeout": {"type": "int", "default": 1800},
 }
 
@@ -56,6 +58,8 @@ def converge(module: Options) -> dict[str, Any]:
     require_root()
     machine = Machine()
     with contextlib.nullcontext() if module.check_mode else held(machine, f"upgrade of {machine.hostname}"):
+        if module.params["download_only"]:
+            return downloads.converge(module, machine)
         return _converge(module, machine)
 
 

@@ -54,6 +54,10 @@ options:
       - The kernel that has to be pinned, or V(latest) for none. Otherwise, the module fails before it changes anything.
       - With a pin, whoever has set it, a newer kernel is installed, but is no reason for a reboot.
     version_added: 0.3.0
+  download_only:
+    description:
+      - Only download the packages, and return only RV(downloaded). With O(release), the sources of the node stay as they are.
+    version_added: 0.5.0
   timeout:
     description: Seconds to wait for other installations.
 """
@@ -79,6 +83,12 @@ packages:
   type: list
   elements: dict
   sample: [{name: pve-manager, from: 9.2.10, to: 9.2.11}]
+downloaded:
+  description: The files that were not in the cache of apt.
+  returned: with O(download_only)
+  type: list
+  elements: str
+  version_added: 0.5.0
 removed:
   description: Removed packages.
   returned: success

@@ -17,9 +17,9 @@ PHASE, SERVER = Phase("upgrade"), Phase("server_upgrade", hosts="servers")
 _FOUND, _EMPTIED, _DONE = "__pve_upgrade_found", "__pve_upgrade_emptied", "__pve_upgrade_done"
 
 
-def _packages(host: Host, role: str, kernel: str) -> Work:
+def _packages(host: Host, role: str, kernel: str, **more: bool) -> Work:
     release = {"release": "trixie"} if f"{role}_to" in host.values else {}
-    yield Call({**release, "accept": host.values[f"{role}_accept"], **host.values.pick(kernel=kernel)})
+    yield Call({**release, "accept": host.values[f"{role}_accept"], **host.values.pick(kernel=kernel), **more})
 
 
 def _limits(host: Host) -> dict[str, Any]:
@@ -62,6 +62,15 @@ def backups(host: Host) -> Work:
     if due and "pve_upgrade_backup_max_age" in host.values:
         options = host.values.pick(max_age="pve_upgrade_backup_max_age", storage="pve_upgrade_backup_storage")
         yield Call({"running": True, "create": "storage" in options, **options})
+
+
+@PHASE.step("node_upgrade")
+def download(host: Host) -> Work:
+    """Not while the guests of an interrupted upgrade wait for their node."""
+    interrupted = host.run.variables["groups"].get("__pve_interrupted")
+    if host.result(_FOUND)["packages"] and not (interrupted or host.run.check_mode):
+        return _packages(host, "pve_upgrade", "pve_host_kernel", download_only=True)
+    return ()
 
 
 @PHASE.step("packages")

@@ -13,7 +13,6 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
-from ..common.payloads import KeepsPayloads
 from ..common.progress import ShowsProgress
 from ..common.runs import PartOfRun
 from ..common.turns import TakesTurns
@@ -45,5 +44,5 @@ class SendsBundle(ActionBase):
         return dict(result)
 
 
-class RunsOwnModule(WithoutFacts, Recorded, ShowsProgress, TakesTurns, PartOfRun, SendsBundle, KeepsPayloads):
+class RunsOwnModule(WithoutFacts, Recorded, ShowsProgress, TakesTurns, PartOfRun, SendsBundle):
     """The base of the action C(node_module). C(step) imports it before Ansible forks, so that no worker compiles it."""

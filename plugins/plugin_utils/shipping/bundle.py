@@ -18,7 +18,7 @@ from . import sources
 
 # The key in the result of a host that has no space for the files. Nothing has run then.
 NOT_UNPACKED = "not_unpacked"
-# Ansible names a module's ZIP file after this part of its path, and common/payloads.py keeps those of this collection
+# Ansible names a module's ZIP file after this part of its path
 _LIBRARY = "ansible_collections/baremetal/proxmox/plugins/modules"
 _TEMPLATE = """#!/usr/bin/python
 import atexit

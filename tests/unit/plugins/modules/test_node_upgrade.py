@@ -300,3 +300,23 @@ def test_the_pinned_kernel_is_never_removed(machine: Machine, monkeypatch: Any) 
 
 def test_an_upgrade_is_refused_until_the_pin_is_in_place(machine: Machine, monkeypatch: Any) -> None:
     assert "would boot latest" in run(machine, monkeypatch, kernel="6.14.8-2-pve")["msg"]
+
+
+def test_download_installs_nothing(machine, monkeypatch):
+    ask, fetch = (f"{APT} dist-upgrade --{option}" for option in ("print-uris", "download-only"))
+    needed = Call(ask, stdout="Reading\n'http://mirror/pool/jq_1.7_amd64.deb' jq_1.7_amd64.deb 77800 MD5Sum:00\n")
+    predicted = run(machine, monkeypatch, Call(UPDATE), needed, download_only=True, _ansible_check_mode=True)
+    made = run(machine, monkeypatch, Call(UPDATE), needed, Call(fetch), download_only=True)
+    assert predicted["downloaded"] == made["downloaded"] == ["jq_1.7_amd64.deb"]
+    assert not run(machine, monkeypatch, Call(UPDATE), Call(ask), download_only=True)["changed"]
+    full = Call(fetch, rc=100, stdout="E: You don't have enough free space in /var/cache/apt/archives/.\n")
+    assert "enough free space" in run(machine, monkeypatch, Call(UPDATE), needed, full, download_only=True)["msg"]
+
+
+def test_download_of_the_next_release_leaves_the_sources(machine, monkeypatch):
+    sources = "deb http://mirror/debian bookworm main\n"
+    write(machine, "/etc/apt/sources.list", sources)
+    commands = (UPDATE, f"{APT} dist-upgrade --print-uris")
+    calls = [*map(Call, commands), *(Call(" ".join([one, *upgrade.TRY])) for one in commands)]
+    assert not run(machine, monkeypatch, *calls, download_only=True, release="trixie")["failed"]
+    assert machine.path("/etc/apt/sources.list").read_text() == sources

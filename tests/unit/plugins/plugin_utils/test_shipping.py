@@ -98,7 +98,7 @@ def test_programs_that_modules_install_arrive_unchanged():
 
 
 def test_changed_code_gets_another_name(tmp_path):
-    """Ansible and the cache of payloads know a module by its name."""
+    """Ansible knows a module by its name."""
     first, same, other = (bundle.write(tmp_path, "vm", {"modules.vm": text}) for text in ("a", "a", "b"))
     assert first == same and first.name != other.name
 
