@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
 import re
@@ -74,6 +75,8 @@ THEIRS = {
         "netif": {"net0": "name=eth0,bridge=vmbr0,ip=dhcp"},
     }
 }
+# 0.4.0
+RELEASE = "d2fa45c7"
 ROUNDS = 5
 DRIFT = {
     "sysctl": "sed -i 's/= 600/= 601/' /etc/sysctl.d/zz-baremetal-proxmox.conf",
@@ -191,6 +194,23 @@ def against_ping(bench: Site, what: str, drift: str = "") -> None:
     row(f"ratio run {what} / ping ({seconds:.1f} s / {ping:.2f} s)", f"{seconds / ping:.1f}")
 
 
+def against_release(bench: Site) -> None:
+    """Each release runs twice in its turn, because it first installs its own version of the watch."""
+    with tempfile.TemporaryDirectory() as directory:
+        released = Path(directory, "ansible_collections/baremetal/proxmox")
+        released.mkdir(parents=True)
+        archive = subprocess.run(["git", "archive", RELEASE], cwd=ROOT, capture_output=True, check=True).stdout
+        subprocess.run(["tar", "-x"], cwd=released, input=archive, check=True)
+        command = ["ansible-playbook", "-i", "inventories/rack", "baremetal.proxmox.site"]
+        seconds: dict[str, list[float]] = {directory: [], os.environ["ANSIBLE_COLLECTIONS_PATH"]: []}
+        for path in [*seconds] * ROUNDS:
+            site = functools.partial(run, bench, command, ANSIBLE_COLLECTIONS_PATH=path)
+            site()
+            seconds[path].append(timed(site))
+    old, new = map(statistics.median, seconds.values())
+    row(f"ratio run without changes / {RELEASE} ({new:.1f} s / {old:.1f} s)", f"{new / old:.2f}")
+
+
 def first_run(bench: Site) -> dict[str, float]:
     """Return the seconds of each play."""
     seconds: dict[str, float] = defaultdict(float)
@@ -248,6 +268,7 @@ def main() -> None:
             seconds = min(timed(lambda: bench.play(playbook=f"{phase}.yml")) for _time in range(3))  # noqa: B023
             row(f"{phase}.yml alone, no change (best of three)", f"{seconds:.1f} s")
         against_ping(bench, "without changes")
+        against_release(bench)
         for what, drift in DRIFT.items():
             against_ping(bench, f"with one changed {what}", drift)
         for what, value in bench_watch.rows(bench):
