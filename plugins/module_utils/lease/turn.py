@@ -95,6 +95,7 @@ class Turn:
         taken = False
         while not taken:
             self.wait()
+            self._require_compared(turn_record.read(self._machine))
             # without quorum, Proxmox itself refuses what is not local to this node
             if not Record(self._machine).writable:
                 return make()
@@ -136,14 +137,17 @@ class Turn:
         with turn_record.edit(self._machine) as turns:
             if self._ahead(turns):
                 return False
-            if self._request.compared not in (None, turns.mark(self._run.id)):
-                raise Overtaken(turns.last if turns.last and turns.last.id != self._run.id else None)
+            self._require_compared(turns)
             if rival := self._rival(turns):
                 warn(
                     f"{rival.owner} has changed the cluster during this run. Where the inventories differ, this one applies."
                 )
             self._sign(self._own(turns))
         return True
+
+    def _require_compared(self, turns: Turns) -> None:
+        if self._request.compared not in (None, turns.mark(self._run.id)):
+            raise Overtaken(turns.last if turns.last and turns.last.id != self._run.id else None)
 
     def _sign(self, holder: Holder) -> None:
         holder.renewed = holder.workers[self._worker] = time.time()

@@ -130,6 +130,8 @@ def cluster(host: Host) -> Work:
     may_postpone = host.run.postponed or host.run.limited
     parts = _OF_RECORDS if only_records_differ and not may_postpone else OF_CLUSTER
     if selection.active(host):
+        if host.run.variables.get("__pve_before_guests") or "guest" not in (host.run.only or ["guest"]):
+            raise selection.misplaced(host)
         parts = {"guest": OF_CLUSTER["guest"]}
     config = dict(_selected(host, parts))
     yield from removed_guests.still_named(host, config)

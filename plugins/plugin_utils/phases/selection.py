@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from ...module_utils.core.errors import InputError
 from ..guests.limit import VARIABLE
 from .context import Host
 from .model import Phase
@@ -22,3 +23,8 @@ def active(host: Host) -> bool:
 
 def excludes(host: Host, phase: Phase) -> bool:
     return phase.name not in _OF_GUESTS and active(host)
+
+
+def misplaced(host: Host) -> InputError:
+    hint = "Only site.yml, plan.yml and guest.yml can be limited to guests."
+    return InputError(f"{host.name}: {VARIABLE}: this playbook would change other things.", hint=hint)

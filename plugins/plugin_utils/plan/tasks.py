@@ -56,8 +56,7 @@ def task(run: Run, name: str) -> Task:
         # the comparison has just made these calls in check mode
         calls = [one for one in calls if one.changes is not None]
     if calls and not step.reads and selection.excludes(run.own, step.phase):
-        hint = "Only site.yml, plan.yml and guest.yml can be limited to guests."
-        raise InputError(f"{run.own.name}: pve_guest_limit: this playbook would change other things.", hint=hint)
+        raise selection.misplaced(run.own)
     changes = calls and name in registry.STEPS and not (step.reads or run.check_mode)
     if changes and not schedule.approved and approval.required(run.own):
         hint = "Run site.yml, with --tags for single phases, and do not skip the tag compare."

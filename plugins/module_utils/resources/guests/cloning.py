@@ -31,6 +31,9 @@ from .reading import ExistingGuests
 from .rewriting import with_formats
 from .slots import Entry, given
 
+# In a prediction: where the call that clones puts the volumes
+FIRST_STORAGES = "first_storages"
+
 
 class Cloning:
     """Clones of one kind of guest. It reads the cluster once, so it serves one step."""
@@ -94,7 +97,8 @@ class Cloning:
                 if slot in route.original.volumes:
                     entry["storage"] = volumes.storage(slot)
                     entry["format"] = volumes.format(slot) or entry.get("format", "qcow2")
-        return {**copy, "node": route.target}
+        first = [route.first_storage] if route.first_storage else list(route.original.volumes.values())
+        return {**copy, "node": route.target, FIRST_STORAGES: first}
 
     def _as_planned(self, vmid: str, planned: Mapping[str, Change]) -> Item:
         """Return the options of a guest after its own change, with its C(node) if that is known."""

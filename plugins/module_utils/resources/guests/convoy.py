@@ -14,6 +14,7 @@ from typing import Any, Protocol, TypeVar
 from ...api.connection import Api, failure_reason
 from ...core import progress, workers
 from ...core.errors import ApiError
+from ...core.history import recording
 from ...core.kinds import read_bool, split_list
 from ..volume_ids import VolumeId
 from .actions import Named
@@ -56,7 +57,7 @@ class Convoy:
             if len(steps) > 1 and self._workers != 1:
                 claims = self._claims(step)
                 after = [str(other.guest.vmid) for other in steps[:place] if _follows(step, other)]
-            jobs.append(workers.Job(str(step.guest.vmid), partial(do, step), claims, after))
+            jobs.append(workers.Job(str(step.guest.vmid), partial(_recorded, do, step), claims, after))
         with progress.reporting("guests") as report:
             outcome = workers.run(jobs, report)
         for vmid, error in outcome.failed.items():
@@ -128,6 +129,11 @@ class Convoy:
             return self._api.get(path)
         except ApiError:
             return None
+
+
+def _recorded(do: Callable[[_Step], None], step: _Step) -> None:
+    with recording.making_entry(step.summary()):
+        do(step)
 
 
 def _follows(step: Step, earlier: Step) -> bool:

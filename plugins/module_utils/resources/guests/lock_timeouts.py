@@ -15,13 +15,13 @@ import re
 from collections.abc import Collection
 
 from ...api.connection import Api
-from ...core.errors import ApiError, TaskError
+from ...core.errors import ApiError, InputError, TaskError
 from ..volume_ids import VolumeId
 
 # Each one waits for 10 seconds in Proxmox. pmxcfs breaks a lock after two minutes.
 ATTEMPTS = 15
 _TIMED_OUT = re.compile(r"pve-storage-[^']+' - got timeout|got lock request timeout")
-_NOT_FREED = re.compile(r"Could not remove disk '([^']+)'")
+_NOT_FREED = re.compile(r"(?:Could not remove disk|removing local copy of) '([^']+)'")
 # They stop halfway, and a second look would take that for a template
 _CONVERSIONS = ("qmtemplate", "vztemplate")
 
@@ -30,23 +30,35 @@ def is_repeatable(error: TaskError) -> bool:
     return bool(_TIMED_OUT.search(error.reason)) and error.fields["upid"].split(":")[5] not in _CONVERSIONS
 
 
-def free(api: Api, node: str, volume: str) -> None:
-    for attempt in range(1, ATTEMPTS + 1):
+def _delete(api: Api, path: str, **params: bool) -> str:
+    for _attempt in range(ATTEMPTS - 1):
         try:
-            api.delete(f"/nodes/{node}/storage/{volume.partition(':')[0]}/content/{volume}")
-            return
+            return str(api.delete(path, **params))
         except TaskError as error:
-            if attempt == ATTEMPTS or not is_repeatable(error):
-                error.hint = f"The volume {volume} on {node} belongs to no guest. Remove it with 'pvesm free'."
+            if not is_repeatable(error):
                 raise
+    return str(api.delete(path, **params))
 
 
-def complete_removal(api: Api, upid: str) -> None:
-    """Free the volumes that the removal of a guest had to leave."""
-    if api.client.task(upid) == "OK":
-        return
+def free(api: Api, node: str, volume: str) -> None:
+    try:
+        _delete(api, f"/nodes/{node}/storage/{volume.partition(':')[0]}/content/{volume}")
+    except TaskError as error:
+        hint = f"The volume {volume} on {node} belongs to no guest. Remove it with 'pvesm free'."
+        raise InputError(error.message, hint=hint, changed=True) from error
+
+
+def remove_guest(api: Api, path: str, **params: bool) -> None:
+    """The removal of a container fails on a lock timeout. That of a VM succeeds, and leaves the volume."""
+    upid = _delete(api, path, **params)
+    if api.client.task(upid) != "OK":
+        free_logged(api, upid)
+
+
+def free_logged(api: Api, upid: str) -> None:
+    """Free the volumes that a removal or a migration had to leave on its node."""
     node = upid.split(":")[1]
-    for row in api.get(f"/nodes/{node}/tasks/{upid}/log", start=0, limit=1000):
+    for row in api.get(f"/nodes/{node}/tasks/{upid}/log", start=0, limit=100000):
         named = _NOT_FREED.search(row["t"])
         if named and _TIMED_OUT.search(row["t"]):
             free(api, node, named[1])

@@ -38,12 +38,17 @@ class ParallelGuests(ManyAtOnce):
         while change:
             try:
                 super()._converge(change)
-                return
+                break
             except TaskError as error:
                 attempts += 1
-                if attempts == lock_timeouts.ATTEMPTS or not lock_timeouts.is_repeatable(error):
+                exhausted = attempts == lock_timeouts.ATTEMPTS or first.action == "delete"
+                if exhausted or not lock_timeouts.is_repeatable(error):
                     raise
+                lock_timeouts.free_logged(self.api, error.fields["upid"])
             workers.fewer(schedule.storage_locks(first))
             if first.key not in located.guests(self.api):
                 leftovers.free()
             change = self._again(first)
+        # a later attempt may only have completed the guest
+        if attempts and first.action == "create" and int(first.key) not in self.api.results.get("created", ()):
+            self.api.results.setdefault("created", []).append(int(first.key))

@@ -24,6 +24,7 @@ from ...core.resource import Item
 from ...core.workers import ALL, Job
 from . import located
 from .checks import GuestChecks
+from .cloning import FIRST_STORAGES
 from .startup import Startup
 
 # At about a second for each allocation, the last of them still gets the lock
@@ -69,8 +70,10 @@ class Schedule:
         return {self.node(change)}
 
     def storages(self, change: Change) -> list[str]:
-        """Return the storage of each volume."""
-        return [entry["storage"] for _place, entry in self._guest.volumes(self._values(change)) if "storage" in entry]
+        """Return the storage of each volume, and those that a clone only passes through."""
+        values = self._values(change)
+        final = [entry["storage"] for _place, entry in self._guest.volumes(values) if "storage" in entry]
+        return final + [name for name in values.get(FIRST_STORAGES, ()) if name not in final]
 
     def storage_locks(self, change: Change) -> set[str]:
         found = set()
@@ -137,6 +140,7 @@ class _Order:
         self._kept: set[str] = set()
         self._removed: set[str] = set()
         self._last_in_turn: set[str] = set()
+        self._since: set[str] = set()
         # VMIDs by their startup order
         self._starting: dict[float, set[str]] = {}
         self._stopping: dict[float, set[str]] = {}
@@ -144,7 +148,10 @@ class _Order:
     def add(self, change: Change, *, in_turn: bool) -> set[str]:
         after = self._last_in_turn | self._for_power(change)
         if in_turn:
-            self._last_in_turn = {change.key}
+            after |= self._since
+            self._last_in_turn, self._since = {change.key}, set()
+        else:
+            self._since.add(change.key)
         if change.action == "delete":
             # nothing is destroyed if a change fails, and a template outlasts its clones
             after |= self._kept
@@ -158,7 +165,7 @@ class _Order:
         return after
 
     def _for_power(self, change: Change) -> set[str]:
-        """A guest that starts may need the memory, the address or a device of one that stops."""
+        """A guest that starts may need the memory, the address or a device of one that stops, or take over its work."""
         running = False if change.action == "delete" else change.to_set.get("running")
         order = Startup.after(change).order
         groups = []
@@ -168,5 +175,6 @@ class _Order:
             self._starting.setdefault(order, set()).add(change.key)
         elif running is False and change.present:
             groups = [vmids for other, vmids in self._stopping.items() if other > order]
+            groups += self._starting.values()
             self._stopping.setdefault(order, set()).add(change.key)
         return set().union(*groups)

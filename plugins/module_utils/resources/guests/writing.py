@@ -216,7 +216,7 @@ class GuestWriter(GuestGoal):
                 self.warn(finding.inside(change.where))
         # freeing a large volume holds the lock of its storage for longer than another task waits
         with claimed(dict.fromkeys(self._freeing(api, change, located.node_in(path)), 1)):
-            lock_timeouts.complete_removal(api, api.delete(path, purge=True))
+            lock_timeouts.remove_guest(api, path, purge=True)
 
     def _freeing(self, api: Api, change: Any, node: str) -> list[str]:
         names = {name for _place, name in self.storages(change.present.values)}

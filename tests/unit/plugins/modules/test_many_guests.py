@@ -118,6 +118,14 @@ def test_pair_is_never_stopped_together(estate, partners, at_once):
     assert estate.most(kind="qmshutdown") == at_once
 
 
+@pytest.mark.parametrize("change", [{"running": False}, {"cores": 2, "restart": True}])
+def test_old_guest_is_not_interrupted_if_its_successor_fails(estate, monkeypatch, change):
+    old, new = vms(2, running=True)
+    estate.apply(VirtualMachine, old)
+    fail(monkeypatch, "qmstart", ["fault"])
+    assert "Not begun: 100" in estate.module(VirtualMachine, config=[new, old | change])["msg"]
+
+
 def test_removals_free_one_guest_at_a_time_on_each_storage(estate):
     estate.polls = itertools.repeat(8)
     estate.apply(VirtualMachine, *vms(4))

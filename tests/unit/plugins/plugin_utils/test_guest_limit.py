@@ -76,6 +76,14 @@ def test_another_playbook_refuses_the_limit():
         tasks.task(run("db", __pve_site=False, pve_certificate_absent=True), "certificate.removal")
 
 
+def test_restore_and_other_phases_refuse_the_limit():
+    access = run("db")
+    access.only = ["access"]
+    for other in (access, run("db", __pve_before_guests=True)):
+        with pytest.raises(InputError, match="would change other things"):
+            tasks.task(other, "resources.cluster")
+
+
 def test_netbox_is_only_asked_for_the_selected_guests():
     netbox = {
         "pve_guest_netbox": {"url": "http://netbox", "token": "x"},

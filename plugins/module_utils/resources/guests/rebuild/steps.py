@@ -13,7 +13,7 @@ from ....api.connection import Api
 from ....core.changes import Wanted, read_present
 from ....core.errors import ProxmoxError
 from .. import located, settling
-from ..lock_timeouts import complete_removal
+from ..lock_timeouts import remove_guest
 from ..origins import Origins
 from ..records import Build
 from ..startup import Startup
@@ -45,7 +45,7 @@ class Steps:
             if entry.ties.ha:
                 tied.await_ha()
             tied.leave_replication(entry.node)
-            complete_removal(self.api, self.api.delete(path))
+            remove_guest(self.api, path)
         entry.removed = entry.untied = True
         entry.request = max(entry.request, request.seconds(rebuild.item.values))
         entry.write(self.survey.journal, vmid)
