@@ -110,7 +110,6 @@ class ActionModule(RecordsSteps):
         )
         if isinstance(action, TakesTurns):
             action.compared = compared
-            action.waits = step is recheck.STEP and not variables.get("__pve_planning")
         if isinstance(action, Recorded):
             action.reads = step.reads
             action.intent = "; ".join(map(str, call.changes or ()))

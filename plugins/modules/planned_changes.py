@@ -72,6 +72,11 @@ options:
     type: bool
     default: false
     version_added: 0.4.0
+  wait:
+    description: First wait until no other run is writing resources.
+    type: bool
+    default: false
+    version_added: 0.5.0
   tracking:
     description:
       - What the inventory declares, for the record that lets a plan name the objects that it no longer declares.
@@ -142,6 +147,11 @@ planned:
       type: list
       elements: str
   sample: [{step: storage, host: pve1, change: create storage backup, kind: change, effects: []}]
+turn:
+  description: A text that stays the same until another run changes resources.
+  returned: with O(wait), unless in check mode
+  type: str
+  version_added: 0.5.0
 undeclared:
   description: The objects that exist and that the inventory does not declare. C(former) says whether it once did.
   returned: with O(tracking)
@@ -166,10 +176,8 @@ from ..module_utils.core import errors
 from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
 from ..module_utils.core.masking import HIDDEN, Module, masked, secrets
 from ..module_utils.core.wording import changes_in
-from ..module_utils.lease.turn import after_others
 from ..module_utils.operations import planned as operations
 from ..module_utils.resources import batch
-from ..module_utils.resources.tracking import run as tracking
 
 TEXTS = {"type": "list", "elements": "str", "default": []}
 STEP: dict[str, Any] = {
@@ -253,6 +261,8 @@ def _track(module: _Module, connections: batch.Connections, planned: list[dict[s
     """If resources differ, the run may still be refused, and the step that changes them writes the record."""
     if module.params["stopped"] or not module.params["tracking"]:
         return {}
+    from ..module_utils.resources.tracking import run as tracking
+
     differs = any(line["id"] == "resources.cluster" for line in planned if line["kind"] != "unknown")
     return {
         "undeclared": tracking.track(
@@ -318,19 +328,29 @@ def _item(module: _Module, step: Mapping[str, Any], line: Line) -> dict[str, Any
     return {**place, **line.change.as_dict(), **note, "kind": line.kind, "effects": effects}
 
 
+def _main(module: _Module) -> dict[str, Any]:
+    if not module.params["wait"]:
+        return compare(module)
+    # only a call with the option gets this file (shipping/subjects.py)
+    from ..module_utils.lease.turn import after_others
+
+    return {**after_others(), **compare(module)}
+
+
 def main() -> None:
     module = _Module(
         argument_spec={
             "steps": {"type": "list", "elements": "dict", "required": True, "options": STEP},
             "host": {"type": "str"},
             "stopped": TEXTS,
-            "tracking": tracking.OPTION,
+            "tracking": {**TEXTS, "elements": "dict"},
+            "wait": {"type": "bool", "default": False},
             "return_warnings": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
         no_log=True,
     )
-    errors.run(module, lambda module: {**after_others(), **compare(module)})
+    errors.run(module, _main)
 
 
 if __name__ == "__main__":

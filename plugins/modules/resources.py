@@ -86,7 +86,7 @@ from collections.abc import Container
 from typing import Any
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
-from ..module_utils.core.history import recording
+from ..module_utils.core.history import recorder
 from ..module_utils.core.masking import Module, secrets
 from ..module_utils.lease.turn import in_turn
 from ..module_utils.node import shutdown_record
@@ -133,7 +133,7 @@ def _main(module: _Module) -> dict[str, Any]:
 
 def main() -> None:
     spec = {"config": {"type": "dict", "required": True}, "tracking": tracking.OPTION, **ANY_CONNECTION_SPEC}
-    recording.run(_Module(argument_spec=spec, supports_check_mode=True, no_log=True), _main)
+    recorder.run(_Module(argument_spec=spec, supports_check_mode=True, no_log=True), _main)
 
 
 if __name__ == "__main__":

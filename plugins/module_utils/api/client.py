@@ -23,7 +23,7 @@ from ..core.errors import ApiError, AuthError, ConnectionLost, InputError, Proxm
 from ..core.http_secrets import header_value
 from ..core.identifiers import has_dot_segment
 from ..core.repeated import Repeated
-from ..core.workers import idle
+from ..core.wait import idle
 from ..node.certificates import TrustError
 from ..node.machine import Machine
 from . import backup_server, session

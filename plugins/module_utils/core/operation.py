@@ -13,7 +13,6 @@ from typing import Any, ClassVar
 from ansible.module_utils.basic import AnsibleModule
 
 from . import masking
-from .history import recording
 
 Result = Mapping[str, Any]
 
@@ -51,4 +50,7 @@ class Operation(ABC):
         spec = {**self.arguments, **self.connection}
         options = {"argument_spec": spec, "supports_check_mode": True, **self.relations}
         secret = masking.has_secrets(spec)
-        recording.run(masking.Module(no_log=True, **options) if secret else AnsibleModule(**options), self.converge)
+        # a comparison is sent without it (shipping/subjects.py)
+        from .history import recorder
+
+        recorder.run(masking.Module(no_log=True, **options) if secret else AnsibleModule(**options), self.converge)

@@ -6,12 +6,29 @@
 
 from __future__ import annotations
 
+import contextlib
+import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from .errors import Timeout
-from .workers import idle
+
+# In the thread of a job, C(baton) is the lock that lets it run (workers.py)
+of_thread = threading.local()
+
+
+@contextlib.contextmanager
+def idle() -> Iterator[None]:
+    """Let the other jobs run. The code inside must use nothing that they share."""
+    baton = getattr(of_thread, "baton", None)
+    if baton:
+        baton.release()
+    try:
+        yield
+    finally:
+        if baton:
+            baton.acquire()
 
 
 class Deadline:

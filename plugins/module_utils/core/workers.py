@@ -4,8 +4,8 @@
 
 """Keeps several of Proxmox's tasks running, within limits.
 
-Each job has a thread, but only one thread runs at a time: a job lets the others run while it waits in C(idle). So jobs can share
-a connection and other state without locks, and jobs that never wait run in their order.
+Each job has a thread, but only one thread runs at a time: a job lets the others run while it waits in C(wait.idle). So jobs can
+share a connection and other state without locks, and jobs that never wait run in their order.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from . import wait
 from .errors import InputError, ProxmoxError
 from .reader import require_reader
 
@@ -117,6 +118,7 @@ class _Pool:
     def _work(self, job: Job) -> None:
         with self.baton:
             _current.pool, _current.job = self, job
+            wait.of_thread.baton = self.baton
             self.waiting.remove(job)
             self.baton.notify_all()
             try:
@@ -159,19 +161,6 @@ def _outcome(jobs: Sequence[Job], pool: _Pool) -> Outcome:
     if outcome.not_started and not outcome.failed:
         raise ValueError(f"These jobs wait for each other: {outcome.not_started}")
     return outcome
-
-
-@contextlib.contextmanager
-def idle() -> Iterator[None]:
-    """Let the other jobs run. The code inside must use nothing that they share."""
-    pool = _current.pool
-    if pool:
-        pool.baton.release()
-    try:
-        yield
-    finally:
-        if pool:
-            pool.baton.acquire()
 
 
 @contextlib.contextmanager

@@ -13,8 +13,7 @@ from dataclasses import replace
 from ..api.connection import Api
 from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import Finding, listed
-from ..core.wait import Deadline
-from ..core.workers import idle
+from ..core.wait import Deadline, idle
 from ..node.machine import Machine
 from ..resources.guests import located
 from ..resources.guests.convoy import Convoy

@@ -29,7 +29,6 @@ from ..core.parsers import tidied
 from ..core.plan import Planner
 from ..core.reader import require_reader
 from ..core.resource import AtOnce, Item, Resource, Version, undocumented
-from ..lease.turn import in_turn
 from . import postponing
 from .relations.state import Forecast
 
@@ -134,9 +133,15 @@ class ResourceModule:
             no_log=True,
             required_if=self.required_if(),
         )
-        recording.run(module, self._main)
+        # a comparison is sent without it (shipping/subjects.py)
+        from ..core.history import recorder
+
+        recorder.run(module, self._main)
 
     def _main(self, module: _Module) -> dict[str, Any]:
+        # a comparison is sent without it (shipping/subjects.py)
+        from ..lease.turn import in_turn
+
         wanted = self.wanted(module)
         refuse(list(contradictions(self.listings(module, wanted))))
         # Ansible may start the module again under another Python for this, so it comes first

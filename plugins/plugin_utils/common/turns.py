@@ -21,14 +21,14 @@ from .runs import this_run
 
 
 class TakesTurns(ActionBase):
-    # for a comparison that a run will act on
-    waits = False
     # the mark under which the approved plan was checked
     compared: str | None = None
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         task, execute = self._task, super()._execute_module
-        if task.check_mode or not (self.waits or writes_resources(task.action.rpartition(".")[2], task.args)):
+        module = task.action.rpartition(".")[2]
+        waits = module == "planned_changes" and task.args.get("wait")
+        if task.check_mode or not (waits or writes_resources(module, task.args)):
             return dict(execute(*args, **kwargs))
         environment = task.environment
         others = environment if isinstance(environment, list) else [environment]

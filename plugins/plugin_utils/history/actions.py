@@ -17,7 +17,7 @@ from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ...module_utils.core.history import recording
+from ...module_utils.core.history import recorder
 from ...module_utils.core.history.events import OF_CHANGES, Event, short
 from . import ledger, origin
 
@@ -67,14 +67,14 @@ class Recorded(ActionBase):
         if task.args.get("api_host"):
             return dict(super()._execute_module(*args, **kwargs))
         host, environment = target(task, variables), task.environment
-        request = recording.Request(origin.of_run(variables), now(), host, module, short(self.intent))
+        request = recorder.Request(origin.of_run(variables), now(), host, module, short(self.intent))
         others = environment if isinstance(environment, list) else [environment]
-        task.environment = [*others, {recording.VARIABLE: request.encode()}]
+        task.environment = [*others, {recorder.VARIABLE: request.encode()}]
         try:
             result = dict(super()._execute_module(*args, **kwargs))
         finally:
             task.environment = environment
-        receipt = result.pop(recording.RECEIPT, None)
+        receipt = result.pop(recorder.RECEIPT, None)
         if isinstance(receipt, Mapping):
             ledger.put(ledger.CHANGED)
             ledger.keep(own_events(receipt.get("unsafe"), request))
@@ -82,7 +82,7 @@ class Recorded(ActionBase):
         return result
 
 
-def own_events(lines: object, request: recording.Request) -> list[Event]:
+def own_events(lines: object, request: recorder.Request) -> list[Event]:
     """A host can only speak for itself and for this call."""
     found = []
     for line in lines if isinstance(lines, list) else ():

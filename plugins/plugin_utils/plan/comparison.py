@@ -211,6 +211,8 @@ def check(host: Host) -> Work:
             arguments["tracking"] = tracking.of_comparison(
                 host, entries, _selected(host.run), first=_first(host.run) is host
             )
+        if "nodes" in kinds and host is _first(host.run) and not host.run.variables.get("__pve_planning"):
+            arguments["wait"] = True
         yield Call({**arguments, "return_warnings": True}, returns={"declared": lines})
 
 
@@ -330,10 +332,9 @@ def plan(host: Host) -> Work:
 
 
 def _mark(run: Run) -> str:
-    """Return the mark of the last other run. If one has come in between two nodes, the result matches no mark."""
-    marks = {str(run.host(name).result(_COMPARED).get("turn", "")) for name in run.nodes}
-    # a node outside of the cluster knows none
-    return " ".join(sorted(marks - {""}))
+    """Return the mark of the last other run, as the first node has seen it."""
+    first = _first(run)
+    return str(first.result(_COMPARED).get("turn", "")) if first else ""
 
 
 def _warnings(run: Run) -> list[str]:

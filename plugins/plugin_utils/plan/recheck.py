@@ -16,7 +16,14 @@ STEP = comparison.PHASE.steps["compare.check"]
 
 
 def call_for(run: Run, step: Step, call: Call) -> Call:
-    return Call({"steps": [comparison.entry_for(step, call)], "host": call.on or run.own.name, "return_warnings": True})
+    return Call(
+        {
+            "steps": [comparison.entry_for(step, call)],
+            "host": call.on or run.own.name,
+            "return_warnings": True,
+            "wait": True,
+        }
+    )
 
 
 def refusal(run: Run, step: Step, call: Call, answer: Data) -> list[str]:

@@ -22,13 +22,16 @@ _DOCUMENTATION = re.compile(
 )
 
 
-def collect(roots: Iterable[str], registries: Container[str] = ()) -> dict[str, str]:
-    """Return the texts of C(roots) and of all that they import, by name. The imports of C(registries) are not followed."""
+def collect(roots: Iterable[str], registries: Container[str] = (), unused: Container[str] = ()) -> dict[str, str]:
+    """Return the texts of C(roots) and of all that they import, by name. The imports of C(registries) are not followed.
+
+    C(unused): files that only functions import which this call does not reach.
+    """
     found: dict[str, str] = {}
     left = list(roots)
     while left:
         name = left.pop()
-        if name in found:
+        if name in found or name in unused:
             continue
         with open(_path(name), encoding="utf-8") as file:
             found[name] = without_documentation(file.read())

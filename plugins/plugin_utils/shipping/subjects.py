@@ -42,7 +42,18 @@ def code(module: str, arguments: Mapping[str, Any]) -> dict[str, str]:
         return sources.collect(roots)
     for request in arguments.get("tracking", ()):
         roots += _files(dict.fromkeys(map(module_of, request["kinds"])))
-    return sources.collect(roots, _REGISTRIES)
+    return sources.collect(roots, _REGISTRIES, _unused(module, arguments))
+
+
+def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
+    """A comparison writes no history, and needs some files only for one of its options."""
+    if module != "planned_changes":
+        return []
+    by_option = {"wait": "module_utils.lease.turn", "tracking": "module_utils.resources.tracking.run"}
+    return [
+        "module_utils.core.history.recorder",
+        *(file for name, file in by_option.items() if not arguments.get(name)),
+    ]
 
 
 def _with_work(modules: Mapping[str, Any]) -> dict[str, Any]:

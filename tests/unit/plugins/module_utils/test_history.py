@@ -10,12 +10,12 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.effects import Change, Declared
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recording, store
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, recording, store
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Event, Origin
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.history.actions import own_events
 
 ORIGIN = Origin("a1", "ana", "desk", "site.yml", "5" * 40, "dirty")
-REQUEST = recording.Request(ORIGIN, 10**12, "pve1", "node_dns")
+REQUEST = recorder.Request(ORIGIN, 10**12, "pve1", "node_dns")
 USER = Change("create", "user alice@pve")
 
 
@@ -27,12 +27,12 @@ def node(tmp_path, monkeypatch):
     journal = []
     monkeypatch.setattr(store, "PMXCFS", tmp_path)
     monkeypatch.setattr(store.syslog, "syslog", lambda _priority, text: journal.append(text))
-    monkeypatch.setenv(recording.VARIABLE, REQUEST.encode())
+    monkeypatch.setenv(recorder.VARIABLE, REQUEST.encode())
     return SimpleNamespace(directory=tmp_path / store.DIRECTORY, journal=journal)
 
 
 def run(main, check=False):
-    return recording.recorded(SimpleNamespace(check_mode=check, no_log_values={"s3cret-Pass!"}), lambda _module: main())
+    return recorder.recorded(SimpleNamespace(check_mode=check, no_log_values={"s3cret-Pass!"}), lambda _module: main())
 
 
 def make(*changes):
@@ -165,7 +165,7 @@ def test_controller_gets_what_cannot_be_written(node, monkeypatch, fault):
     else:
         (store.PMXCFS / "local").unlink()
     started = time.monotonic()
-    receipt = run(lambda: make(*[USER] * 20))[recording.RECEIPT]
+    receipt = run(lambda: make(*[USER] * 20))[recorder.RECEIPT]
     assert time.monotonic() - started < 8
     assert [one.state for one in own_events(receipt["unsafe"], REQUEST)] == ["done"] * 20
     assert (bool(receipt["problem"]), len(node.journal)) == (fault != "not installed", 40)
