@@ -29,10 +29,11 @@ FAILURE = re.compile(r"^(?:fatal|failed): \[([^\] ]+)[^\]]*\].*? => (?=\{)", re.
 # what a running cluster writes by itself, or makes anew for each cluster
 VOLATILE = re.compile(
     r"/\.(version|clusterlog|rrd|members|debug|vmlist)$|/(lrm_status|manager_status|crm_commands)$|/priv/lock/"
-    r"|/ha/standin-maintenance$|/(lrm|manager)_status\.tmp\."
+    r"|/ha/standin-maintenance$|/(lrm|manager)_status\.tmp\.|/baremetal-proxmox-turn\.json$"
 )
 UNIQUE = re.compile(
     r"\.(pem|key|srl|pub)$|/authkey|/known_hosts$|/ssh_known_hosts$|/authorized_keys$|/pve-www\.key$|/\.?clusterlog$"
+    r"|/baremetal-proxmox-(guests|images|declared)/"
 )
 # Emulated machines that share two cores: an answer that is due at once can take a minute
 PATIENCE = {
