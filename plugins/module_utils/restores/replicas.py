@@ -16,6 +16,7 @@ from ..resources.backups.catalog import reason
 from ..resources.backups.saved import Saved
 from ..resources.guests import located
 from ..resources.replication import copies, runs
+from ..resources.replication.job_state import Job
 from .journal import Entry
 from .space import Layout
 
@@ -104,7 +105,7 @@ def renew(api: Api, entry: Entry) -> list[str]:
     return warnings
 
 
-def _renew_one(api: Api, entry: Entry, job: runs.Job) -> Iterator[str]:
+def _renew_one(api: Api, entry: Entry, job: Job) -> Iterator[str]:
     if job.enabled and job.synced and not job.failures:
         # after a killed run, somebody else has put it back to work
         return

@@ -15,7 +15,7 @@ from ...module_utils.resources.ceph.pools import CephPool
 from ...module_utils.resources.ha import placement
 from ...module_utils.resources.ha.objects import HaResource, HaRule
 from ...module_utils.resources.relations.equipment import Equipment
-from ...module_utils.resources.replication.runs import Job
+from ...module_utils.resources.replication.job_state import Job
 from ...module_utils.resources.storage import Storage
 from ..backups import storages as backups
 from .inventory import Host, Inventory

@@ -21,7 +21,7 @@ from ...core.findings import Finding
 from ...core.grouping import collecting
 from ...core.resource import Item, Resource
 from ..cluster import Guest, Node
-from ..replication.runs import Job
+from ..replication.job_state import Job
 from .equipment import Equipment
 
 # How long a run waits for a node that it only asks for the sake of a warning

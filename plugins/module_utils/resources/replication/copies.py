@@ -21,7 +21,7 @@ from ...core.findings import Finding, listed
 from ...core.kinds import read_bool
 from .. import storage_types
 from ..backups.saved import Saved
-from . import runs
+from .job_state import Job
 
 
 class Pools:
@@ -66,7 +66,7 @@ class Pools:
     def all_volumes(self, node: str, vmid: int) -> list[str]:
         return sorted(set().union(*self.volumes(node, vmid).values()))
 
-    def unfit(self, jobs: Collection[runs.Job], storages: Mapping[str, str]) -> Iterator[Finding]:
+    def unfit(self, jobs: Collection[Job], storages: Mapping[str, str]) -> Iterator[Finding]:
         """Warn of volumes that would make a job fail. C(storages): where they go, by slot."""
         for job in jobs:
             for slot, storage in storages.items():
@@ -85,7 +85,7 @@ class Replica:
     C(unique): their data exists nowhere else.
     """
 
-    job: runs.Job
+    job: Job
     volumes: list[str]
     kept: str = ""
     unique: bool = False
@@ -113,7 +113,7 @@ def replicated(guest: Saved) -> dict[str, str]:
     return found
 
 
-def survey(api: Api, node: str, jobs: Collection[runs.Job], volumes: Collection[str]) -> Iterator[Replica]:
+def survey(api: Api, node: str, jobs: Collection[Job], volumes: Collection[str]) -> Iterator[Replica]:
     """Yield the replica of these C(volumes) for each job of a guest on C(node)."""
     pools = Pools(api)
     for job in jobs:

@@ -18,6 +18,7 @@ from ...api.connection import Api
 from ...core.errors import ApiError
 from ...core.findings import Finding
 from . import runs
+from .job_state import Job
 
 # These do not go away by themselves
 _LASTING = re.compile("No common base snapshot|missing replicate feature|unable to replicate")
@@ -28,7 +29,7 @@ class Readiness:
 
     def __init__(self, api: Api, online: Collection[str], *, retry: bool) -> None:
         self._api, self._online, self._retry = api, online, retry
-        self._jobs: dict[str, list[runs.Job]] = {}
+        self._jobs: dict[str, list[Job]] = {}
         self._retried_nodes: set[str] = set()
         self._fresh: set[str] = set()
 
@@ -54,7 +55,7 @@ class Readiness:
             problem = "has never succeeded, so the migration may copy whole disks"
             yield Finding("", f"{name} {problem}", warning=True, general=f"the replication job to {target} {problem}")
 
-    def _job(self, node: str, vmid: int, target: str) -> runs.Job | None:
+    def _job(self, node: str, vmid: int, target: str) -> Job | None:
         if node not in self._jobs:
             self._jobs[node] = runs.on_node(self._api, node)
         for job in self._jobs[node]:

@@ -16,6 +16,7 @@ from ...core.findings import Finding
 from .. import linked_clones
 from ..backups import gaps
 from . import copies, runs
+from .job_state import Job
 
 
 @dataclass(frozen=True)
@@ -60,7 +61,7 @@ class ReplicaRemoval:
                 warnings.append(copies.staying(job.target, left, f"it could not be removed with job {job.id}"))
         return warnings
 
-    def _mark(self, job: runs.Job) -> bool:
+    def _mark(self, job: Job) -> bool:
         """Return whether the job is now marked for removal. That takes a privilege which the guest's removal does not."""
         if job.leaving:
             return True

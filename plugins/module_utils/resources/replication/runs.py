@@ -12,15 +12,14 @@ from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Callable, Collection, Mapping
-from dataclasses import dataclass
-from typing import Any, TypeVar
+from collections.abc import Callable, Collection
+from typing import TypeVar
 
 from ...api.connection import Api
 from ...core.errors import ApiError, TaskError, Timeout
 from ...core.findings import listed
-from ...core.kinds import read_bool
 from ...core.wait import Deadline
+from .job_state import Job
 
 _Result = TypeVar("_Result")
 
@@ -30,37 +29,6 @@ _IDLE_SECONDS = 150
 _INTERVAL = 2
 _LOCKED_OUT = re.compile(r"/pve-migrate-\d+' - got timeout|Failed to obtain guest migration lock")
 _ATTEMPTS = 3
-
-
-@dataclass(frozen=True)
-class Job:
-    """C(synced): a run has succeeded. C(failures): failed runs in a row. C(leaving): it is marked for removal."""
-
-    id: str
-    vmid: int
-    of_vm: bool
-    target: str
-    enabled: bool
-    leaving: bool
-    running: bool
-    synced: bool
-    failures: int
-    error: str
-
-    @classmethod
-    def of(cls, row: Mapping[str, Any]) -> Job:
-        return cls(
-            id=str(row["id"]),
-            vmid=int(row["guest"]),
-            of_vm=row.get("vmtype") == "qemu",
-            target=str(row["target"]),
-            enabled=not read_bool(row.get("disable", 0)),
-            leaving=bool(row.get("remove_job")),
-            running=bool(row.get("pid")),
-            synced=bool(row.get("last_sync")),
-            failures=int(row.get("fail_count") or 0),
-            error=str(row.get("error") or "").partition("\n")[0],
-        )
 
 
 def configured(api: Api, vmid: int) -> list[Job]:

@@ -23,7 +23,8 @@ from ....core.kinds import read_bool
 from ....core.resource import Item
 from ...content_types import takes
 from ...mappings import HardwareMapping
-from ...replication import copies, runs
+from ...replication import copies
+from ...replication.job_state import Job
 from ...sdn.objects import Vnet
 from ...storage import Storage
 from ...storage_types import Abilities, abilities
@@ -79,7 +80,7 @@ class Supplies:
                 yield Finding(place, volume.error, pending=True)
 
     def _replication(self, rebuild: Rebuild, values: Item, volumes: Mapping[str, Volume]) -> Iterator[Finding]:
-        jobs = [runs.Job.of({**row, "guest": rebuild.item.key}) for row in rebuild.entry.ties.replication]
+        jobs = [Job.of({**row, "guest": rebuild.item.key}) for row in rebuild.entry.ties.replication]
         storages = {place: volume.storage for place, volume in volumes.items() if volume.replicated}
         for finding in copies.Pools(self._api).unfit(jobs, storages):
             yield replace(finding, warning=False)
