@@ -8,13 +8,12 @@ from dataclasses import replace
 from typing import Any
 
 from ..module_utils.core.history.events import RUN_SUCCEEDED, Event
-from ..plugin_utils.common.payloads import KeepsPayloads
 from ..plugin_utils.common.untrusted_results import WithoutFacts
 from ..plugin_utils.history import ledger
 from ..plugin_utils.history.actions import Delivers, event, target
 
 
-class ActionModule(WithoutFacts, Delivers, KeepsPayloads):
+class ActionModule(WithoutFacts, Delivers):
     """Ends the record of a run. Other hosts, such as guests, may have failed although this node got here."""
 
     TRANSFERS_FILES = False
