@@ -44,6 +44,7 @@ action_groups:
     - realm_sync_job
     - replication_job
     - resources
+    - resources_info
     - role
     - sdn
     - storage
@@ -329,6 +330,8 @@ plugin_routing:
     replication_job:
       action_plugin: baremetal.proxmox.node_module
     resources:
+      action_plugin: baremetal.proxmox.node_module
+    resources_info:
       action_plugin: baremetal.proxmox.node_module
     role:
       action_plugin: baremetal.proxmox.node_module

@@ -29,7 +29,7 @@ AREAS = {
     "High availability": "ha_*",
     "Backups": "backup_* file_backup guest_backup guest_drill guest_restore pbs_*",
     "Acceptance tests": "accept_*",
-    "Inventories and runs": "history_* inventory_* planned_changes preflight_verdict resources step validate_inventory",
+    "Inventories and runs": "history_* inventory_* planned_changes preflight_verdict resources* step validate_inventory",
     "Other": "*",
     "[Deprecated](docs/deprecated.md)": "ceph_info kernel_command_line",
 }

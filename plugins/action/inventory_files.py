@@ -17,7 +17,7 @@ from ..module_utils.core.identifiers import has_dot_segment
 from ..module_utils.node.files import write
 from ..plugin_utils.gather import inventory_files as inventory
 from ..plugin_utils.gather import new_inventory, project, route, source
-from ..plugin_utils.validation import gathered
+from ..plugin_utils.validation import gathered, trial
 from ..plugin_utils.validation.raw import plain
 
 SPEC = {
@@ -90,6 +90,8 @@ class ActionModule(ActionBase):
                 f"pve_gather_directory: the inventory in {directory} would lose {', '.join(lost)}, which cannot be read."
                 " Nothing was written. Choose another directory."
             )
+        if changed and (existing or others):
+            self._require_no_damage(directory, made, f"{project.INVENTORY}/" if around else "")
         if not self._task.check_mode:
             for name in changed:
                 _write(directory / name, made[name])
@@ -111,9 +113,17 @@ class ActionModule(ActionBase):
         }
         return result
 
+    def _require_no_damage(self, directory: Path, made: dict[str, str], prefix: str) -> None:
+        files = {name.removeprefix(prefix): text for name, text in made.items() if name.startswith(prefix)}
+        if problems := trial.damage(directory / prefix, files, self._loader):
+            raise AnsibleActionFail(
+                f"pve_gather_directory: gathering would break the inventory in {directory}: {'; '.join(problems)}."
+                " Nothing was written. To update that inventory, run baremetal.proxmox.patch."
+            )
+
     def _new(self, hostvars: Any, arguments: dict[str, Any]) -> tuple[dict[str, str], list[str]]:
         """The files, and warnings about the machines."""
-        user = _data(self._play_context.remote_user)
+        user = None if arguments.get("project") else _data(self._play_context.remote_user)
         machines = []
         for name in [str(name) for names in arguments["groups"].values() for name in names]:
             found = _data(hostvars[name].get(arguments["found"], {}))
@@ -132,7 +142,8 @@ def _project(arguments: dict[str, Any]) -> dict[str, str]:
     if not arguments.get("project"):
         return {}
     try:
-        return project.files(source.pinned(arguments["collection_url"] or "", arguments["collection_version"] or ""))
+        pinned = source.pinned(arguments["collection_url"] or "", arguments["collection_version"] or "")
+        return project.files(pinned, route.login())
     except new_inventory.Unusable as error:
         raise AnsibleActionFail(str(error)) from None
 
@@ -147,6 +158,8 @@ def _ssh_files(hostvars: Any, arguments: dict[str, Any]) -> Iterator[str]:
     files = {file for name in hosts for file in route.config_files(_connection(hostvars[name], arguments))}
     for file in sorted(files):
         yield f"SSH needs {file}. Copy it into files/ of the project, and change its path in the inventory."
+    for key in sorted(filter(None, {route.personal_key(_known(hostvars[name])) for name in hosts})):
+        yield f"The project does not name your key {key}. Use ssh-agent, --private-key or ANSIBLE_PRIVATE_KEY_FILE."
 
 
 def _warnings(directory: Path, around: dict[str, str]) -> Iterator[str]:

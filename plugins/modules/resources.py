@@ -82,38 +82,19 @@ notes:
   elements: str
 """
 
-from collections.abc import Container
 from typing import Any
 
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core.history import recorder
-from ..module_utils.core.masking import Module, secrets
 from ..module_utils.lease.turn import in_turn
 from ..module_utils.node import shutdown_record
 from ..module_utils.node.machine import Machine
 from ..module_utils.resources import batch
+from ..module_utils.resources.batch_module import BatchModule
 from ..module_utils.resources.tracking import run as tracking
 
 
-class _Module(Module):
-    """Remembers what the user wrote, by module."""
-
-    # The modules whose options are masked. A run imports only those that it names.
-    used: Container[str] = batch.DEFINITIONS
-
-    def prepare(self) -> None:
-        self.used = ()
-        super().prepare()
-        self.params["config"], self.given = batch.written(self.params.get("config"))
-        self.used = self.params["config"] if isinstance(self.params["config"], dict) else batch.DEFINITIONS
-        self.no_log_values.update(secrets(self.masked_spec, self.params))
-
-    @property
-    def masked_spec(self) -> dict[str, Any]:
-        return {**self.argument_spec, "config": batch.spec(self.used)}
-
-
-def _apply(module: _Module, connections: batch.Connections) -> dict[str, Any]:
+def _apply(module: BatchModule, connections: batch.Connections) -> dict[str, Any]:
     work = batch.Batch(module.params["config"], module.given, connections)
     try:
         return work.result()
@@ -123,7 +104,7 @@ def _apply(module: _Module, connections: batch.Connections) -> dict[str, Any]:
             tracking.track(connections, module.params["tracking"], may_write=not module.check_mode)
 
 
-def _main(module: _Module) -> dict[str, Any]:
+def _main(module: BatchModule) -> dict[str, Any]:
     if not module.params["api_host"]:
         # it would start guests, and restore HA states and Ceph flags, out of order
         shutdown_record.require_closed(Machine())
@@ -133,7 +114,7 @@ def _main(module: _Module) -> dict[str, Any]:
 
 def main() -> None:
     spec = {"config": {"type": "dict", "required": True}, "tracking": tracking.OPTION, **ANY_CONNECTION_SPEC}
-    recorder.run(_Module(argument_spec=spec, supports_check_mode=True, no_log=True), _main)
+    recorder.run(BatchModule(argument_spec=spec, supports_check_mode=True, no_log=True), _main)
 
 
 if __name__ == "__main__":

@@ -55,7 +55,7 @@ def fixture_made(tmp_path_factory):
         "pve_gather_collection_version": COMMIT,
     }
     task = {"ansible.builtin.import_role": {"name": "baremetal.proxmox.pve_gather", "tasks_from": "new"}}
-    twice = play(directory, variables, [task, task], "-u", "admin", "--ssh-common-args=-4")
+    twice = play(directory, variables, [task, task], "-u", "admin", "--private-key=~/.ssh/rack", "--ssh-common-args=-4")
     assert "changed=1" in twice.stdout
     assert "keeps its own" not in twice.stderr
     (top / project.INSTALLED).parent.mkdir(parents=True)
@@ -66,7 +66,13 @@ def fixture_made(tmp_path_factory):
 def test_it_keeps_the_way_to_the_hosts(made):
     of_all = yaml.safe_load((made / "inventory/hosts.yml").read_text())["all"]["vars"]
     assert of_all == {"ansible_ssh_common_args": "-o ProxyJump=admin@gate.example.org -4"}
-    assert yaml.safe_load((made / "inventory/group_vars/pve.yml").read_text())["ansible_user"] == "admin"
+    assert "remote_user = admin" in (made / "ansible.cfg").read_text().splitlines()
+
+
+def test_a_colleague_can_use_another_login(made):
+    for file in (made / "ansible.cfg", *(made / "inventory").rglob("*.yml")):
+        assert "ansible_user" not in file.read_text()
+        assert ".ssh/rack" not in file.read_text()
 
 
 def test_all_places_get_the_same_versions(made):

@@ -51,6 +51,11 @@ def read(api: Any, part: str, found: Found) -> Found:
     return found
 
 
+def adoptable(api: Any, resource: Resource) -> list[Item]:
+    """Return the items that a gathered inventory would list."""
+    return _items(api, resource, Found(), Screen(api, []))
+
+
 def _items(api: Any, resource: Resource, found: Found, screen: Screen) -> list[Item]:
     items: list[Item] = []
     fresh = read_present(resource, resource.fresh)

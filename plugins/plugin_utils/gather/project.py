@@ -46,6 +46,7 @@ PLAYBOOKS = {
     "drill": "Test the backups",
     "history": "Show who has changed what",
     "install": "Install bare machines",
+    "patch": "Write manual changes as a patch for the inventory",
     "plan": "Show what site.yml would do",
     "preflight": "Check the machines",
     "report": "Write the report",
@@ -59,8 +60,8 @@ PLAYBOOKS = {
 }
 
 
-def files(source: Source) -> dict[str, str]:
-    """Return the contents by path, without the inventory itself."""
+def files(source: Source, login: dict[str, str] | None = None) -> dict[str, str]:
+    """Return the contents by path, without the inventory itself. C(login): settings for ansible.cfg."""
     environment = Environment(
         loader=FileSystemLoader(Path(__file__).parent / "project_templates"),
         undefined=StrictUndefined,
@@ -72,6 +73,7 @@ def files(source: Source) -> dict[str, str]:
     )
     values = {
         "source": source,
+        "login": login or {},
         "installed": INSTALLED,
         "python": f"{sys.version_info.major}.{sys.version_info.minor}",
         "requirements": _requirements(),

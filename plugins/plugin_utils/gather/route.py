@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Mapping
+from pathlib import Path
 
 from ansible import constants, context
 from ansible.plugins.loader import connection_loader
@@ -16,7 +17,8 @@ from ansible.plugins.loader import connection_loader
 # Options of the connection plugin ssh, and their variables
 _ARGUMENTS = {"ssh_common_args": "ansible_ssh_common_args", "ssh_extra_args": "ansible_ssh_extra_args"}
 VARIABLES = tuple(_ARGUMENTS.values())
-_LOGIN = {"remote_user": "ansible_user", "port": "ansible_port", "private_key_file": "ansible_ssh_private_key_file"}
+_KEY = "ansible_ssh_private_key_file"
+_PATHS = (_KEY, "ansible_control_path_dir", "ansible_ssh_executable")
 _ROUTE = re.compile(r"-[JF]|-o(?i:Proxy(Jump|Command))")
 
 
@@ -29,13 +31,29 @@ def for_inventory(own: Mapping[str, object]) -> dict[str, object]:
 def for_project(own: Mapping[str, object]) -> dict[str, object]:
     """Also add those of the environment and of ansible.cfg. A project has its own, with its own C(ssh_args)."""
     found = {}
-    for name, variable in (_ARGUMENTS | _LOGIN).items():
+    for name, variable in (_ARGUMENTS | {"port": "ansible_port"}).items():
         if value := _setting(name):
             found[variable] = value
-    found.update(own)
+    found.update({name: value for name, value in own.items() if not (name in _PATHS and _is_personal(value))})
     if route := found.pop("ansible_ssh_args", None) or _route(str(_setting("ssh_args") or "")):
         found["ansible_ssh_common_args"] = f"{route} {found.get('ansible_ssh_common_args', '')}".strip()
     return found
+
+
+def login() -> dict[str, str]:
+    """Return the settings for a project's ansible.cfg. As variables, they would override a colleague's command line."""
+    found = {name: _setting(name) for name in ("remote_user", "private_key_file")}
+    return {name: str(value) for name, value in found.items() if value and not _is_personal(value)}
+
+
+def personal_key(own: Mapping[str, object]) -> str | None:
+    """Return the key of this run if a project leaves it out."""
+    key = own.get(_KEY) or _setting("private_key_file")
+    return str(key) if _is_personal(key) else None
+
+
+def _is_personal(path: object) -> bool:
+    return str(path).startswith(("~", f"{Path.home()}/"))
 
 
 def config_files(connection: Mapping[str, object]) -> list[str]:

@@ -60,6 +60,10 @@ def _wanted(host: Host) -> Wanted:
     )
 
 
+def site_of(host: Host) -> Site:
+    return _wanted(host).site
+
+
 def _all_items(host: Host, ready: Collection[int] | None = None) -> Stages:
     made = host.result("__pve_guest_result") or host.result("pve_access_result")
     return stages(_wanted(host), made.get("modules", {}).get("vm", {}).get("created", []), ready)

@@ -99,6 +99,8 @@ REGISTERED = {
     "__pve_network_change",
     "__pve_network_plan",
     "__pve_others",
+    "__pve_patch_reach",
+    "__pve_patch_read",
     "__pve_plan",
     "__pve_plan_health",
     "__pve_postponed",

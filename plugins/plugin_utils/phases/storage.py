@@ -20,17 +20,17 @@ def modules(host: Host) -> Data:
     options = host.values.pick(config="pve_storage_definitions", state="pve_storage_state")
     return {
         "multipath_lun": host.values.pick(config="pve_storage_multipath", state="pve_storage_state"),
-        "storage": {**options, "keep": list(_elsewhere(host)) if options["state"] == "overridden" else []},
+        "storage": {**options, "keep": list(elsewhere(host)) if options["state"] == "overridden" else []},
     }
 
 
-def _elsewhere(host: Host) -> Iterator[str]:
+def elsewhere(host: Host) -> Iterator[str]:
     """Storages that other variables define or use."""
-    yield from defined_elsewhere(host)
+    yield from definedelsewhere(host)
     yield from (one["storage"] for one in host.values.get("pve_backup_jobs", ()) if one.get("storage"))
 
 
-def defined_elsewhere(host: Host) -> Iterator[str]:
+def definedelsewhere(host: Host) -> Iterator[str]:
     values = host.values
     local = [one for name in {host.name, *host.run.nodes} for one in host.run.host(name).values["pve_storage_local"]]
     yield from sorted(one["name"] for one in (*values["pve_ceph_pools"], *values["pve_ceph_filesystems"], *local))

@@ -17,12 +17,13 @@ from . import sources
 # They import every subject, so that Ansible ships them all for a direct call
 _REGISTRIES = ("module_utils.operations.planned", "module_utils.resources.shipped")
 _HA = ("ha_group", "ha_resource", "ha_rule")
+_BATCHES = ("resources", "resources_info")
 
 
 def reduced(module: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
     """Return the arguments without the resource modules that the host would only import and skip."""
     found = dict(arguments)
-    if module == "resources":
+    if module in _BATCHES:
         found["config"] = _with_work(arguments["config"])
     elif module == "planned_changes":
         found["steps"] = [{**step, "modules": _with_work(step["modules"])} for step in arguments["steps"]]
@@ -32,7 +33,7 @@ def reduced(module: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
 def code(module: str, arguments: Mapping[str, Any]) -> dict[str, str]:
     """Return the files that a call needs, by name."""
     roots = [f"modules.{module}"]
-    if module == "resources":
+    if module in _BATCHES:
         roots += _files(arguments["config"])
     elif module == "planned_changes":
         roots.append("module_utils.core.operation")

@@ -17,6 +17,7 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils.core.findings import Finding
 from ..common import awx, project
+from . import pinning
 from .files import compose, directories, read_text
 from .inventory import unknown_variables
 from .values import SPECS, Values, without_secrets
@@ -69,6 +70,7 @@ def on_import(names: Collection[str], values: Values, prefixes: Sequence[str]) -
 def mixed_versions(variables: Variables) -> Iterator[Finding]:
     """Playbooks of a clone may run with the roles and modules of an installed collection, such as that of an image."""
     installed = Path(__file__).parents[3]
+    yield from pinning.outdated(project.directory(), installed)
     for directory in _playbook_directory(variables):
         theirs, ours = _version(directory.parent), _version(installed)
         if theirs and theirs != ours:

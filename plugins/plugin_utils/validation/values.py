@@ -32,9 +32,9 @@ from .specs import NOTHING, Checker, load_specs, nullable, summary
 # since ansible-core 2.19, only trusted text is templated
 _TRUSTED = {"trusted_as_template": True} if hasattr(template, "trust_as_template") else {}
 # without a copy: nobody else has this loader
-_READ = {"unsafe": True, **_TRUSTED}
+READ = {"unsafe": True, **_TRUSTED}
 # At import, so that Ansible's workers inherit them
-SPECS = load_specs(Path(__file__).parents[3] / "roles", lambda path: DataLoader().load_from_file(path, **_READ))
+SPECS = load_specs(Path(__file__).parents[3] / "roles", lambda path: DataLoader().load_from_file(path, **READ))
 # From this number of values on, comparing a variable's templates is cheaper than evaluating it for each host
 _LARGE = 200
 # As the lookups file and template say it

@@ -79,7 +79,7 @@ class SdnModule(ResourceModule):
     def listings(self, module: Options, wanted: Any) -> list[Listing]:
         if module.params["state"] in ("deleted", "gathered"):
             return []
-        return [(TABLES[option], items) for option, items in wanted.items() if items]
+        return [(TABLES[option], items) for option, items in wanted.items() if items is not None]
 
     def result(self, module: Options, api: Any, wanted: Any) -> dict[str, Any]:
         return _SdnRun(module, api, wanted).result()

@@ -1,0 +1,9 @@
+---
+minor_changes:
+  - The playbook ``patch.yml`` writes manual changes to the cluster as a patch for your inventory files.
+  - Validation warns if the collection has not been installed again after its pin in ``collections/requirements.yml`` changed.
+bugfixes:
+  - pve_gather - nothing is written if the gathered files would hide files of an existing inventory, or make it invalid.
+  - >-
+    pve_gather - a new project no longer overrides ``-u`` and ``--private-key``, and does not name a key in its author's home directory.
+    In an existing project, remove ``ansible_user`` and ``ansible_ssh_private_key_file`` from the inventory to get the same result.

@@ -1,0 +1,176 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How the resources that exist differ from the listed ones, value by value. It only reads."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from copy import deepcopy
+from dataclasses import dataclass, field, replace
+from typing import Any, Literal
+
+from ..api.connection import Api
+from ..core.changes import Present, Wanted, read_present
+from ..core.errors import Refused
+from ..core.plan import Planner
+from ..core.resource import Item, Resource
+from ..resources import postponing
+from ..resources.batch import Batch, Part
+from ..resources.guests.common import ManagedGuest
+from . import additions
+from .resources import adoptable
+
+Keys = tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Difference:
+    """C(path): the keys that lead to a value inside the item. C(found), C(wanted): the whole option in which the path starts.
+
+    For a new item, C(found) is that item. For the kind C(other), it is a sentence.
+    """
+
+    variable: str
+    key: str
+    kind: Literal["changed", "added", "removed", "new", "other"]
+    path: Sequence[str] = field(default_factory=tuple)
+    found: Any = None
+    wanted: Any = None
+
+    @property
+    def value(self) -> Any:
+        return at(self.found, self.path[1:])
+
+
+def at(value: Any, path: Sequence[str]) -> Any:
+    for key in path:
+        value = value.get(key) if isinstance(value, Mapping) else None
+    return value
+
+
+def of_batch(batch: Batch) -> Iterator[Difference]:
+    for part in batch.parts:
+        api = part.runner.api(part, batch.connections.client(part.runner), part.ceph)
+        api.skipped = part.skipped
+        for resource, items in part.listings:
+            if not api.installed:
+                yield Difference(_variable(resource), "", "other", found=f"{api.product} is not set up")
+            elif resource.known_in(api.client.version):
+                yield from _of_list(part, api, resource, items)
+
+
+def _variable(resource: Resource) -> str:
+    return resource.variable or resource.module
+
+
+def _of_list(part: Part, api: Api, resource: Resource, items: Sequence[Wanted]) -> Iterator[Difference]:
+    variable = _variable(resource)
+    later = postponing.reasons(resource, api, items)
+    for key, reason in later.items():
+        yield Difference(variable, key, "other", found=f"not compared: {reason}")
+    readable = [item for item in items if item.key not in later]
+    present = read_present(resource, resource.named(api, [item.key for item in readable]))
+    staying = []
+    for item in readable:
+        if item.absent or resource.gone(item.values):
+            if item.key in present:
+                yield Difference(variable, item.key, "other", found="it has state: absent, but exists")
+        elif item.key in present:
+            staying.append(item)
+        else:
+            yield Difference(variable, item.key, "removed")
+    planner = Planner(resource, part.params["state"], lambda: api.client.version)
+    for item in resource.settle(api, staying):
+        yield from _of_item(planner, item, present)
+    if not resource.single and resource.part != "files":
+        listed = {*(item.key for item in items), *(part.params.get("keep") or ())}
+        yield from _new(api, resource, listed)
+
+
+def _new(api: Api, resource: Resource, listed: set[str]) -> Iterator[Difference]:
+    items = adoptable(api, resource)
+    if isinstance(resource, ManagedGuest):
+        nodes = {str(row["vmid"]): row["node"] for row in api.get("/cluster/resources", type="vm")}
+        items = [{**item, "node": nodes.get(str(item["vmid"]))} for item in resource.inventory_value(items)]
+    for item in items:
+        if (key := identity(resource, item)) not in listed:
+            yield Difference(_variable(resource), key, "new", found=item)
+
+
+def identity(resource: Resource, item: Item) -> str:
+    """Return the key by which the engine knows a canonical item."""
+    label = item.get(resource.discriminator.option) if resource.discriminator else None
+    *scopes, key = [one.kind.read(str(item.get(one.option))) for one in (*resource.scope, resource.key)]
+    return resource.identity(label, str(key), scopes)
+
+
+def _of_item(planner: Planner, item: Wanted, everything: Mapping[str, Present]) -> Iterator[Difference]:
+    resource, present = planner.resource, everything[item.key]
+    about = Difference(_variable(resource), item.key, "other")
+    if not present.known(resource) or item.label not in (None, present.label):
+        yield replace(about, found=f"it now has the type {present.label}")
+        return
+    found = _with_defaults(resource, present)
+    try:
+        changed = list(_changed(planner, replace(item, values=deepcopy(item.values), always=False), present))
+    except Refused as error:
+        yield replace(about, found=error.findings[0].problem)
+        return
+    added = [path for path in additions.paths(resource, item, everything) if not _overlaps(path, changed)]
+    hidden = {resource.field(one.hides).option for one in resource.fields if one.hides and one.option in item.values}
+    for path in (*changed, *added):
+        option = path[0]
+        if resource.field(option).secret or option in hidden or resource.part == "files":
+            if path in changed:
+                yield replace(about, path=path[:1], found="secrets and files are not taken over")
+        elif option in present.unknown:
+            yield replace(about, path=path, found=f"this collection does not support {present.unknown_names}")
+        else:
+            values = replace(about, path=path, found=found.get(option), wanted=item.values.get(option))
+            yield replace(values, kind="changed" if path in changed else "added")
+
+
+def _overlaps(path: Keys, others: Sequence[Keys]) -> bool:
+    return any(path[: len(other)] == other[: len(path)] for other in others)
+
+
+def _with_defaults(resource: Resource, present: Present) -> Item:
+    variant = resource.variants[present.label]
+    defaults = {one.option: resource.default(variant, one) for one in resource.fields}
+    return defaults | additions.settings(resource, present)
+
+
+def _changed(planner: Planner, item: Wanted, present: Present) -> Iterator[Keys]:
+    """Yield what the plan would set back, and what it would refuse to, such as a disk that has grown. Changes C(item)."""
+    resource = planner.resource
+    found = _with_defaults(resource, present)
+    while True:
+        try:
+            change = planner.item(replace(item, recreate=False), present)
+            break
+        except Refused as error:
+            suspects = [tuple(one.path.removeprefix(f"{item.where}.").split(".")) for one in error.findings]
+            suspects += [(resource.field(name).option,) for name in resource.variants[present.label].fixed.split()]
+            differing = [path for path in suspects if at(item.values, path) not in (None, at(found, path))]
+            differing = [path for path in differing if at(found, path) is not None]
+            if not differing:
+                raise
+            for path in differing:
+                at(item.values, path[:-1])[path[-1]] = at(found, path)
+                yield path
+    if change is None:
+        return
+    for name in (*change.to_set, *change.to_unset):
+        one = resource.field(name)
+        if not (one.transient or one.once):
+            yield from _leaves((one.option,), change.to_set.get(name), found.get(one.option))
+
+
+def _leaves(path: Keys, wanted: object, found: object) -> Iterator[Keys]:
+    if isinstance(wanted, Mapping) and isinstance(found, Mapping):
+        for key in {**wanted, **found}:
+            yield from _leaves((*path, key), wanted.get(key), found.get(key))
+    elif wanted != found:
+        yield path

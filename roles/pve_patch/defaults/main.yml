@@ -1,0 +1,3 @@
+---
+pve_patch_file: inventory.patch
+pve_patch_adopt: []

@@ -1,0 +1,24 @@
+---
+- name: Find the hosts that answer
+  baremetal.proxmox.step: {name: patch.reach}
+  register: __pve_patch_reach
+  ignore_unreachable: true
+
+- name: Look up the addresses in NetBox
+  baremetal.proxmox.step: {name: patch.addresses}
+  register: __pve_guest_reserved
+  check_mode: true
+
+- name: Compare the resources with the inventory
+  baremetal.proxmox.step: {name: patch.read}
+  register: __pve_patch_read
+  check_mode: true
+
+- name: Write the patch
+  baremetal.proxmox.step: {name: patch.write}
+  delegate_to: localhost
+  become: false
+  diff: false
+  run_once: true
+  vars:
+    ansible_become: false
