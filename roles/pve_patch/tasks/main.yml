@@ -3,6 +3,7 @@
   baremetal.proxmox.step: {name: patch.reach}
   register: __pve_patch_reach
   ignore_unreachable: true
+  any_errors_fatal: false
 
 - name: Look up the addresses in NetBox
   baremetal.proxmox.step: {name: patch.addresses}

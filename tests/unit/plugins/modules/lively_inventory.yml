@@ -8,7 +8,7 @@ pve:
   vars:
     pve_cluster_name: lab
     pve_storage_definitions:
-      - {storage: nas, type: nfs, server: 192.0.2.20, export: /vms, content: [images, import]}
+      - {storage: nas, type: nfs, server: 192.0.2.20, export: /vms, content: [images, import, iso]}
       - {storage: tank, type: zfspool, pool: tank}
     pve_guest_images:
       - {name: cloud.img, storage: nas, url: 'https://images.example.org/cloud.img'}
