@@ -54,3 +54,6 @@
     - name: Wait for SSH
       baremetal.proxmox.step: {name: server_guest.port}
       run_once: true
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

@@ -32,14 +32,17 @@
 
 - name: Jobs and permissions of the backup servers
   ansible.builtin.import_playbook: backup_server.yml
+  vars: {pve_history_end: false}
   when: not ansible_check_mode
 
 - name: New secrets and fingerprint for the cluster
   ansible.builtin.import_playbook: backup.yml
+  vars: {pve_history_end: false}
   when: not ansible_check_mode
 
 - name: New secrets and fingerprint for file backups in guests
   ansible.builtin.import_playbook: guest_system.yml
+  vars: {pve_history_end: false}
   when: not ansible_check_mode
 
 # In site.yml, these come after the templates

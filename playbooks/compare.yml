@@ -135,6 +135,10 @@
       run_once: true
       register: __pve_plan
 
+    - name: Record what the approved inventory declares
+      baremetal.proxmox.step: {name: compare.record}
+      when: __pve_compared.unrecorded | default([]) | length > 0
+
     - name: Set the deprecated results of phases that may be skipped
       ansible.builtin.set_fact:
         pve_access_tokens_made: {changed: false, changes: []}

@@ -32,9 +32,11 @@
 
 - name: Systems of the guests
   ansible.builtin.import_playbook: guest_system.yml
+  vars: {pve_history_end: false}
 
 - name: Templates with packages, and their clones
   ansible.builtin.import_playbook: guest_template.yml
+  vars: {pve_history_end: false}
 
 - name: Record the run
   ansible.builtin.import_playbook: record.yml

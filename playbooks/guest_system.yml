@@ -61,3 +61,6 @@
       ansible.builtin.import_role:
         name: baremetal.proxmox.guest_system
         rolespec_validate: false
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

@@ -32,3 +32,6 @@
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'after_guest_system.tasks') }}"
       loop_control: {loop_var: __pve_hook}
+
+- name: Record the run
+  ansible.builtin.import_playbook: record.yml

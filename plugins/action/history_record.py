@@ -7,6 +7,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ..module_utils.core.history.events import RUN_SUCCEEDED, Event
 from ..plugin_utils.common.untrusted_results import WithoutFacts
 from ..plugin_utils.history import ledger
@@ -21,7 +23,8 @@ class ActionModule(WithoutFacts, Delivers):
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         self.validate_argument_spec({})
         variables = task_vars or {}
-        if self._task.check_mode or not ledger.get(ledger.CHANGED):
+        ends = boolean(self._templar.template(variables.get("pve_history_end", True)))
+        if self._task.check_mode or not ends or not ledger.get(ledger.CHANGED):
             return {"changed": False, "recorded": False}
         end = event(RUN_SUCCEEDED, target(self._task, variables))
         if failure := ledger.get(ledger.FAILURE):

@@ -55,6 +55,11 @@ options:
         type: str
         choices: [present, absent]
         version_added: 0.5.0
+  remove_storages:
+    description: Storage definitions that may be removed with the item that they use, although they have
+      another name.
+    type: list
+    elements: str
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

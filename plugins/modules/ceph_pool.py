@@ -22,7 +22,7 @@ extends_documentation_fragment:
 notes:
   - O(state=overridden) keeps the pool C(.mgr) and the pools of CephFS and of the object gateway.
   - Removing a pool destroys its data and also removes the storage definition with the name of the pool. A pool that contains
-    images, or that another storage definition uses, is not removed.
+    images, or that another storage definition outside O(remove_storages) uses, is not removed.
   - O(state=replaced) and O(state=overridden) keep an omitted size or autoscaler mode that a new pool would get, too.
   - Ceph may move data after a change. M(baremetal.proxmox.ceph_health) waits until it has finished.
 options:
@@ -100,6 +100,10 @@ options:
     description: C(min_size) of new pools that do not set it. Defaults to C(osd_pool_default_min_size) in C(ceph.conf),
       or else to 2.
     type: int
+  remove_storages:
+    description: Storage definitions that may be removed with the item that they use, although they have another name.
+    type: list
+    elements: str
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

@@ -158,6 +158,12 @@ undeclared:
   type: list
   elements: dict
   version_added: 0.5.0
+unrecorded:
+  description: The records that are outdated, and were not written because the run is not approved yet.
+  returned: with O(tracking)
+  type: list
+  elements: str
+  version_added: 0.5.0
 warned:
   description: The warnings of the modules.
   returned: with O(return_warnings)
@@ -264,11 +270,7 @@ def _track(module: _Module, connections: batch.Connections, planned: list[dict[s
     from ..module_utils.resources.tracking import run as tracking
 
     differs = any(line["id"] == "resources.cluster" for line in planned if line["kind"] != "unknown")
-    return {
-        "undeclared": tracking.track(
-            connections, module.params["tracking"], may_write=not (module.check_mode or differs)
-        )
-    }
+    return vars(tracking.track(connections, module.params["tracking"], may_write=not (module.check_mode or differs)))
 
 
 def _work(entry: object) -> Line:

@@ -62,3 +62,23 @@ def test_extra_variables_for_one_host_need_a_limit(play: Play, tmp_path: Path, l
 def test_no_directory_hides_a_playbook() -> None:
     """Ansible resolves baremetal.proxmox.NAME to a directory of that name before it tries NAME.yml."""
     assert [file.name for file in PLAYBOOKS.glob("*.yml") if file.with_suffix("").exists()] == []
+
+
+def records(name):
+    """Yield for each task whether it records the end of a run that is not part of site.yml."""
+    for one in yaml.safe_load((PLAYBOOKS / name).read_text()):
+        if IMPORT in one:
+            yield from (ends and one.get("vars", {}).get("pve_history_end", True) for ends in records(one[IMPORT]))
+        else:
+            yield from ("baremetal.proxmox.history_record" in task for task in one.get("tasks", ()))
+
+
+# These only read, or start work that a later phase completes
+UNRECORDED = {f"{name}.yml" for name in ("validate", "compare", "preflight", "packages", "verify", "report")}
+PHASES = sorted({name for name, _variables in imports("site.yml")} - UNRECORDED)
+
+
+@pytest.mark.parametrize("name", [*PHASES, "guest.yml", "backup_server_recovery.yml", "upgrade.yml", "drill.yml"])
+def test_only_the_last_task_records_the_end(name):
+    *earlier, last = records(name)
+    assert (any(earlier), last) == (False, True)

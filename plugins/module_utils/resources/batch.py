@@ -195,7 +195,7 @@ class Batch:
             raise InputError("config.ha: expected guests, placement and state.")
         of_ha = self._ha(ha) if {"guests", "placement"} & set(ha) else {}
         given_ha = {name: runner.written(of_ha[name]) for name, runner in runners(of_ha).items()}
-        self.parts = _parts(connections, modules | of_ha, {**given, **given_ha})
+        self.parts = connections.forecast.parts = _parts(connections, modules | of_ha, {**given, **given_ha})
 
     def result(self) -> dict[str, Any]:
         leftover = []

@@ -18,7 +18,7 @@ from ..core import identifiers
 from ..core.findings import Finding, listed, show
 from ..core.kinds import BOOL, INT, STR, array, properties
 from ..core.resource import Field, Item, Reference, Resource, Variant
-from . import cluster
+from . import cluster, in_use
 from .cluster import Node
 
 # Lower case, as the kernel writes it: Proxmox compares the texts when a guest starts
@@ -143,6 +143,10 @@ class HardwareMapping(Resource):
 
     def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[str]]:
         return cluster.uses(api, identities, cluster.MAPPING)
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        yield from super().problems(api, changes)
+        yield from in_use.problems(self, api, changes)
 
     def explain(self, item: Item, reason: str) -> str | None:
         if re.search(r"Path .* (?:does not exist|is not a directory)", reason):

@@ -21,7 +21,7 @@ from ..core.kinds import BOOL, BWLIMIT, DIRECTORIES, FINGERPRINT, HOSTS, INT, JS
 from ..core.permission_cache import once_granted
 from ..core.resource import Field, Item, Reference, Resource, Variant
 from ..node import ceph_keys
-from . import cluster, content_types, multipath, retention, storage_keys
+from . import cluster, content_types, in_use, multipath, retention, storage_keys
 from .cluster import Node
 from .versions import on_all_nodes
 
@@ -557,10 +557,14 @@ class Storage(Resource):
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         """Proxmox activates a new storage, which fails for a directory without a content type (Storage/Plugin.pm)."""
         yield from super().problems(api, changes)
+        yield from in_use.problems(self, api, changes)
         if api.forecast and api.forecast.of_batch:
             updates = [change for change in changes if change.action == "update"]
             self.new_retention = {one.key for one in updates if "prune-backups" in (*one.to_set, *one.to_unset)}
         for change in changes:
+            # only a module on a node can keep a copy of the key
+            if change.absent and api.host and (reason := self.precious(change.present.raw)):
+                yield change.finding("", f"not removed, because {reason}")
             useless = change.action == "create" and "none" in change.to_set.get("content", ())
             if useless and change.label in ("dir", "btrfs") and not change.to_set.get("disable"):
                 yield change.finding("content", f"none requires disable: true for a new storage of type {change.label}")

@@ -78,6 +78,6 @@ def drops_key(change: Change) -> bool:
 
 
 def save_key(api: Api, change: Change) -> None:
-    """A removal asks for the key to be deleted. Other changes must not cost it, even if they fail halfway."""
-    if not api.host and change.action != "delete" and drops_key(change):
+    """C(state=deleted) asks for the key to be deleted. Other changes must not cost it, even if they fail halfway."""
+    if not api.host and (change.absent or change.action != "delete") and drops_key(change):
         storage_secrets.retire_key(Machine(), change.key)

@@ -168,7 +168,7 @@ def data(host: Host) -> Work:
             "config": [{"name": name, "value": one} for name, one in values.get("pve_ceph_flags", {}).items()]
         },
     }
-    return administered(host, {"config": removals.added(host, config)})
+    return administered(host, {"config": removals.with_storages(host, removals.added(host, config))})
 
 
 @PHASE.step("resources", once=True, delegates=True, anywhere=True)
@@ -180,7 +180,7 @@ def data_removal(host: Host) -> Work:
         if names
     }
     if config:
-        yield from administered(host, {"config": config})
+        yield from administered(host, {"config": removals.with_storages(host, config)})
 
 
 def _remove(host: Host, kind: str) -> Work:

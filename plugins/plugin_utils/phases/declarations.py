@@ -27,9 +27,23 @@ def variable_of(kind: str) -> str:
     return KINDS[kind].variable or PLACEMENT
 
 
+def _state_variable(kind: str) -> str | None:
+    return "pve_ha_state" if kind in _PLACEMENTS else KINDS[kind].state_variable
+
+
+def sweeping_state(host: Host, kind: str) -> str | None:
+    """Return the setting that would remove all unlisted objects as soon as their list is set."""
+    variable = _state_variable(kind)
+    if not variable or variable_of(kind) in host.values:
+        return None
+    state = host.values.get(variable)
+    sweeps = state == "overridden" or (state == "replaced" and issubclass(KINDS[kind], OrderedList))
+    return f"{variable}: {state}" if sweeps else None
+
+
 def state_of(host: Host, kind: str) -> str:
     """A list that is not set is not managed, whatever its state."""
-    variable = "pve_ha_state" if kind in _PLACEMENTS else KINDS[kind].state_variable
+    variable = _state_variable(kind)
     if variable and variable_of(kind) in host.values:
         return str(host.values.get(variable, "merged"))
     return "merged"

@@ -17,6 +17,7 @@ ORDER = (
     "compare.backups",
     "compare.check",
     "compare.plan",
+    "compare.record",
     "preflight.probe",
     "preflight.others",
     "preflight.verdict",

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any
 
+from ...module_utils.resources.storage import Storage
 from ..validation.presence import LISTS
 from .context import Data, Host
 from .hints import REMOVALS
@@ -28,4 +29,13 @@ def added(host: Host, config: Data, modules: Collection[str] | None = None) -> d
         if resource.guarded:
             options |= host.values.pick(allow_remove=REMOVALS[resource.module])
         found[resource.module] = options
+    return found
+
+
+def with_storages(host: Host, config: Data) -> dict[str, Any]:
+    """Let pools and file systems take their absent storages along, because the phase of the storages comes later."""
+    found = dict(config)
+    if names := [Storage().canonical(one).get("storage") for one in host.values.absent(Storage.variable)]:
+        for module in found.keys() & {"ceph_pool", "ceph_fs"}:
+            found[module] = {**found[module], "remove_storages": names}
     return found

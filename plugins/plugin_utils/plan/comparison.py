@@ -208,9 +208,8 @@ def check(host: Host) -> Work:
         stopped = [name for kind in kinds for name in _API.get(kind, ()) if states.get(name) in ("failed", "inactive")]
         arguments: dict[str, object] = {"steps": entries, "host": host.name, "stopped": stopped if entries else []}
         if node:
-            arguments["tracking"] = tracking.of_comparison(
-                host, entries, _selected(host.run), first=_first(host.run) is host
-            )
+            requests = tracking.of_comparison(host, entries, _selected(host.run), first=_first(host.run) is host)
+            arguments["tracking"] = [{**one, "unapproved": approval.required(host)} for one in requests]
         if "nodes" in kinds and host is _first(host.run) and not host.run.variables.get("__pve_planning"):
             arguments["wait"] = True
         yield Call({**arguments, "return_warnings": True}, returns={"declared": lines})
@@ -329,6 +328,14 @@ def plan(host: Host) -> Work:
         "turn": _mark(run),
     }
     yield Call(returns={"lines": shown, "warnings": _warnings(run), **schedule})
+
+
+@PHASE.step("planned_changes", reads=True)
+def record(host: Host) -> Work:
+    """Write the records of declared objects that had to wait for the approval."""
+    if scopes := host.result(_COMPARED).get("unrecorded"):
+        configs = [entry["modules"] for entry in describe(host)[1]]
+        yield Call({"steps": [], "tracking": [tracking.recording(host, scope, configs) for scope in scopes]})
 
 
 def _mark(run: Run) -> str:

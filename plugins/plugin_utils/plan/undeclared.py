@@ -14,8 +14,8 @@ from collections.abc import Iterator, Mapping, Sequence
 import yaml
 
 from ...module_utils.resources.tracking.existing import GUESTS
-from ..phases.context import Data
-from ..phases.declarations import KINDS, variable_of
+from ..phases.context import Data, Host, Run
+from ..phases.declarations import KINDS, sweeping_state, variable_of
 from ..phases.hints import REMOVALS
 from ..report.undeclared import label, title
 from ..validation.presence import PLACEMENT
@@ -24,7 +24,7 @@ from ..validation.presence import PLACEMENT
 _MOST_EXPLAINED = 20
 
 
-def notes(by_host: Mapping[str, Sequence[Data]]) -> list[str]:
+def notes(run: Run, by_host: Mapping[str, Sequence[Data]]) -> list[str]:
     """Return lines for the page. Those to copy are not wrapped."""
     lines = []
     others = 0
@@ -36,16 +36,19 @@ def notes(by_host: Mapping[str, Sequence[Data]]) -> list[str]:
         for number, one in enumerate(former):
             lines.append(f"  {title(one)}")
             if number < _MOST_EXPLAINED:
-                lines += _choices(one)
+                lines += _choices(run.host(host), one)
     if others:
         lines.append(f"Objects that this inventory does not manage: {others}. report.yml lists them.")
     # names come from hosts, which must not control the terminal
     return [re.sub(r"[\x00-\x1f\x7f-\x9f]", " ", line) for line in lines]
 
 
-def _choices(one: Data) -> Iterator[str]:
+def _choices(host: Host, one: Data) -> Iterator[str]:
     if one["shared"]:
         yield "    another inventory declares it"
+    elif setting := sweeping_state(host, one["kind"]):
+        yield f"    to remove it, set {variable_of(one['kind'])} to everything that should stay"
+        yield f"      warning: with {setting}, that also removes all others that it does not list"
     else:
         yield from _removal(one)
     yield f"    to stop tracking it, set pve_untracked: {_flow([label(one)])}"

@@ -17,6 +17,17 @@ from ...core.findings import Finding
 from ...core.resource import Resource, Variant
 from ..run import ResourceModule
 
+REMOVE_STORAGES: dict[str, Any] = {
+    "type": "list",
+    "elements": "str",
+    "description": "Storage definitions that may be removed with the item that they use, although they have another name.",
+}
+
+
+def other_storages(api: Any, name: str, storages: Iterable[str]) -> list[str]:
+    """Return those that may not be removed with the pool or file system C(name)."""
+    return sorted(set(storages) - {name, *(api.options.get("remove_storages") or ())})
+
 
 def _local(module: AnsibleModule) -> Client:
     """The API of this node; opens nothing yet. In check mode, reading works without the HTTP library as well."""

@@ -25,7 +25,7 @@ from ...core.kinds import BOOL, INT, SET
 from ...core.resource import Field, Item
 from ...core.wait import Deadline
 from ...node import ceph_keys
-from .common import CephResource, name_taken, other_keys
+from .common import REMOVE_STORAGES, CephResource, name_taken, other_keys, other_storages
 from .pool_defaults import completed, default_sizes
 from .pools import CephPool
 
@@ -98,6 +98,7 @@ class CephFs(CephResource):
         ),
     )
     guarded = True
+    options = {"remove_storages": REMOVE_STORAGES}
     workers = frozenset({"cephfscreate", "cephcreatepool", "cephdestroypool"})
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
@@ -167,7 +168,7 @@ class CephFs(CephResource):
             hint = "Disable it (module storage), and unmount it on all nodes"
             yield change.finding("", f"{problem}{listed(enabled)}", hint)
             return
-        if others := sorted(one["storage"] for one in storages if one["storage"] != name):
+        if others := other_storages(api, name, (one["storage"] for one in storages)):
             hint = "Remove the storage definition first (module storage)"
             yield change.finding("", f"{problem}{listed(others)}", hint)
         try:

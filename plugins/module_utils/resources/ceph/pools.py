@@ -33,7 +33,7 @@ from ...core.resource import Field, Item
 from ...node import ceph_keys
 from ..relations.state import State
 from . import autoscaler
-from .common import CephResource, name_taken, other_keys
+from .common import REMOVE_STORAGES, CephResource, name_taken, other_keys, other_storages
 from .crush_rules import CrushRule
 from .pool_defaults import API_SIZES, AUTOSCALER_HINTS, completed, default_sizes
 
@@ -115,7 +115,7 @@ class CephPool(CephResource):
     notes = (
         "O(state=overridden) keeps the pool C(.mgr) and the pools of CephFS and of the object gateway.",
         "Removing a pool destroys its data and also removes the storage definition with the name of the pool. A pool that"
-        " contains images, or that another storage definition uses, is not removed.",
+        " contains images, or that another storage definition outside O(remove_storages) uses, is not removed.",
         "O(state=replaced) and O(state=overridden) keep an omitted size or autoscaler mode that a new pool would get, too.",
         "Ceph may move data after a change. M(baremetal.proxmox.ceph_health) waits until it has finished.",
     )
@@ -243,7 +243,7 @@ class CephPool(CephResource):
             f" C(ceph.conf), or else to {value}.",
         }
         for name, value in API_SIZES.items()
-    }
+    } | {"remove_storages": REMOVE_STORAGES}
     # Of new pools. Empty while there is no cluster to ask.
     sizes: Mapping[str, int] = {}
     wanted: Sequence[Wanted] = ()
@@ -377,7 +377,8 @@ class CephPool(CephResource):
         return {}
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
-        given = {name: api.options[name] for name in self.options if api.options.get(name) is not None}
+        defaults = [f"default_{name}" for name in API_SIZES]
+        given = {name: api.options[name] for name in defaults if api.options.get(name) is not None}
         refuse([Finding(name, f"expected 1 to 7, found {size}") for name, size in given.items() if not 1 <= size <= 7])
         self.sizes = default_sizes(given)
         self.wanted = items
@@ -482,7 +483,7 @@ class CephPool(CephResource):
     @staticmethod
     def _in_use(api: Any, change: Any) -> Iterable[Finding]:
         row = change.present.raw
-        others = [one for one in row["storages"] if one != change.key]
+        others = other_storages(api, change.key, row["storages"])
         for one in api.command("fs ls") if "cephfs" in row["applications"] else ():
             if set(row["pools"]) & {one["metadata_pool"], *one["data_pools"]}:
                 yield change.finding(
@@ -548,9 +549,9 @@ class CephPool(CephResource):
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         row = change.present.raw
-        if row["half"] and row["storages"]:
+        for storage in row["storages"] if row["half"] else ():
             # without the metadata, Proxmox cannot list the images of the storage
-            api.delete(f"/storage/{change.key}")
+            api.delete(f"/storage/{storage}")
         # the first pool has the images that storages list: Proxmox refuses while there are any
         for number, pool in enumerate(row["pools"]):
             api.delete(self.address(pool), **({"remove_storages": True} if number == 0 else {}))

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from ...api.client import Client
 from ..run import version_of
 from . import placement
-from .objects import HaRule
+from .objects import HaResource, HaRule
 
 
 class Expansion(NamedTuple):
@@ -22,7 +22,9 @@ class Expansion(NamedTuple):
     @classmethod
     def of(cls, given: Mapping[str, Any], client: Client) -> Expansion:
         rules = _existing_rules(client)
-        return cls(placement.options(given, rules=rules), placement.notes(given["placement"] or (), rules or ()))
+        leaving = _in_absent_groups(given, client) if rules is None else set()
+        modules = placement.options(given, rules=rules, leaving=leaving)
+        return cls(modules, placement.notes(given["placement"] or (), rules or ()))
 
 
 def _existing_rules(client: Client) -> set[str] | None:
@@ -33,3 +35,10 @@ def _existing_rules(client: Client) -> set[str] | None:
     if not client.installed:
         return set()
     return {str(row["rule"]) for row in client.get(HaRule.path)}
+
+
+def _in_absent_groups(given: Mapping[str, Any], client: Client) -> set[str]:
+    absent = {str(one.get("name")) for one in given["placement"] or () if one.get("state") == "absent"}
+    if not (absent and client.installed):
+        return set()
+    return {str(row["sid"]) for row in client.get(HaResource.path) if row.get("group") in absent}

@@ -25,21 +25,25 @@ _SID = re.compile(r"(?:vm|ct):[1-9][0-9]+")
 Options = dict[str, Any]
 
 
-def options(given: Mapping[str, Any], *, rules: Collection[str] | None) -> dict[str, Options]:
+def options(
+    given: Mapping[str, Any], *, rules: Collection[str] | None, leaving: Collection[str] = ()
+) -> dict[str, Options]:
     """The options of the HA modules for C(guests), C(placement) and C(state), of which a missing list is not managed.
 
-    C(rules): names of the existing rules, None where there are groups instead. Raises C(Refused).
+    C(rules): names of the existing rules, None where there are groups instead. C(leaving): the guests in absent groups.
+    Raises C(Refused).
     """
     guests, places, state = given.get("guests"), given.get("placement"), given.get("state") or "merged"
     if not guests and not places and (state != "overridden" or (guests is None and places is None)):
         return {}
     managed, released = _by_presence(guests or ())
     staying, removed = _by_presence(places or ())
-    places = None if places is None else staying
+    only_removes = removed and not staying and state != "overridden"
+    places = None if places is None or only_removes else staying
     refuse([Finding("pve_ha_placement", "an absent entry requires its name") for one in removed if not one.get("name")])
     refuse(findings(places, managed, with_rules=rules is not None))
     if rules is None:
-        found = by_groups(places, managed)
+        found = by_groups(places, [{"group": None, **one} if one["sid"] in leaving else one for one in managed])
         found["ha_group"]["config"] += [{"group": one["name"], "state": "absent"} for one in removed]
     else:
         found = by_rules(places, managed, rules)

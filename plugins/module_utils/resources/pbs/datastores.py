@@ -394,6 +394,18 @@ class Namespace(BackupServerResource):
     def unreadable(self, api: Any) -> Iterable[str]:
         return [f"the namespaces of {store} cannot be read: {reason}" for store, reason in self._closed.items()]
 
+    def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
+        """An absent one would seem to be gone."""
+        stores = {item.key: item.key.split(" ")[0] for item in items if item.absent}
+        if stores:
+            # finds the datastores that are closed
+            list(self.rows(api))
+        return {
+            key: f"its datastore cannot be read: {self._closed[store]}"
+            for key, store in stores.items()
+            if store in self._closed
+        }
+
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         """Those of a datastore that cannot be read may exist, and could not be created."""
         stores = {item.key.split(" ")[0] for item in items} & set(self._closed)

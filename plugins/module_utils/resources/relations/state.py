@@ -56,6 +56,8 @@ class Forecast:
 
     def __init__(self, *, of_batch: bool = False) -> None:
         self.of_batch = of_batch
+        # The modules of the current batch
+        self.parts: Sequence[Any] = ()
         self.items: dict[type[Resource], dict[str, Item]] = {}
         self.guests: dict[str, Item] = {}
         # An earlier step of the plan may change them on any node, so only the validation can judge them

@@ -127,13 +127,20 @@ class Shelf:
         best = max(likeness, key=likeness.__getitem__, default=None)
         return best if best and likeness[best] > 0.5 else None
 
+    @property
+    def outdated(self) -> bool:
+        return bool(self._damaged) or self._has_changed()
+
+    def _has_changed(self) -> bool:
+        return self.own.text() != self._stored and bool(self._file or _pairs(self.own.declared))
+
     def save(self) -> None:
         """Write the record of this inventory, if it has changed."""
         for damaged in self._damaged:
             damaged.unlink(missing_ok=True)
-        text = self.own.text()
-        if text == self._stored or not (self._file or _pairs(self.own.declared)):
+        if not self._has_changed():
             return
+        text = self.own.text()
         if len(text) > MOST_BYTES:
             text = self._without_former()
         file = self._file or self._free_file()

@@ -40,19 +40,32 @@ class Request:
     accounted: Mapping[str, Sequence[str]] = field(default_factory=dict)
     untracked: Sequence[str] = ()
     write: bool = False
+    # The run may still be refused, so only tell whether there is anything to write
+    unapproved: bool = False
 
 
-def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, may_write: bool) -> list[dict[str, Any]]:
-    """Return the undeclared objects for the requests that do not write."""
-    found: list[dict[str, Any]] = []
+@dataclass
+class Outcome:
+    """C(undeclared): for the requests that do not write. C(unrecorded): the scopes that wait for the approval."""
+
+    undeclared: list[dict[str, Any]] = field(default_factory=list)
+    unrecorded: list[str] = field(default_factory=list)
+
+
+def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, may_write: bool) -> Outcome:
+    found = Outcome()
     for options in requests:
         request = Request(**options)
         try:
             directory = _directory(request.scope)
             if directory and not request.write:
-                found += _Tracker(connections, request, directory).undeclared()
+                found.undeclared += _Tracker(connections, request, directory).undeclared()
             elif directory and may_write:
-                _Tracker(connections, request, directory).update()
+                shelf = _Tracker(connections, request, directory).updated()
+                if not request.unapproved:
+                    shelf.save()
+                elif shelf.outdated:
+                    found.unrecorded.append(request.scope)
         except (ProxmoxError, OSError) as error:
             connections.module.warn(f"Cannot track what the inventory declares: {error}")
     return found
@@ -81,13 +94,13 @@ class _Tracker:
             kind, _space, identity = label.partition(" ")
             self._former.get(kind, {}).pop(identity, None)
 
-    def update(self) -> None:
+    def updated(self) -> Shelf:
         """Forget what is gone, so that a later object with its name belongs to whoever creates it."""
         for kind, objects in self._existing():
             former = self._former[kind]
             for identity in former.keys() - {one.identity for one in objects}:
                 del former[identity]
-        self._shelf.save()
+        return self._shelf
 
     def undeclared(self) -> Iterator[dict[str, Any]]:
         for kind, objects in self._existing():

@@ -29,6 +29,11 @@ _USES: tuple[tuple[str, str, str, type[Resource]], ...] = (
     ("pve_backup_storages", "storage", "", Storage),
     ("pve_ceph_external", "storage", "", Storage),
 )
+# Without these daemons, no step would remove the absent items of the lists
+_REMOVED_THROUGH = {
+    "pve_ceph_mons": ("pve_ceph_config", "pve_ceph_crush_rules", "pve_ceph_pools", "pve_ceph_filesystems"),
+    "pve_ceph_rgw": ("pve_ceph_rgw_users", "pve_ceph_rgw_buckets"),
+}
 
 
 def uses(inventory: Inventory) -> Iterator[Finding]:
@@ -36,6 +41,8 @@ def uses(inventory: Inventory) -> Iterator[Finding]:
         if host.absent:
             yield from _on_host(host)
             yield from _placement(host)
+            yield from _ceph_storages(host)
+            yield from _ceph_daemons(host)
         for place, storage in host.items("pve_backup_storages"):
             if server := inventory.servers.get(str(storage.get("host"))):
                 yield from needs_absent(server, place, Datastore, str(storage.get("datastore")))
@@ -48,6 +55,24 @@ def _on_host(host: Host) -> Iterator[Finding]:
             text = str(item.get(key, ""))
             if text.startswith(prefix):
                 yield from needs_absent(host, place.inside(key), target, text.removeprefix(prefix))
+
+
+def _ceph_storages(host: Host) -> Iterator[Finding]:
+    for variable, option in (("pve_ceph_pools", "add_storages"), ("pve_ceph_filesystems", "add_storage")):
+        for place, item in host.items(variable) if host.get(f"{variable}_state") != "deleted" else ():
+            adds = item.get("erasure_coding") if item.get(option) is None else item[option]
+            if adds and needs_absent(host, place, Storage, str(item.get("name"))):
+                problem = f"creates the storage `{item['name']}`, which has state: absent"
+                yield place.finding(problem, f"Set {option}: false")
+
+
+def _ceph_daemons(host: Host) -> Iterator[Finding]:
+    for daemons, variables in _REMOVED_THROUGH.items():
+        if host.get(daemons) or daemons in host.broken:
+            continue
+        for variable in filter(host.absent.get, variables):
+            hint = "Keep it until a run has removed them, and then delete these items"
+            yield host.place(daemons).finding(f"required to remove the absent items of {variable}", hint)
 
 
 def _placement(host: Host) -> Iterator[Finding]:

@@ -63,6 +63,16 @@ def test_events_that_reach_the_node(play, tmp_path, step, answers, states):
     assert "history_receipt" not in run.output
 
 
+def test_import_in_the_middle_records_no_end(play, tmp_path):
+    playbook = site(tmp_path, "host.unattended_upgrades", {"pve1": {"changed": True, "safe": True}})
+    (tmp_path / "play.yml").rename(tmp_path / "inner.yml")
+    (tmp_path / "part.yml").write_text("- import_playbook: inner.yml")
+    (tmp_path / "play.yml").write_text("- {import_playbook: part.yml, vars: {pve_history_end: false}}")
+    run = play(tmp_path / "hosts", playbook=playbook, ANSIBLE_PIPELINING="1")
+    sent = (tmp_path / "pve1.log").read_text().replace("\\", "")
+    assert (run.code, re.findall(r'"state":"([\w ]+)"', sent)) == (0, ["begun", "done"]), run.output
+
+
 def test_ctrl_c_says_what_to_do(tmp_path):
     fifo = tmp_path / "fifo"
     os.mkfifo(fifo)

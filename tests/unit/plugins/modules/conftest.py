@@ -8,6 +8,7 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils import fake_api
 
 FASTER = 50
 
@@ -29,3 +30,18 @@ def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(time, "sleep", pause)
     monkeypatch.setitem(Deadline.__init__.__kwdefaults__, "clock", clock)
     monkeypatch.setitem(Deadline.__init__.__kwdefaults__, "sleep", pause)
+
+
+@pytest.fixture(params=["deleted", "absent"])
+def both_removals(request, monkeypatch):
+    """Repeats a test with state: absent on the items, wherever it gives state: deleted to a module."""
+    real = fake_api.patch_module_args
+
+    def with_absent_items(arguments):
+        if arguments.get("state") != "deleted":
+            return real(arguments)
+        config = [{**item, "state": "absent"} for item in arguments["config"]]
+        return real({**arguments, "config": config, "state": "merged"})
+
+    if request.param == "absent":
+        monkeypatch.setattr(fake_api, "patch_module_args", with_absent_items)

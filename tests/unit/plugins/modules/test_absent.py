@@ -82,3 +82,35 @@ def test_absent_placement_needs_only_its_name(rules, module, head):
     guests = absent([{"sid": "vm:100"}])
     found = placement.options({"guests": guests, "placement": absent([{"name": "web"}])}, rules=rules)
     assert (found[module]["config"], found["ha_resource"]["config"]) == (absent([head]), guests)
+
+
+USED = {
+    "storage": {"storage": "nas", "type": "dir", "path": "/srv/nas"},
+    "hardware_mapping": {"id": "stick", "type": "usb", "map": [{"node": "pve1", "id": "1234:5678"}]},
+}
+
+
+@pytest.mark.parametrize("check", [False, True])
+@pytest.mark.parametrize("module", USED)
+@pytest.mark.parametrize("guests", [{"config": absent([{"vmid": 110}])}, {"config": [], "state": "overridden"}])
+def test_item_in_use_only_goes_with_its_guest(api, apply, monkeypatch, module, guests, check):
+    apply(**{module: [USED[module]]})
+    api.write("nodes/pve1/qemu-server/110.conf", "name: web\nusb0: mapping=stick\nvmstatestorage: nas\n")
+    config = {module: {"config": absent([USED[module]])}}
+    assert "used by VM 110" in run(api, config, monkeypatch, check=check)["msg"]
+    assert api.writes == []
+    result = run(api, {**config, "vm": {**guests, "allow_remove": ["110 web"]}}, monkeypatch, check=check)
+    assert not result["failed"], result["msg"]
+    assert result["modules"][module]["changed"]
+    assert "used by" not in str(result["warnings"])
+
+
+def test_absent_group_leaves_the_guests_of_other_groups(tmp_path, monkeypatch):
+    api = StandIn(tmp_path / "node", monkeypatch, "8.4")
+    for vmid, group in ((100, "old"), (101, "other")):
+        api.write(f"nodes/pve1/qemu-server/{vmid}.conf", "memory: 512\n")
+        api.call("POST", "/cluster/ha/groups", group=group, nodes="pve1")
+        api.call("POST", "/cluster/ha/resources", sid=f"vm:{vmid}", group=group)
+    ha = {"guests": [{"sid": "vm:100"}, {"sid": "vm:101"}], "placement": absent([{"name": "old"}])}
+    run(api, {"ha": ha}, monkeypatch)
+    assert calls(api) == [("PUT", "/cluster/ha/resources/vm:100"), ("DELETE", "/cluster/ha/groups/old")]

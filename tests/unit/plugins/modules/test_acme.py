@@ -53,6 +53,7 @@ def accounts(api: StandIn, *config: Any, **options: Any) -> dict[str, Any]:
     return result
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_registered_changed_and_deactivated(api: StandIn) -> None:
     predicted = accounts(api, FULL, BOUND, check=True)
     assert api.writes == []
@@ -170,6 +171,7 @@ def test_an_authority_that_does_not_answer(monkeypatch: Any) -> None:
         assert result["failed"] is not check
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_what_a_node_uses_is_not_removed(api: StandIn) -> None:
     api.write(".members", MEMBERS)
     accounts(api, FULL)

@@ -130,6 +130,15 @@ def test_dropped_encryption_key_is_saved(site, key):
     assert [one.read_text().strip() for one in site.secrets.glob("pbs.enc.*")] == [old]
 
 
+def test_absent_storage_keeps_its_encryption_key(site):
+    old = (site.secrets / "pbs.enc").read_text().strip()
+    config = [{"storage": "pbs", "state": "absent"}]
+    remote = {"api_host": "pve.example.org", "api_token_id": "root@pam!ci", "api_token_secret": "unused"}
+    assert "encryption key would be lost" in site.node.module(Storage, config=config, **remote)["msg"]
+    assert site.node.module(Storage, config=config)["changed"]
+    assert [one.read_text().strip() for one in site.secrets.glob("pbs.enc*")] == [old]
+
+
 @pytest.mark.parametrize(("raw", "effects"), [({"encryption-key": "aa"}, ["destroys"]), ({}, [])])
 def test_plan_marks_a_replaced_encryption_key(raw, effects):
     change = Change("update", "pbs", None, Present("pbs", "pbs", {}, raw), {"encryption-key": "{}"})

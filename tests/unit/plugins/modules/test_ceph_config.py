@@ -150,6 +150,7 @@ def test_overridden_leaves_what_nobody_set_by_hand(monkeypatch: Any) -> None:
     assert "old-secret" not in json.dumps(result)
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_deleted(monkeypatch: Any) -> None:
     here = world([MEMORY], [], **{"config rm name=osd_memory_target who=osd": None})
     config = [{"who": "osd", "name": "osd_memory_target"}, {"who": "osd", "name": "osd_mclock_profile"}]

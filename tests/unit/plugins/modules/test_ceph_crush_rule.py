@@ -195,3 +195,11 @@ def test_every_option_is_documented() -> None:
     spec = CrushRule().spec()
     assert suboptions.keys() == spec.keys()
     assert all(suboptions[name]["type"] == spec[name]["type"] for name in spec)
+
+
+@pytest.mark.usefixtures("both_removals")
+def test_only_an_unused_rule_is_removed(monkeypatch):
+    here = world([SSD, rule(7, "old")], [SSD], **{"osd crush rule rm name=old": None})
+    here.run(monkeypatch, config=[{"name": "old"}], state="deleted")
+    assert here.writes == ["osd crush rule rm name=old"]
+    assert "used by pool vm" in world([SSD]).run(monkeypatch, config=[{"name": "on_ssd"}], state="deleted")["msg"]

@@ -271,3 +271,19 @@ def test_removal_is_confirmed_if_a_metadata_server_has_a_warning(monkeypatch: An
     here = world(calls, [FS], [], **answers)
     assert remove(here, monkeypatch)["changed"] is True
     assert here.writes == list(answers)
+
+
+@pytest.mark.usefixtures("both_removals")
+def test_file_system_takes_a_named_storage_along(monkeypatch):
+    calls = [
+        storages({**OFF, "storage": "files"}),
+        ("DELETE", "/storage/files", {}, None),
+        *started("DELETE", f"{POOLS}/cephfs_metadata", {}, task("cephdestroypool", "1")),
+        *started("DELETE", f"{POOLS}/cephfs_data", {}, task("cephdestroypool", "2")),
+        NONE,
+    ]
+    here = world(calls, [FS], [], **dict.fromkeys(REMOVE))
+    here.run(
+        monkeypatch, config=[{"name": "cephfs"}], state="deleted", allow_remove=["cephfs"], remove_storages=["files"]
+    )
+    assert here.writes == REMOVE

@@ -266,6 +266,7 @@ def test_half_a_pair_is_completed(monkeypatch: Any) -> None:
     assert result["changes"] == [HALF]
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_a_pair_is_removed_metadata_first(monkeypatch: Any) -> None:
     calls = [
         storages(EC_STORAGE),
@@ -279,6 +280,7 @@ def test_a_pair_is_removed_metadata_first(monkeypatch: Any) -> None:
     assert "removed with all its data and its storage definition" in result["warnings"][0]
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_half_a_pair_is_removed_after_its_storage(monkeypatch: Any) -> None:
     calls = [
         storages(EC_STORAGE),
@@ -304,6 +306,7 @@ def test_overridden_leaves_what_belongs_to_others(monkeypatch: Any) -> None:
     assert result["changed"] is False
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_no_pool_of_a_file_system_is_removed(monkeypatch: Any) -> None:
     fs = {"fs ls": [{"name": "cephfs", "metadata_pool": "cephfs_metadata", "data_pools": ["cephfs_data"]}]}
     config = [{"name": "cephfs_data"}]
@@ -312,17 +315,20 @@ def test_no_pool_of_a_file_system_is_removed(monkeypatch: Any) -> None:
     assert "cannot be deleted: part of CephFS cephfs" in result["msg"]
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_the_manager_keeps_its_pool(monkeypatch: Any) -> None:
     result = world([STORAGES], []).run(monkeypatch, config=[{"name": ".mgr"}], state="deleted", allow_remove=[".mgr"])
     assert "built in and cannot be removed" in result["msg"]
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_no_pool_is_removed_under_a_storage_of_another_name(monkeypatch: Any) -> None:
     calls = [storages({"storage": "slow", "type": "rbd", "pool": "vm"})]
     result = world(calls, [VM]).run(monkeypatch, config=[{"name": "vm"}], state="deleted", allow_remove=["vm"])
     assert "cannot be deleted: used by storage slow" in result["msg"]
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_a_zfs_pool_of_the_same_name_is_another_pool(monkeypatch: Any) -> None:
     calls = [storages({"storage": "slow", "type": "zfspool", "pool": "vm"})]
     options = {"config": [{"name": "vm"}], "state": "deleted", "allow_remove": ["vm"]}
@@ -330,6 +336,7 @@ def test_a_zfs_pool_of_the_same_name_is_another_pool(monkeypatch: Any) -> None:
     assert [(one["action"], one["item"]) for one in result["changes"]] == [("delete", "vm")]
 
 
+@pytest.mark.usefixtures("both_removals")
 @pytest.mark.parametrize("reason", ["storage 'vm' is disabled", "storage 'vm' is not available on node 'pve1'"])
 def test_a_storage_that_cannot_be_looked_into(monkeypatch: Any, reason: str) -> None:
     delete = ("DELETE", f"{POOLS}/vm", {"remove_storages": "1"}, task("cephdestroypool"))
@@ -339,6 +346,7 @@ def test_a_storage_that_cannot_be_looked_into(monkeypatch: Any, reason: str) -> 
     assert "Enable it on this node until the pool is removed" in result["msg"]
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_images_are_in_it(monkeypatch: Any) -> None:
     delete = ("DELETE", f"{POOLS}/vm", {"remove_storages": "1"}, task("cephdestroypool"))
     log = ["checking storage 'vm' for RBD images..", "TASK ERROR: ceph pool 'vm' still in use by storage 'vm'"]
@@ -567,3 +575,12 @@ def test_an_inventory_has_the_pools_of_daemons_with_their_own_rule(
     assert [one["name"] for one in config] == names
     result = cluster.run(monkeypatch, config=config)
     assert (result["failed"], result["changed"], result["warnings"]) == (False, False, [])
+
+
+@pytest.mark.usefixtures("both_removals")
+def test_pool_takes_a_named_storage_along(monkeypatch):
+    found = storages({"storage": "disks", "type": "rbd", "pool": "vm"})
+    options = {"config": [{"name": "vm"}], "state": "deleted", "allow_remove": ["vm"]}
+    assert "used by storage disks" in world([found], [VM]).run(monkeypatch, **options, remove_storages=["nas"])["msg"]
+    calls = [found, *started("DELETE", f"{POOLS}/vm", {"remove_storages": "1"}, task("cephdestroypool")), STORAGES]
+    assert world(calls, [VM], []).run(monkeypatch, **options, remove_storages=["disks"])["changed"]

@@ -153,6 +153,7 @@ def test_a_user_and_its_keys(gateway: Gateway, monkeypatch: Any) -> None:
     assert (gateway.calls, gateway.file(FILE).read_text()) == ([], keys)
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_a_user_changes_and_goes(gateway: Gateway, monkeypatch: Any) -> None:
     run(gateway, monkeypatch, S3User, {"name": "backup", "quota": "2G"})
     run(gateway, monkeypatch, S3User, {"name": "backup", "display_name": "Backups", "quota": None})
@@ -164,6 +165,7 @@ def test_a_user_changes_and_goes(gateway: Gateway, monkeypatch: Any) -> None:
     assert gateway.calls == ["user rm --uid=backup"]
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_a_bucket_through_the_gateway_that_works(gateway: Gateway, monkeypatch: Any) -> None:
     run(gateway, monkeypatch, S3User, {"name": "backup"})
     gateway.dead = {"10.97.0.11"}

@@ -63,6 +63,7 @@ def test_container_from_an_oci_image(node):
     assert node.module(Container, config=[web])["changes"] == []
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_snippet_is_written_changed_and_removed(node):
     file = node.root / "var/lib/vz/snippets/user.yml"
     assert (node.module(GuestSnippet, config=[SNIPPET], check=True)["changed"], file.exists()) == (True, False)
@@ -79,6 +80,7 @@ def test_snippet_is_written_changed_and_removed(node):
     assert list(file.parent.iterdir()) == []
 
 
+@pytest.mark.usefixtures("both_removals")
 @pytest.mark.parametrize("allowed", [[], ["local:snippets/other.yml"]])
 def test_snippet_is_only_removed_by_name(node, allowed):
     node.module(GuestSnippet, config=[SNIPPET])

@@ -250,6 +250,7 @@ def test_wrong_settings_are_named(api: StandIn, item: dict[str, Any], problem: s
     assert problem in refused(api, {"storage": "local", **item})
 
 
+@pytest.mark.usefixtures("both_removals")
 @pytest.mark.system
 def test_removal(api: StandIn, server: FileServer) -> None:
     item = {"name": "debian.iso", "storage": "local"}

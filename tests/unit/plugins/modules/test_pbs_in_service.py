@@ -65,6 +65,7 @@ def test_overridden_keeps_namespaces_with_backups(server):
     assert not server.module(Namespace, config=config, state="overridden")["changed"]
 
 
+@pytest.mark.usefixtures("both_removals")
 def test_namespace_with_backups_is_refused_before_any_removal(server):
     lay.snapshots(stores.lookup("one"), "vm", "100", [1000], ns="site/rack")
     config = [{"store": "one", "ns": name} for name in ("site/empty", "site/rack")]
@@ -147,3 +148,11 @@ def test_daemon_that_does_not_start_shows_its_journal(tmp_path, state, reason):
         f"proxmox-backup.service is {state}. Its journal:",
         "  Error: from proxmox-backup.service",
     ]
+
+
+def test_absent_namespace_of_an_offline_datastore_is_named(server):
+    server.call("PUT", "/config/datastore/one", maintenance_mode="type=offline")
+    config = [{"store": store, "ns": "site/empty", "state": "absent"} for store in ("one", "two")]
+    (warning,) = server.module(Namespace, config=config)["warnings"]
+    assert "one site/empty is postponed" in warning
+    assert server.writes == [("DELETE", "/admin/datastore/two/namespace", {"ns": "site/empty"})]

@@ -12,6 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracki
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.tracking import run as tracker
 from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import declarations, tracking
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.undeclared import notes
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_contract import CASES, DERIVED, Subject
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import run_with
@@ -26,11 +27,12 @@ class Site:
         (root / "etc/pve/priv").mkdir(parents=True)
         monkeypatch.setattr(tracker, "Machine", lambda: Machine(root))
 
-    def _send(self, request, check=False):
+    def send(self, request, check=False):
         found = []
 
         def track(*arguments, real=tracker.track, **options):
-            found.extend(real(*arguments, **options))
+            self.outcome = real(*arguments, **options)
+            found.extend(self.outcome.undeclared)
 
         def start(connect):
             with self.monkeypatch.context() as patch:
@@ -45,14 +47,12 @@ class Site:
 
     def run(self, path="/a", check=False, **variables):
         host = run_with(ansible_inventory_sources=[path], **variables).own
-        self._send(
+        self.send(
             tracking.recording(host, self.scope, [{"user": {"config": variables.get("pve_access_users")}}]), check
         )
 
     def plan(self, path="/a", tags=None, **variables):
-        return self._send(
-            tracking.survey(run_with(ansible_inventory_sources=[path], **variables).own, self.scope, tags)
-        )
+        return self.send(tracking.survey(run_with(ansible_inventory_sources=[path], **variables).own, self.scope, tags))
 
     def former(self, path="/a", **variables):
         return [one["id"] for one in self.plan(path, **variables) if one["former"]]
@@ -82,7 +82,7 @@ def test_deleted_variable_is_named_with_lines_that_end_the_notes(name, tmp_path,
         items = [{"name": CASES[name].key(one)[0]} for one in items]
     site.run(**{variable: items})
     assert site.former(**{variable: items}) == []
-    lines = notes({"pve1": site.plan()})
+    lines = notes(run_with(), {"pve1": site.plan()})
     absent = yaml.safe_load("\n".join(line for line in lines if "state: absent" in line))
     assert len(absent) == len(items)
     assert site.former(**{variable: absent}) == []
@@ -93,7 +93,9 @@ def test_deleted_variable_is_named_with_lines_that_end_the_notes(name, tmp_path,
 
 def test_objects_of_others_are_only_counted(site):
     found = [one for one in site.plan(**users("eva")) if one["kind"] != "group"]
-    assert notes({"pve1": found}) == ["Objects that this inventory does not manage: 3. report.yml lists them."]
+    assert notes(run_with(), {"pve1": found}) == [
+        "Objects that this inventory does not manage: 3. report.yml lists them."
+    ]
 
 
 def test_new_backup_server_has_no_objects_of_others(tmp_path, monkeypatch):
@@ -130,7 +132,7 @@ def test_copies_share_a_record_and_other_inventories_do_not(site):
 def test_no_removal_is_proposed_for_what_another_inventory_declares(site):
     site.run(pve_inventory_name="old", **users("eva"))
     site.run(pve_inventory_name="new", **users("eva"))
-    text = " ".join(notes({"pve1": site.plan(pve_inventory_name="old")}))
+    text = " ".join(notes(run_with(), {"pve1": site.plan(pve_inventory_name="old")}))
     assert "another inventory declares it" in text
     assert "absent" not in text
 
@@ -172,3 +174,34 @@ def test_record_stays_bounded_with_5000_changing_guests(tmp_path):
     assert sizes[0] < 300 * 1024
     assert max(sizes) <= record.MOST_BYTES
     assert "is full" in warnings[0]
+
+
+@pytest.mark.parametrize(
+    ("kind", "variables", "safe"),
+    [
+        ("user", {"pve_access_state": "overridden"}, False),
+        ("user", {"pve_access_state": "replaced"}, True),
+        ("firewall_rule", {"pve_firewall_state": "replaced"}, False),
+        ("ha_group", {"pve_ha_state": "overridden"}, False),
+        ("sdn_vnets", {"pve_sdn_state": "overridden"}, False),
+    ],
+)
+def test_no_line_is_offered_that_would_remove_other_objects(kind, variables, safe):
+    former = {"kind": kind, "id": "old", "name": "", "keys": {}, "former": True, "shared": False}
+    text = " ".join(notes(run_with(**variables), {"pve1": [former]}))
+    assert ("state: absent" in text, "also removes all others" in text) == (safe, not safe)
+
+
+def test_record_waits_for_the_approval(site, monkeypatch):
+    monkeypatch.setattr(comparison, "describe", lambda _host: ([], []))
+    given = {"pve_plan_approved": "plan.json", "__pve_seen": {"node": {"cluster": {"member": True}}}, **users("eva")}
+    host = run_with(**given).own
+    monkeypatch.setattr(comparison, "_first", lambda _run: host)
+    (before,) = comparison.check(host)
+    site.send(before.arguments["tracking"][0])
+    assert not site.file.parent.parent.exists()
+    (after,) = comparison.record(run_with(**given, __pve_compared=vars(site.outcome)).own)
+    site.send(after.arguments["tracking"][0])
+    assert "eva@pve" in site.file.read_text()
+    site.send(before.arguments["tracking"][0])
+    assert site.outcome.unrecorded == []

@@ -95,7 +95,32 @@ def test_only_identifying_keys_count(errors):
             "has state: absent",
         ),
         ({"pve_ha_placement": [{"name": "web"}]}, "how"),
+        ({"pve_ceph_rgw_users": [{"name": "old", **ABSENT}]}, "required to remove the absent items"),
+        ({"pve_ceph_pools": [{"name": "old", **ABSENT}]}, "required to remove the absent items"),
     ],
 )
 def test_mistake_is_refused(errors, variables, text):
     assert text in " ".join(errors(**variables))
+
+
+@pytest.mark.parametrize(
+    ("variable", "options", "refused"),
+    [
+        ("pve_ceph_pools", {"add_storages": True}, True),
+        ("pve_ceph_pools", {"erasure_coding": {"k": 2, "m": 1}}, True),
+        ("pve_ceph_pools", {"erasure_coding": {"k": 2, "m": 1}, "add_storages": "no"}, False),
+        ("pve_ceph_pools", {}, False),
+        ("pve_ceph_filesystems", {"add_storage": True}, True),
+    ],
+)
+def test_storage_that_ceph_creates_cannot_be_absent(errors, variable, options, refused):
+    found = errors(pve_storage_definitions=[{"storage": "data", **ABSENT}], **{variable: [{"name": "data", **options}]})
+    assert ("creates the storage" in " ".join(found)) is refused
+
+
+@pytest.mark.parametrize("step", ["ceph.data", "ceph.data_removal"])
+def test_pools_may_remove_absent_storages(step, monkeypatch):
+    monkeypatch.setattr(ceph, "administered", lambda _host, options: [Call(options)])
+    run = run_with(pve_ceph_pools_remove=["vm"], pve_storage_definitions=[{"storage": "disks", **ABSENT}])
+    (call,) = task(run, step).calls
+    assert call.arguments["config"]["ceph_pool"]["remove_storages"] == ["disks"]

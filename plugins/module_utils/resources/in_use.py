@@ -1,0 +1,46 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Refuses to remove absent items that guests use. Proxmox would remove them, and the guests would no longer start."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ..api.connection import Api
+from ..core.changes import Change
+from ..core.findings import Finding, listed
+from ..core.resource import Resource
+
+
+def problems(resource: Resource, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
+    absent = {change.key: change for change in changes if change.absent}
+    if not absent:
+        return
+    removed, declared = _guests_ahead(api)
+    for key, users in resource.users(api, list(absent)).items():
+        if staying := [user for user in users if _vmid(user) not in removed]:
+            problem = f"cannot be removed: used by {listed(staying)}"
+            may_change = all(_vmid(user) in declared for user in staying)
+            yield absent[key].finding("", problem, "Change or remove these guests first", pending=may_change)
+
+
+def _vmid(user: str) -> str:
+    """C(user): such as V(VM 110 (scsi0))."""
+    return user.split()[1]
+
+
+def _guests_ahead(api: Api) -> tuple[set[str], set[str]]:
+    """Return the guests that check mode would remove, and those that it may change. A real run has done that by now."""
+    removed: set[str] = set()
+    declared: set[str] = set()
+    for part in api.forecast.parts if api.forecast else ():
+        if part.check_mode and part.name in ("vm", "container"):
+            named = {item.key for item in part.wanted}
+            declared |= named
+            removed |= {item.key for item in part.wanted if part.removes or part.runner.resource.gone(item.values)}
+            if part.params["state"] == "overridden":
+                # a consent begins with the VMID
+                removed |= {str(one).partition(" ")[0] for one in part.params.get("allow_remove") or ()} - named
+    return removed, declared
