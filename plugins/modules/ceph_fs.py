@@ -60,6 +60,7 @@ options:
       another name.
     type: list
     elements: str
+    version_added: 0.5.0
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

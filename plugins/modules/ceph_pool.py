@@ -104,6 +104,7 @@ options:
     description: Storage definitions that may be removed with the item that they use, although they have another name.
     type: list
     elements: str
+    version_added: 0.5.0
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

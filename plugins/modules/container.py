@@ -266,15 +266,18 @@ options:
   workers:
     description: Most tasks that run at once on each node, 2 by default. V(1) makes all changes one after another.
     type: int
+    version_added: 0.5.0
   written_as:
     description: 'For the warnings about options that have no effect: by VMID, the key that the user has written for the
       path of an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it.'
     type: dict
+    version_added: 0.5.0
   allow_rebuild:
     description: Guests whose data O(config[].rebuild) may destroy, each by VMID and name, such as V(110 web).
     type: list
     elements: str
     default: []
+    version_added: 0.5.0
   keep:
     description: VMIDs that O(state=overridden) does not remove, because another task manages these guests.
     type: list

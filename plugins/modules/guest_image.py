@@ -87,6 +87,7 @@ options:
   workers:
     description: Most tasks that run at once on each node, 2 by default. V(1) makes all changes one after another.
     type: int
+    version_added: 0.5.0
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.
     type: list

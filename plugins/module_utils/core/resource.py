@@ -39,7 +39,7 @@ def _known(since: Version | None, until: Version | None, version: Version) -> bo
 
 def undocumented(option: Mapping[str, Any]) -> dict[str, Any]:
     """A part of an argument spec without the descriptions, of which Ansible knows nothing there."""
-    plain = {key: value for key, value in option.items() if key != "description"}
+    plain = {key: value for key, value in option.items() if key not in ("description", "version_added")}
     if "options" in plain:
         plain["options"] = {name: undocumented(inner) for name, inner in plain["options"].items()}
     return plain

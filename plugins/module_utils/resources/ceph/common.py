@@ -20,6 +20,7 @@ from ..run import ResourceModule
 REMOVE_STORAGES: dict[str, Any] = {
     "type": "list",
     "elements": "str",
+    "version_added": "0.5.0",
     "description": "Storage definitions that may be removed with the item that they use, although they have another name.",
 }
 

@@ -72,7 +72,7 @@ def _ceph_daemons(host: Host) -> Iterator[Finding]:
             continue
         for variable in filter(host.absent.get, variables):
             hint = "Keep it until a run has removed them, and then delete these items"
-            yield host.place(daemons).finding(f"required to remove the absent items of {variable}", hint)
+            yield host.place(variable).finding(f"{daemons} is required to remove the absent items", hint)
 
 
 def _placement(host: Host) -> Iterator[Finding]:
