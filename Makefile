@@ -87,6 +87,7 @@ demo: setup ## a virtual rack, a cluster with Ceph and its backup server on it: 
 	[ $(NODES) -ge 3 ] || echo "  Ceph     none: it needs three machines (NODES=3)"
 	[ $(NODES) -lt 2 ] || [ -n "$(RACK_PROXMOX_REPOSITORY)" ] ||
 	  echo "  Guest    make demo-ssh NODE=10.99.0.120 (dns1, a container)"
+	[ -n "$(RACK_PROXMOX_REPOSITORY)" ] || echo "  Proxmox  is simulated. Debian, corosync and Ceph are real (docs/standin.md)."
 	sed "s,^,  ," <<-END
 	  Log in   root@pam; the password is in $(STATE)/racks/$(RACK_NAME)/password
 	  Shell    make demo-ssh NODE=pve1

@@ -115,6 +115,7 @@ tables() {
     pvesh create /cluster/notifications/endpoints/sendmail --name operators --mailto ops@example.org
     pvesh create /cluster/notifications/matchers --name trouble --match-severity warning,error --target operators
     for node in pve1 pve2 pve3; do pvesh set /nodes/\$node/config --description rack; done
+    for guest in 110 111; do qm create \$guest --name vm\$guest --memory 128; done
     for guest in 110 111; do pvesh create /cluster/ha/resources --sid vm:\$guest --state stopped --max_restart 2; done
     pvesh create /cluster/ha/rules --rule front --type node-affinity --resources vm:110 --nodes pve1,pve2
     pvesh create /cluster/ha/rules --rule separate --type resource-affinity --resources vm:110,vm:111 --affinity negative"

@@ -18,8 +18,6 @@ def main() -> None:
         for node in NODES:
             site.run(node, ["vzdump", "--all", "1", "--storage", "pbs"])
         site.rack.replace(*NODES)
-        # the rack would give the first node its two VMs again
-        site.run("pve1", ["rm", "/etc/pve-standin-guests.json"])
         restore = timed(lambda: site.converge(playbook="restore.yml"))
         row("restore.yml on new nodes", f"{restore:.1f} s")
         row("ratio restore / first run", f"{restore / first:.2f}")

@@ -148,5 +148,8 @@ def _done(step: Step, call: Call, answer: Data) -> list[str]:
     if answer.get("failed"):
         return wording.done(answer)
     if call.changes is not None:
+        if call.arguments.get("background"):
+            # the same step runs again in the foreground, and reports the change
+            return [f"start the installation of {call.changes[0].subject}"] if call.changes else []
         return list(map(str, call.changes))
     return wording.done(answer) or [f"change {step.module.replace('_', ' ')}"]

@@ -189,8 +189,6 @@ def test_whole_site_on_new_machines(site):
         site.rack.cut(node)
     assert_check_mode_shows_backups(site)
     site.rack.replace(*NODES)
-    # the rack would give the first node its two VMs again
-    site.run("pve1", ["rm", "/etc/pve-standin-guests.json"])
     assert site.run("pve1", ["ls", "/var/lib/lxc"]) == ""
 
     right = key.read_text()

@@ -125,7 +125,7 @@ def test_who_may_do_what_is_what_the_inventory_says(host):
     assert secret.mode == 0o600
 
 
-def test_ha_looks_after_the_guests_that_the_first_machine_brought(host):
+def test_ha_manages_the_two_vms(host):
     resources = host.file("/etc/pve/ha/resources.cfg").content_string
     assert [line for line in resources.splitlines() if line.startswith("vm: ")] == ["vm: 110", "vm: 111"]
     eight = host.check_output("pveversion").startswith("pve-manager/8.")

@@ -12,3 +12,17 @@ rack_ha_nodes:
 # Proxmox VE 8 does not support these rules
 rack_ha_guests:
   - {name: separate, how: apart, guests: ['vm:110', 'vm:111']}
+
+# HA needs their disks on a shared storage. On other racks than the demo, the first machine brings these VMs along.
+pve_guest_vms: "{{ rack_ha_vms | selectattr('vmid', 'in', rack_new_guests) }}"
+rack_ha_vms:
+  - &web
+    vmid: 110
+    name: web
+    node: pve1
+    memory: 128
+    disks:
+      scsi0: {storage: "{{ 'vms' if 'ceph' in groups else 'guests' }}", size: 64M}
+    networks:
+      net0: {bridge: vmbr0}
+  - {<<: *web, vmid: 111, name: db}

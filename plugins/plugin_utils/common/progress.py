@@ -63,4 +63,4 @@ class ShowsProgress(ActionBase):
             found = _TEXT.search(output)
             if found and found[0] != shown and b" of 1 " not in found[0] and not ended.is_set():
                 shown = found[0]
-                self._display.display(f"  {host}: {shown.decode()}", stderr=True)
+                self._display.display(f"  {shown.decode()} ({host})", stderr=True)

@@ -77,6 +77,7 @@ def build(rack_dir: Path, spec: Spec, proxy: str, keyring_sha256: str | None, st
         groups["ceph"] = groups["pve"]
     if stand_in and for_ha(spec):
         groups["ha"] = groups["guests"] = groups["pve"]
+        variables["rack_new_guests"] = [guest.vmid for node in spec.nodes for guest in node.guests if guest.new]
     if _names(spec, "pbs"):
         groups["pbs"] = {"hosts": _names(spec, "pbs")}
         groups["backup"] = groups["pve"]

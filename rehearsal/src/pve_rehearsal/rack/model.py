@@ -73,11 +73,12 @@ class Disk:
 
 @dataclass(frozen=True)
 class Guest:
-    """A guest that is there before anything is done; `type` is qemu or lxc."""
+    """A guest that is there before anything is done; `type` is qemu or lxc. A `new` one is left to the inventory."""
 
     vmid: int
     type: str
     name: str
+    new: bool = False
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,6 @@ import secrets
 import shutil
 import subprocess
 import tempfile
-from dataclasses import asdict
 from pathlib import Path
 
 from pve_rehearsal.rack import disks, machine, processes, state
@@ -202,8 +201,8 @@ def lay(
     layer.write("etc/apt/apt.conf.d/05rack-proxmox", apt_proxy(spec))
     layer.write("etc/shadow", set_root_password((layer.image / "etc/shadow").read_text(), password_hash))
     layer.write("root/.ssh/authorized_keys", authorized + "\n")
-    if node.guests:
-        layer.write(GUESTS, json.dumps([asdict(guest) for guest in node.guests]) + "\n")
+    if brought := [{"vmid": one.vmid, "type": one.type, "name": one.name} for one in node.guests if not one.new]:
+        layer.write(GUESTS, json.dumps(brought) + "\n")
     for kind in ("rsa", "ecdsa", "ed25519"):
         make_key(rack_dir, layer.directory("etc/ssh") / f"ssh_host_{kind}_key", f"root@{node.name}", kind)
 

@@ -229,12 +229,13 @@ def _guests(check: _Checker, given: Any, where: str) -> list[Guest]:
     guests = []
     for number, value in enumerate(check.sequence(given, where)):
         place = f"{where}[{number}]"
-        item = check.mapping(value, place, {"vmid", "type", "name"})
+        item = check.mapping(value, place, {"vmid", "type", "name", "new"})
         guests.append(
             Guest(
                 vmid=check.number(item.get("vmid"), f"{place}.vmid", 100, 999_999_999),
                 type=check.one_of(item.get("type", "qemu"), f"{place}.type", GUESTS),
                 name=check.name(item.get("name"), f"{place}.name"),
+                new=check.boolean(item.get("new", False), f"{place}.new"),
             )
         )
     return guests

@@ -10,8 +10,8 @@ defaults:
 nodes:
   - name: pve1
     guests:
-      - {vmid: 110, type: qemu, name: web}
-      - {vmid: 111, type: qemu, name: db}
+      - {vmid: 110, type: qemu, name: web, new: true}
+      - {vmid: 111, type: qemu, name: db, new: true}
   - name: pve2
   - {name: pve3, disks: [{size: 10G}, {size: 10G}, {size: 2G}]}
   - {name: pbs1, group: pbs, disks: [{size: 4G}]}
