@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - A warning that more than three guests or other items share is shown once, with the first items and their number.
+  - A warning that applies to more than three guests or other items is shown once, with the first few names and the total count.
   - node_facts - returns ``cluster_name``.
 bugfixes:
   - >-

@@ -1,7 +1,7 @@
 ---
 minor_changes:
-  - The playbook ``patch.yml`` writes manual changes to the cluster as a patch for your inventory files.
-  - Validation warns if the collection has not been installed again after its pin in ``collections/requirements.yml`` changed.
+  - The new ``patch.yml`` playbook generates a patch that brings your inventory in line with manual changes to the cluster.
+  - Validation warns if the collection has not been reinstalled after its pin in ``collections/requirements.yml`` changed.
 bugfixes:
   - pve_gather - nothing is written if the gathered files would hide files of an existing inventory, or make it invalid.
   - >-

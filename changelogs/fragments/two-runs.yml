@@ -1,5 +1,6 @@
 ---
 minor_changes:
-  - Runs that write resources take turns. The second run names the first, waits, and checks its approved plan again.
-  - pve_guest - ``pve_guest_limit`` limits a plan or a run to guests, by name, VMID or tag.
-  - plan - a change that interrupts is shown in full, and a new guest is shown with its node, size, storages and addresses.
+  - Concurrent runs that configure resources take turns. The second run shows who started the first, waits for its turn, and then
+    checks its approved plan again.
+  - pve_guest - ``pve_guest_limit`` limits a plan or a run to the guests that you select by name, VMID or tag.
+  - plan - a disruptive change is shown in full, and a new guest is shown with its node, size, storages and addresses.
