@@ -14,5 +14,5 @@ bugfixes:
   - pve_guest - ``efidisk`` and ``tpmstate`` no longer take Secure Boot and TPM 2.0 away from a new ``windows-11`` VM.
   - pve_guest - the ``ostemplate`` of an entry takes precedence over the default ``image``.
   - vm, container - the volumes of a new full clone are placed on the storages that they name.
-  - vm, container - a second cloud-init drive, a missing boot device, a smaller disk or a change to ``unprivileged`` is refused before
-    the clone is created.
+  - vm, container - a second cloud-init drive, a missing boot device, a smaller disk or a change to ``unprivileged`` is refused
+    before the clone is created.

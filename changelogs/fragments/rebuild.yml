@@ -4,7 +4,7 @@ minor_changes:
     vm, container, pve_guest - ``rebuild`` replaces a guest with a new one from its image or template in one run. The guest keeps
     its VMID, node, MAC addresses, pool, permissions, firewall, HA resource and jobs. Confirm it in ``pve_guest_rebuild`` or
     ``allow_rebuild``.
-  - vm, container, pve_guest - The plan names guests and templates whose source in the inventory has changed since they were created.
+  - vm, container, pve_guest - The plan names guests and templates whose source in the inventory has changed since their creation.
   - >-
     guest_image, pve_guest - The plan reports image files that no longer match their entries. An existing, uncompressed image with
     a ``checksum`` is read once to verify it, except in check mode.
