@@ -4,7 +4,9 @@ bugfixes:
     other file that ssh uses for it. A file that cannot be read also keeps the machine from being installed.
   - pve_install - validates ``pve_install_address``, ``pve_install_port`` and ``pve_install_boot_port``.
   - pve_alerts_syslog - a configured server keeps its framing until the inventory sets ``framing``.
-  - awx.yml - keeps your survey questions, and no longer makes an existing template for the restore of a site require the name of the
-    cluster.
-  - The reasons in ``pve_verify_known``, ``pve_accept_known`` and ``pve_preflight_overrides`` are shown on one line, without control
-    characters.
+  - >-
+    awx.yml - keeps your survey questions, and no longer makes an existing template for the restore of a site require the name of
+    the cluster.
+  - >-
+    The reasons in ``pve_verify_known``, ``pve_accept_known`` and ``pve_preflight_overrides`` are shown on one line, without
+    control characters.
