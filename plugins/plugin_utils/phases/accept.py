@@ -316,7 +316,8 @@ def pages(host: Host) -> list[str]:
 def page_files(host: Host) -> Work:
     found = host.answer("accept.verdict")["result"]
     report = {**verify.report_data(host, found["problems"]), "acceptance": found, "since": None}
-    texts = {path: page.render(report, path.suffix[1:]) for path in map(Path, pages(host))}
+    full_percent = host.values["pve_alerts_full_percent"]
+    texts = {path: page.render(report, path.suffix[1:], full_percent) for path in map(Path, pages(host))}
     return _write(host, texts, "Page")
 
 

@@ -53,4 +53,4 @@ def report_text(readings: Readings, format: str, findings: Sequence[str], change
     data = readings.data(findings, changes)
     before = page.parse(previous)
     data["since"] = {"time": before["time"], "lines": since(before, data)} if before else None
-    return page.render(data, format)
+    return page.render(data, format, readings.policy.full_percent)

@@ -15,13 +15,14 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from ...module_utils.core.units import age, moment, size
+from ...module_utils.health.check import FULL_PERCENT
 from . import access, history, plots, undeclared, verdict
 
 _DATA = re.compile(r'<script type="application/json" id="report">(.*?)</script>', re.DOTALL)
 
 
-def render(report: dict[str, Any], name: str) -> str:
-    """C(name): V(html), V(md) or V(json)."""
+def render(report: dict[str, Any], name: str, full_percent: int = FULL_PERCENT) -> str:
+    """C(name): V(html), V(md) or V(json). C(full_percent): the usage above which a storage is shown as full."""
     if name == "json":
         return f"{json.dumps(report, indent=2)}\n"
     environment = Environment(
@@ -41,6 +42,7 @@ def render(report: dict[str, Any], name: str) -> str:
     return environment.get_template(f"page.{name}.j2").render(
         {"backup_servers": [], "access": None, "history": [], "undeclared": None, "acceptance": None, **report},
         data=data,
+        full_percent=full_percent,
         claim=history.CLAIM,
     )
 

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.filter.report import report
 from ansible_collections.baremetal.proxmox.plugins.filter.verify_findings import verify_findings
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Policy
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.report import document
 
 from ..plugin_utils.preflight.racks import facts
@@ -235,3 +236,13 @@ def test_backup_servers_and_access(name: str) -> None:
     for part in ("rack/vm/100", "it is not mounted", "has not run yet", "will be full in", "without a second factor"):
         assert part in text
     assert "<b>failed" not in text and "<i>@" not in text and "never expire" not in text
+
+
+@pytest.mark.parametrize(("limit", "used", "full_bars"), [(60, 61, 1), (60, 60, 0), (95, 90, 0)])
+def test_storages_are_shown_as_full_above_the_limit_of_the_alerts(limit, used, full_bars):
+    nodes, hardware, usage = rack()
+    usage["storages"][0] |= {"size": 100 * GIB, "used": used * GIB}
+    # the limit does not apply to memory
+    nodes["pve1"]["memory"] = {"total": 1000, "promised": 700}
+    readings = document.Readings(nodes, hardware, usage, policy=Policy(full_percent=limit))
+    assert document.report_text(readings, "html", [], [], "").count('<i class="full"') == full_bars
