@@ -150,6 +150,11 @@ node:
       type: list
       elements: str
       version_added: 0.3.0
+    missing_nic_names:
+      description: The names of the NICs in RV(node.missing_nics), in the same order. With V(host).
+      type: list
+      elements: str
+      version_added: 0.5.0
     bonds:
       description:
         - Bonds of the kernel, each with C(name), its C(members), and those that are C(down). With V(host), if any.
@@ -490,11 +495,13 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
     node: dict[str, Any] = {"hostname": machine.hostname, "proxmox": machine.proxmox()}
     node["python"] = machine.python(module.params["python"])
     if "host" in asked:
+        missing = nics.missing(machine, nics.links(machine))
         node |= {
             **machine.host(),
             "watchdogs": firmware.watchdogs(machine),
             "secure_boot": secure_boot.enabled(machine),
-            "missing_nics": nics.missing(machine, nics.links(machine)),
+            "missing_nics": list(missing.values()),
+            "missing_nic_names": list(missing),
         }
         node |= {"bonds": states} if (states := bonds.states(machine)) else {}
     if paths := module.params["mounts"]:

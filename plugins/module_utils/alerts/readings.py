@@ -216,8 +216,8 @@ class Reader:
 
     def _nics(self) -> Readings:
         if nics.configured(self.machine):
-            for sentence in nics.missing(self.machine, nics.links(self.machine)):
-                yield MissingNic(sentence, self._bonds())
+            for name, sentence in nics.missing(self.machine, nics.links(self.machine)).items():
+                yield MissingNic(name, sentence, self._bonds())
 
     def _zones(self) -> Readings:
         for one in self._ask("sdn")["sdn"]:

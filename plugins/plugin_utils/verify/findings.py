@@ -62,8 +62,10 @@ def of_machine(machine: Data) -> Iterator[object]:
     ):
         for one in machine.get(key, ()):
             yield typed(kind, one)
-    for sentence in machine.get("missing_nics", ()):
-        yield MissingNic(sentence, bonds(machine))
+    sentences = machine.get("missing_nics", [])
+    # the filter verify_findings also accepts answers from before 0.5.0, which have no names
+    for name, sentence in zip(machine.get("missing_nic_names") or sentences, sentences, strict=False):
+        yield MissingNic(name, sentence, bonds(machine))
     yield from disks.readings(machine)
     for part, reason in machine.get("unread", {}).items():
         yield Unread(f"{part} {machine['hostname']}", f"cannot read {part}: {reason}")

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
@@ -76,14 +75,9 @@ class Bond:
 
 @dataclass
 class MissingNic:
+    name: str
     sentence: str
     bonds: Collection[Bond]
-
-    @property
-    def name(self) -> str:
-        # node_info only returns the sentence
-        quoted = re.search(r"`(.+?)`", self.sentence)
-        return quoted[1] if quoted else self.sentence.split()[0]
 
 
 @dataclass

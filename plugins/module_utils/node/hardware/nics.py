@@ -128,8 +128,8 @@ def configured(machine: Machine) -> list[stack.Outline]:
     return stack.of_files(text for path, text in ifupdown.files(machine).items() if path != SDN)
 
 
-def missing(machine: Machine, links: list[dict[str, Any]]) -> list[str]:
-    """A sentence for each NIC that the configured interfaces need and do not have."""
+def missing(machine: Machine, links: list[dict[str, Any]]) -> dict[str, str]:
+    """A sentence for each NIC that the configured interfaces need and do not have, by its name."""
     names = {link["ifname"] for link in links}
     alternative = {name: link for link in links for name in link.get("altnames", ())}
     cards = [link["ifname"] for link in links if link.get("link_type") == "ether" and not _kind(link)]
@@ -137,14 +137,14 @@ def missing(machine: Machine, links: list[dict[str, Any]]) -> list[str]:
         cards = [link["ifname"] for link in links if _kind(link) == "veth"]
     outlines = configured(machine)
     ports = {port for one in outlines for port in one["ports"]}
-    found = []
+    found = {}
     for name, users in stack.needed_nics(outlines).items() if links else ():
         if name not in names and name not in alternative:
-            found.append(str(stack.missing_nic(name, users, cards)))
+            found[name] = str(stack.missing_nic(name, users, cards))
         # only some releases of ifupdown2 resolve alternative names
         elif name not in names and name in ports and not alternative[name].get("master"):
             real = alternative[name]["ifname"]
-            found.append(f"{name} is not attached to {' or '.join(users)}. It is an alternative name: use {real}")
+            found[name] = f"{name} is not attached to {' or '.join(users)}. It is an alternative name: use {real}"
     return found
 
 

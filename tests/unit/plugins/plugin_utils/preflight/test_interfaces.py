@@ -62,18 +62,19 @@ def missing(tmp_path, text, master="vmbr0"):
 def test_a_missing_nic_is_named(text, tmp_path):
     (finding,) = rack(text).verdict().failures
     assert str(finding).startswith("pve2: nic_exists: no NIC `eno9`")
-    (sentence,) = missing(tmp_path, text)
+    ((name, sentence),) = missing(tmp_path, text).items()
+    assert name == "eno9"
     assert sentence.startswith("no NIC `eno9`")
 
 
 @pytest.mark.parametrize("text", SOUND.values(), ids=SOUND)
 def test_other_devices_are_no_missing_nics(text, tmp_path):
-    assert (rack(text).found(), missing(tmp_path, text)) == ([], [])
+    assert (rack(text).found(), missing(tmp_path, text)) == ([], {})
 
 
 def test_an_alternative_name_that_ifupdown2_has_not_resolved_is_named(tmp_path):
     found = missing(tmp_path, SOUND["alternative name"], master=None)
-    assert found == ["enp1s0 is not attached to vmbr0. It is an alternative name: use eno1"]
+    assert found == {"enp1s0": "enp1s0 is not attached to vmbr0. It is an alternative name: use eno1"}
 
 
 @pytest.mark.parametrize(
