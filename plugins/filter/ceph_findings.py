@@ -62,16 +62,16 @@ _value:
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
 
 from ..module_utils.health.check import Consumer
 from ..module_utils.health.table import Examination
+from ..module_utils.node.answer import CephInfo
 from ..plugin_utils.ceph.findings import examine_ceph
 from ..plugin_utils.ceph.layout import Daemons
 
 
 def ceph_findings(
-    ceph: Mapping[str, Any],
+    ceph: Mapping[str, CephInfo],
     names: Mapping[str, str],
     mons: Sequence[str],
     mgrs: Sequence[str] | None = None,

@@ -145,6 +145,7 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ..module_utils.node.answer import CephInfo, NodeInfo
 from ..plugin_utils.ceph.layout import KINDS, Daemons, Layout, Networks, Source
 from ..plugin_utils.ceph.members import Members
 from ..plugin_utils.ceph.plan import plan_ceph
@@ -152,8 +153,8 @@ from ..plugin_utils.common.filters import switch
 
 
 def ceph_plan(
-    nodes: Mapping[str, Any],
-    ceph: Mapping[str, Any],
+    nodes: Mapping[str, NodeInfo],
+    ceph: Mapping[str, CephInfo],
     mons: Sequence[str],
     mgrs: Sequence[str] | None = None,
     mds: Sequence[str] | None = None,

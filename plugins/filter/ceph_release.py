@@ -45,10 +45,11 @@ _value:
 
 from typing import Any
 
+from ..module_utils.node.answer import NodeInfo
 from ..plugin_utils.ceph.release import choose
 
 
-def ceph_release(nodes: dict[str, Any], release: str | None = None, url: str | None = None) -> dict[str, Any]:
+def ceph_release(nodes: dict[str, NodeInfo], release: str | None = None, url: str | None = None) -> dict[str, Any]:
     choice = choose(nodes, release, url)
     return {"name": choice.name, "certain": choice.certain}
 

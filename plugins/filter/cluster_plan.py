@@ -75,11 +75,12 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ..module_utils.node.answer import NodeInfo
 from ..plugin_utils.cluster.plan import plan_cluster
 
 
 def cluster_plan(
-    nodes: Mapping[str, Any], name: str, hosts: Sequence[str] | None = None, links: Mapping[str, Any] | None = None
+    nodes: Mapping[str, NodeInfo], name: str, hosts: Sequence[str] | None = None, links: Mapping[str, Any] | None = None
 ) -> dict[str, Any]:
     plan = plan_cluster(nodes, name, list(nodes) if hosts is None else hosts, links or {})
     return {

@@ -43,12 +43,12 @@ _value:
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
 
+from ..module_utils.node.answer import WatchdogInfo
 from ..plugin_utils.cluster.fencing import watchdog_finding
 
 
-def ha_fencing(watchdogs: Mapping[str, Sequence[Mapping[str, Any]]], wanted: Mapping[str, str]) -> dict[str, list[str]]:
+def ha_fencing(watchdogs: Mapping[str, Sequence[WatchdogInfo]], wanted: Mapping[str, str]) -> dict[str, list[str]]:
     found = [one for host, own in watchdogs.items() if (one := watchdog_finding(host, own, str(wanted[host])))]
     return {
         "findings": [str(one) for one in found if not one.warning],

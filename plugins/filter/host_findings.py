@@ -64,15 +64,15 @@ _value:
   elements: str
 """
 
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Sequence
 
+from ..module_utils.node.answer import NodeInfo
 from ..plugin_utils.common.filters import switch
 from ..plugin_utils.host.findings import Candidate, host_problems
 
 
 def host_findings(
-    node: Mapping[str, Any],
+    node: NodeInfo,
     host: str,
     name: str,
     address: str,

@@ -41,13 +41,13 @@ _value:
   type: bool
 """
 
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Sequence
 
+from ..module_utils.node.answer import NodeInfo
 from ..plugin_utils.host.upgrade import upgrade_due
 
 
-def host_upgrade_due(node: Mapping[str, Any], mons: Sequence[str], external: int) -> bool:
+def host_upgrade_due(node: NodeInfo, mons: Sequence[str], external: int) -> bool:
     return upgrade_due(node, own_ceph=bool(mons), external_ceph=bool(external))
 
 

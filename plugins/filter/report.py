@@ -60,11 +60,12 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ..module_utils.node.answer import NodeInfo
 from ..plugin_utils.report.document import Readings, report_text
 
 
 def report(
-    nodes: Mapping[str, Any],
+    nodes: Mapping[str, NodeInfo],
     facts: Mapping[str, Any],
     usage: Mapping[str, Any],
     format: str = "html",

@@ -49,12 +49,16 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ..module_utils.node.answer import NodeInfo
 from ..plugin_utils.report.checks import findings
 from ..plugin_utils.report.document import Readings
 
 
 def verify_checks(
-    nodes: Mapping[str, Any], facts: Mapping[str, Any], usage: Mapping[str, Any], checks: Sequence[Mapping[str, Any]]
+    nodes: Mapping[str, NodeInfo],
+    facts: Mapping[str, Any],
+    usage: Mapping[str, Any],
+    checks: Sequence[Mapping[str, Any]],
 ) -> list[str]:
     return [str(one) for one in findings(checks, Readings(nodes, facts, usage).data())]
 

@@ -52,11 +52,12 @@ from typing import Any
 
 from ..module_utils.health.check import Consumer
 from ..module_utils.health.table import Examination
+from ..module_utils.node.answer import NodeInfo
 from ..plugin_utils.verify.findings import examine_cluster
 
 
 def verify_findings(
-    nodes: Mapping[str, Any],
+    nodes: Mapping[str, NodeInfo],
     cluster_name: str,
     ha_guests: Sequence[str] | None = None,
     results: Mapping[str, Any] | None = None,

@@ -35,12 +35,12 @@ _value:
 """
 
 from collections.abc import Callable, Mapping
-from typing import Any
 
+from ..module_utils.node.answer import CephInfo, NodeInfo
 from ..plugin_utils.verify.summary import summary_lines
 
 
-def verify_summary(nodes: Mapping[str, Any], ceph: Mapping[str, Any] | None = None) -> list[str]:
+def verify_summary(nodes: Mapping[str, NodeInfo], ceph: Mapping[str, CephInfo] | None = None) -> list[str]:
     return summary_lines(nodes, ceph or {})
 
 

@@ -56,17 +56,31 @@ ceph:
     half_made: {description: "See RV(baremetal.proxmox.node_info#module:node.ceph.incomplete).", type: dict}
 """
 
+from typing import TYPE_CHECKING, cast
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.ceph import info
-from ..module_utils.core import deprecated, errors
+from ..module_utils.core import errors
 from ..module_utils.node.machine import Machine
+
+if TYPE_CHECKING:
+    from ..module_utils.node.answer import CephInfo
+
+
+def _former_keys(ceph: CephInfo) -> dict[str, object]:
+    """Return the keys that node_info has renamed."""
+    half_made = {
+        kind: [{"name": one["name"], "lacks": one["missing"]} for one in daemons]
+        for kind, daemons in ceph["incomplete"].items()
+    }
+    return {"initialised": ceph["initialized"], "half_made": half_made}
 
 
 def gather(module: AnsibleModule) -> dict[str, object]:
     module.warn("The module ceph_info is deprecated. Use node_info.")
     ceph = info.gather(module, Machine(), float(module.params["timeout"]))
-    return {"changed": False, "ceph": ceph | deprecated.ceph_keys(ceph)}
+    return {"changed": False, "ceph": ceph | _former_keys(cast("CephInfo", ceph))}
 
 
 def main() -> None:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
+from typing import TYPE_CHECKING, cast
 
 from ..api import disk_health, status
 from ..api.client import Client
@@ -33,6 +33,9 @@ from ..node.machine import SERVICES, Machine
 from ..sdn import readings as sdn_readings
 from ..sdn import runtime as sdn_runtime
 from .work import Work
+
+if TYPE_CHECKING:
+    from ..node.answer import ApiInfo, CephInfo, ClusterInfo, NodeInfo, StorageInfo, ThinPoolInfo, ZfsPoolInfo
 
 CALL_SECONDS = 30.0
 # For all calls of an area together
@@ -97,7 +100,13 @@ class Reader:
     """C(cluster): as node_info has it, and empty on a machine that is no node. C(last_read): times by area."""
 
     def __init__(
-        self, machine: Machine, config: Data, cluster: Data, work: Work, last_read: Mapping[str, float], now: float
+        self,
+        machine: Machine,
+        config: Data,
+        cluster: ClusterInfo,
+        work: Work,
+        last_read: Mapping[str, float],
+        now: float,
     ) -> None:
         self.machine = machine
         self.name = machine.hostname
@@ -169,7 +178,7 @@ class Reader:
             yield typed(disks.FileSystem, one)
 
     def _thin_pools(self) -> Readings:
-        return disks.readings({"thin_pools": disk_health.thin_pools(self.machine)})
+        return disks.readings({"thin_pools": cast("list[ThinPoolInfo]", disk_health.thin_pools(self.machine))})
 
     def _zfs(self) -> Readings:
         if not self.cluster:
@@ -180,12 +189,12 @@ class Reader:
         elif disk_health.has_zfs(self.machine):
             # a hanging zpool would cost pvedaemon one of its few workers in each round
             disk_health.zfs_states(self.machine)
-            yield from disks.readings({"zfs": disk_health.zfs_pools(self.client, self.name)})
+            yield from disks.readings({"zfs": cast("list[ZfsPoolInfo]", disk_health.zfs_pools(self.client, self.name))})
 
     def _smart(self) -> Readings:
-        found = disk_health.smart(self.machine)
+        found = cast("NodeInfo", disk_health.smart(self.machine))
         yield from disks.readings(found)
-        if "unread" in found:
+        if found.get("unread"):
             raise Blocked(found["unread"]["smart"])
 
     # -- a node
@@ -207,8 +216,8 @@ class Reader:
             raise Blocked(str(self._connection), api=self.name)
         return self._connection
 
-    def _ask(self, part: str) -> dict[str, Any]:
-        return status.READERS[part](self.client, self.name)
+    def _ask(self, part: str) -> NodeInfo:
+        return cast("NodeInfo", status.READERS[part](self.client, self.name))
 
     def _api(self) -> Readings:
         if isinstance(self._connection, ProxmoxError):
@@ -227,20 +236,21 @@ class Reader:
         return sdn_runtime.read(self.machine)
 
     def _certificates(self) -> Readings:
-        for name, days in self._ask("api")["certificates"].items():
+        api = cast("ApiInfo", self._ask("api"))
+        for name, days in api["certificates"].items():
             yield Certificate(name, days)
 
     @cached_property
-    def _hanging(self) -> list[dict[str, Any]]:
-        return status.hanging(self.machine, self.client.get("/storage"), self.name)
+    def _hanging(self) -> list[StorageInfo]:
+        return cast("list[StorageInfo]", status.hanging(self.machine, self.client.get("/storage"), self.name))
 
     def _storages(self) -> Readings:
         for one in self._hanging:
             yield typed(Storage, one)
         if self._hanging:
-            raise Blocked(self._hanging[0]["error"], storage=self._hanging[0]["storage"])
-        for one in status.storage_states(self.client, self.name):
-            yield typed(Storage, one)
+            raise Blocked(str(self._hanging[0]["error"]), storage=self._hanging[0]["storage"])
+        for state in status.storage_states(self.client, self.name):
+            yield typed(Storage, state)
 
     # -- the cluster
 
@@ -267,7 +277,7 @@ class Reader:
         from ..ceph import info
 
         with closing(connection.Ceph(CEPH_CONF, CALL_SECONDS / 2)) as session:
-            found = info.cluster(session)
+            found = cast("CephInfo", info.cluster(session))
         own = ceph_health.own(found, dict.fromkeys(self.config["ceph_flags"], True), self.work.maintenance)
         return ceph.readings(found, [*self.config["ceph_accept"], *own], names={}, wanted={})
 

@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager, ExitStack, nullcontext
 from dataclasses import replace
+from typing import TYPE_CHECKING, cast
 
 from ..cluster.membership import cluster_info, corosync_status, parse_json, read_membership
 from ..core.errors import ProxmoxError, Timeout
@@ -34,6 +35,9 @@ from .readings import Area, Reader
 from .schedule import is_blind, is_due
 from .work import Work
 
+if TYPE_CHECKING:
+    from ..node.answer import ClusterInfo
+
 SHARED = "/etc/pve/priv/baremetal-proxmox-watch.json"
 OWN = f"{MARKS}/watch.json"
 # In place of a ledger on a disk that is full or read-only, which is just what has to be reported
@@ -50,11 +54,11 @@ class Round:
         self.config = config = {name: option.get("default") for name, option in WATCH.items()} | dict(config)
         self.now = clock()
         self.policy = Policy(config.get("known") or {}, config["full_percent"], config["backup_max_age"])
-        self.cluster: Data = {}
+        self.cluster: ClusterInfo = {}
         self.online = {self.name: True}
         self.work = Work()
         if machine.has_proxmox or not config.get("backup_server"):
-            self.cluster = cluster_info(read_membership(machine), *corosync_status(machine))
+            self.cluster = cast("ClusterInfo", cluster_info(read_membership(machine), *corosync_status(machine)))
             self.online = {**Members.of(self.cluster).online, self.name: True}
             self.work = Work.read(machine, self.now)
 

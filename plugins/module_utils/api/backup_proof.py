@@ -13,7 +13,7 @@ import json
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import closing
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from ..core import master_key
@@ -27,6 +27,9 @@ from ..node.storage_secrets import KEY, MASTER_KEY, PASSWORD
 from .backup_storage import SECONDS, connect
 from .client import Client
 from .direct import DirectReader
+
+if TYPE_CHECKING:
+    from ..node.answer import StorageInfo
 
 RECORD = "/etc/pve/priv/baremetal-proxmox-backup-tests.json"
 _SETTINGS = ("server", "port", "datastore", "namespace", "username", "fingerprint", "encryption-key", "master-pubkey")
@@ -48,7 +51,7 @@ def _recorded(machine: Machine) -> dict[str, str]:
         return {}
 
 
-def state(machine: Machine, row: Row, *, active: bool) -> dict[str, Any]:
+def state(machine: Machine, row: Row, *, active: bool) -> StorageInfo:
     """Keys of a storage in M(node_info)."""
     problem = master_key.problem(storage_secrets.read(machine, row["storage"], MASTER_KEY))
     recorded = _recorded(machine).get(row["storage"])

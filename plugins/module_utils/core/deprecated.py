@@ -10,8 +10,6 @@ docs/deprecated.md lists them for users, together with the deprecated modules, f
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-from typing import Any
 
 from .findings import Finding
 
@@ -29,15 +27,6 @@ RESULTS = {
     "pve_access_tokens_made": "pve_access_result",
     "pve_preflight": "proxmox_preflight",
 }
-
-
-def ceph_keys(ceph: Mapping[str, Any]) -> dict[str, object]:
-    """Of M(baremetal.proxmox.ceph_info)."""
-    half_made = {
-        kind: [{"name": one["name"], "lacks": one["missing"]} for one in daemons]
-        for kind, daemons in ceph["incomplete"].items()
-    }
-    return {"initialised": ceph["initialized"], "half_made": half_made}
 
 
 def cluster_keys(unfinished: str | None) -> dict[str, object]:

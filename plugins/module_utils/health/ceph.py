@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping
-from typing import Any
+from typing import TYPE_CHECKING
 
-Ceph = Mapping[str, Any]
+if TYPE_CHECKING:
+    from ..node.answer import CephInfo
 
 
-def own(ceph: Ceph, flags: Mapping[str, bool], maintenance: Collection[str]) -> list[str]:
+def own(ceph: CephInfo, flags: Mapping[str, bool], maintenance: Collection[str]) -> list[str]:
     """Return the checks that only report the flags of the inventory, or those of the nodes in maintenance."""
     declared = {name for name, value in flags.items() if value}
     declared |= {"pauserd", "pausewr"} if "pause" in declared else set()

@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING, Any, cast
 
 from ..api import disk_health
 from ..core.errors import ProxmoxError
@@ -21,6 +21,9 @@ from ..node import hangs, zfs
 from ..node.commands import Command
 from ..node.machine import Machine
 from .check import Data
+
+if TYPE_CHECKING:
+    from ..node.answer import ZfsPoolInfo
 
 STATUS = Command(("zpool", "status", "-p", "-P"), ("pool",))
 _FIELD = re.compile(r"^ *([a-z]+):", re.MULTILINE)
@@ -34,7 +37,7 @@ _VDEV = re.compile(
 class Pools:
     """C(pools): as in node_info. C(errors): why some of them only have their state."""
 
-    pools: list[Data] = field(default_factory=list)
+    pools: list[ZfsPoolInfo] = field(default_factory=list)
     errors: list[str] = field(default_factory=list)
 
 
@@ -50,7 +53,7 @@ def read(machine: Machine, ask_api: Callable[[str], Data]) -> Pools:
         if details.get("disks") == []:
             # a degraded pool without a failed disk would pass for one that is resilvering
             del details["disks"]
-        found.pools.append(details | listed)
+        found.pools.append(cast("ZfsPoolInfo", details | listed))
     return found
 
 

@@ -8,9 +8,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from typing import Any
+from typing import TYPE_CHECKING
 
 from .machine import Machine
+
+if TYPE_CHECKING:
+    from .answer import MountInfo
 
 HIDDEN = "********"
 _PASSWORD = re.compile(r"\b(pass(?:word|wd)?2?)=[^,]*")
@@ -32,7 +35,7 @@ def mounted_types(machine: Machine) -> dict[str, str]:
     return {words[1]: words[2] for words in lines if len(words) > 2}
 
 
-def states(machine: Machine, paths: Sequence[str]) -> dict[str, dict[str, Any]]:
+def states(machine: Machine, paths: Sequence[str]) -> dict[str, MountInfo]:
     """Without a look at the mount points, which hang while their server is away."""
     listed, mounted = entries(machine), mounted_types(machine)
     return {path: {"entry": listed.get(path), "mounted": path.rstrip("/") in mounted} for path in paths}

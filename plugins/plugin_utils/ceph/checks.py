@@ -6,11 +6,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
-from typing import Any
+from collections.abc import Collection, Iterable
 
 from ...module_utils.ceph.health import counts
-from .status import Ceph
+from ...module_utils.node.answer import CephCheckInfo, CephInfo
 
 _OF_DATA = (
     "OSD_DOWN", "OSD_HOST_DOWN", "OSD_ORPHAN", "TOO_FEW_OSDS", "PG_AVAILABILITY", "PG_DEGRADED", "OBJECT_MISPLACED",
@@ -26,15 +25,15 @@ BEARING = {
 }
 
 
-def _checks(ceph: Ceph) -> list[Mapping[str, Any]]:
+def _checks(ceph: CephInfo) -> list[CephCheckInfo]:
     return list((ceph.get("health") or {}).get("checks", ()))
 
 
-def reported(ceph: Ceph, accept: Collection[str]) -> list[str]:
+def reported(ceph: CephInfo, accept: Collection[str]) -> list[str]:
     return [check["check"] for check in _checks(ceph) if counts(check, accept)]
 
 
-def unrelated(before: Ceph, changed: Iterable[str]) -> list[str]:
+def unrelated(before: CephInfo, changed: Iterable[str]) -> list[str]:
     """Return the checks that were there before a run, and that do not bear on the kinds of things that it has changed."""
     found = set(reported(before, ()))
     # placement groups follow an OSD that is down after some seconds

@@ -6,17 +6,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 
 from ...module_utils.health.rows.ceph import NoAnswer, readings
 from ...module_utils.health.table import Examination
+from ...module_utils.node.answer import CephInfo, DaemonKind
 from .layout import Daemons
-from .status import Ceph, first_answer
+from .status import first_answer
 
 
 def examine_ceph(
     examination: Examination,
-    cephs: Mapping[str, Ceph],
+    cephs: Mapping[str, CephInfo],
     names: Mapping[str, str],
     wanted: Daemons,
     accept: Collection[str],
@@ -33,7 +34,12 @@ def examine_ceph(
     for host, reason in silent.items():
         examination.judge(NoAnswer(reason), host, names.get(host, host))
     if best := first_answer(known.values()):
-        daemons = {"mons": wanted.mons, "mgrs": wanted.mgrs, "mds": wanted.mds, "rgw": wanted.rgw}
+        daemons: dict[DaemonKind, Sequence[str]] = {
+            "mons": wanted.mons,
+            "mgrs": wanted.mgrs,
+            "mds": wanted.mds,
+            "rgw": wanted.rgw,
+        }
         for reading in readings(best, accept, names, daemons):
             examination.judge(reading)
     elif not silent:

@@ -10,9 +10,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...module_utils.node.answer import DaemonKind
 from . import networks
 
-KINDS = ("mons", "mgrs", "mds", "rgw")
+KINDS: tuple[DaemonKind, ...] = ("mons", "mgrs", "mds", "rgw")
 TITLES = {"mons": "monitor", "mgrs": "manager", "mds": "metadata server", "rgw": "RADOS gateway"}
 
 

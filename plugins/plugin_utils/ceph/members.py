@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+
+from ...module_utils.node.answer import CephInfo, DaemonInfo, DaemonKind, NodeInfo
 
 # As node_info names incomplete ones
 _SINGULAR = {"mons": "mon", "mgrs": "mgr", "mds": "mds", "rgw": "rgw"}
@@ -16,8 +17,10 @@ _SINGULAR = {"mons": "mon", "mgrs": "mgr", "mds": "mds", "rgw": "rgw"}
 class Members:
     """C(nodes) are the results of node_info by host, empty for those that did not answer. C(ceph): their parts on Ceph."""
 
-    def __init__(self, nodes: Mapping[str, Any], ceph: Mapping[str, Any]) -> None:
-        self.nodes = {host: node and {**node, "ceph": ceph.get(host)} for host, node in nodes.items()}
+    def __init__(self, nodes: Mapping[str, NodeInfo], ceph: Mapping[str, CephInfo]) -> None:
+        self.nodes: dict[str, NodeInfo] = {
+            host: {**node, "ceph": ceph.get(host, {})} if node else node for host, node in nodes.items()
+        }
         read = {host: node["hostname"] for host, node in nodes.items() if node and ceph.get(host)}
         # without /etc/pve, a node cannot tell whether there is a Ceph cluster
         self.unmounted = [host for host in read if ceph[host]["initialized"] is None]
@@ -27,19 +30,19 @@ class Members:
         self.initialized = [host for host, one in self.ceph.items() if one["initialized"]]
         self.incomplete = self._incomplete("mons")
 
-    def _incomplete(self, kind: str) -> list[str]:
+    def _incomplete(self, kind: DaemonKind) -> list[str]:
         return [host for host, one in self.ceph.items() if (one.get("incomplete") or {}).get(_SINGULAR[kind])]
 
     def answering(self, hosts: Sequence[str]) -> list[str]:
         """Those hosts that can tell whether there is a Ceph cluster."""
         return [host for host in hosts if host in self.names]
 
-    def unsettled(self, kind: str, hosts: Sequence[str]) -> list[str]:
+    def unsettled(self, kind: DaemonKind, hosts: Sequence[str]) -> list[str]:
         """Those hosts whose daemon does not run yet, or is incomplete."""
         settled = set(self.with_daemon(kind)) - set(self._incomplete(kind))
         return [host for host in hosts if host not in settled]
 
-    def remedy(self, kind: str, host: str) -> str:
+    def remedy(self, kind: DaemonKind, host: str) -> str:
         """Return the verb for what an unsettled daemon needs."""
         rows = (self.ceph[host].get("incomplete") or {}).get(_SINGULAR[kind]) or ()
         missing = {part for row in rows for part in row.get("missing", ())}
@@ -54,13 +57,14 @@ class Members:
             return "start"
         return "repair"
 
-    def daemons(self, kind: str) -> dict[str, dict[str, Any]]:
+    def daemons(self, kind: DaemonKind) -> dict[str, DaemonInfo]:
         """{node name: daemon}, as the best informed member reports them."""
-        nothing: dict[str, Any] = {kind: []}
-        known = max(self.ceph.values(), key=lambda ceph: (ceph["answers"], len(ceph[kind])), default=nothing)
+        if not self.ceph:
+            return {}
+        known = max(self.ceph.values(), key=lambda ceph: (ceph["answers"], len(ceph[kind])))
         return {entry.get("host") or entry["name"]: entry for entry in known[kind]}
 
-    def with_daemon(self, kind: str) -> list[str]:
+    def with_daemon(self, kind: DaemonKind) -> list[str]:
         known = self.daemons(kind)
         return [host for host, name in self.names.items() if name in known]
 

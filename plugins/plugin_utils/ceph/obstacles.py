@@ -7,10 +7,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
 from ...module_utils.core.findings import Finding
 from ...module_utils.node import architectures, ceph_releases
+from ...module_utils.node.answer import NodeInfo
 from . import networks
 from .layout import Layout
 from .members import Members
@@ -77,10 +77,10 @@ def _initialization(
             yield Finding("pve_ceph_mons", f"{host} is not a host of the cluster's group")
 
 
-def _releases(nodes: Mapping[str, Any], hosts: Sequence[str], release: str) -> Iterator[Finding]:
+def _releases(nodes: Mapping[str, NodeInfo], hosts: Sequence[str], release: str) -> Iterator[Finding]:
     for host in hosts:
         debian = nodes[host]["debian"]["release"]
-        offered = OFFERED.get(debian, (release,))
+        offered = OFFERED.get(debian or "", (release,))
         if release not in offered:
             problem = f"expected one of {', '.join(offered)} for Debian {debian}, found {release}"
             yield Finding("pve_ceph_release", problem, host=host)
@@ -89,7 +89,9 @@ def _releases(nodes: Mapping[str, Any], hosts: Sequence[str], release: str) -> I
             yield Finding("pve_ceph_release", problem, host=host)
 
 
-def _addresses(nodes: Mapping[str, Any], hosts: Sequence[str], variable: str, cidr: str | None) -> Iterator[Finding]:
+def _addresses(
+    nodes: Mapping[str, NodeInfo], hosts: Sequence[str], variable: str, cidr: str | None
+) -> Iterator[Finding]:
     if not cidr:
         return
     for host in hosts:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ...module_utils.core.findings import Finding
+from ...module_utils.node.answer import DaemonKind
 from . import obstacles
 from .layout import KINDS, TITLES, Daemons, Layout, Networks
 from .members import Members
@@ -81,7 +82,7 @@ def _to_create(members: Members, wanted: Daemons, present: Sequence[str], first:
 
 
 def _to_remove(members: Members, leaving: Daemons, present: Sequence[str]) -> Daemons:
-    def existing(kind: str) -> list[str]:
+    def existing(kind: DaemonKind) -> list[str]:
         return [host for host in leaving.of(kind) if host in present and host in members.with_daemon(kind)]
 
     # Ceph does not list a gateway that is stopped

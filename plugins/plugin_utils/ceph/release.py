@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
 
 from ...module_utils.core.findings import Finding, listed
 from ...module_utils.node import architectures
 from ...module_utils.node import ceph_releases as releases
+from ...module_utils.node.answer import NodeInfo
 
 # The Proxmox VE that a new machine gets
 _CURRENT = {"bookworm": "8.4", "trixie": "9.3"}
@@ -28,7 +28,7 @@ class Choice:
     problem: Finding | None = None
 
 
-def choose(nodes: Mapping[str, Any], release: str | None, url: str | None) -> Choice:
+def choose(nodes: Mapping[str, NodeInfo], release: str | None, url: str | None) -> Choice:
     """C(nodes) are the results of node_info by host, empty for those that did not answer."""
     read = {host: node for host, node in nodes.items() if node and node.get("ceph")}
     complete = len(read) == len(nodes)
@@ -41,7 +41,7 @@ def choose(nodes: Mapping[str, Any], release: str | None, url: str | None) -> Ch
     joining = any(node["ceph"]["initialized"] and node["ceph"].get("installed") is False for node in read.values())
     if joining and not complete:
         return Choice("squid", False, Finding("pve_ceph_release", "required, because no node with Ceph answers"))
-    current = [_CURRENT.get(node["debian"]["release"], _CURRENT["trixie"]) for node in read.values()]
+    current = [_CURRENT.get(node["debian"]["release"] or "", _CURRENT["trixie"]) for node in read.values()]
     present = [version for node in read.values() if (version := node.get("proxmox", {}).get("version"))]
     name = _default(current + present)
     return Choice(name, complete and name == _default(current))
@@ -53,7 +53,7 @@ def _default(versions: list[str]) -> str:
 
 
 def _installed(
-    having: Mapping[str, Any], asked: Mapping[str, str | None], named: str | None, lacking: list[str]
+    having: Mapping[str, NodeInfo], asked: Mapping[str, str | None], named: str | None, lacking: list[str]
 ) -> Choice:
     found = {host: releases.name(releases.number(node["ceph"]["version"])) for host, node in having.items()}
     host, node = next(iter(having.items()))
@@ -61,7 +61,7 @@ def _installed(
     if len(set(found.values())) > 1:
         problem = f"the nodes have different releases: {listed(f'{one} on {host}' for host, one in found.items())}"
         return Choice(name, False, Finding("pve_ceph_release", problem, "Run the playbook ceph_upgrade.yml"))
-    offered = OFFERED.get(node["debian"]["release"], releases.CHOICES)
+    offered = OFFERED.get(node["debian"]["release"] or "", releases.CHOICES)
     newer_than_known = releases.number(node["ceph"]["version"]) > releases.NUMBERS[offered[-1]]
     if name not in offered and node["debian"]["release"] in OFFERED and not newer_than_known:
         # Debian's own packages: Proxmox has no repository of that release

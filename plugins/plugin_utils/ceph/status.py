@@ -6,28 +6,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Iterable
 
 from ...module_utils.ceph.health import osd_problem
+from ...module_utils.node.answer import CephCheckInfo, CephInfo
 
-Ceph = Mapping[str, Any]
 
-
-def first_answer(cephs: Iterable[Ceph | None]) -> Ceph | None:
+def first_answer(cephs: Iterable[CephInfo | None]) -> CephInfo | None:
     """Return the view of the first node that Ceph answers."""
     return next((one for one in cephs if one and one["answers"]), None)
 
 
-def unmuted_checks(ceph: Ceph) -> list[Mapping[str, Any]]:
+def unmuted_checks(ceph: CephInfo) -> list[CephCheckInfo]:
     """Return the health checks to show, including those that do not fail a run."""
     return [check for check in ceph["health"]["checks"] if not check["muted"]]
 
 
-def active_managers(ceph: Ceph) -> list[str]:
+def active_managers(ceph: CephInfo) -> list[str]:
     return [mgr["name"] for mgr in ceph["mgrs"] if mgr["state"] == "active"]
 
 
-def good_osds(ceph: Ceph) -> int:
+def good_osds(ceph: CephInfo) -> int:
     """Return the number of OSDs that are up and in."""
     return sum(osd_problem(osd["id"], osd) is None for osd in ceph["osds"])

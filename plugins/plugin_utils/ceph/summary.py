@@ -6,14 +6,15 @@
 
 from __future__ import annotations
 
-from .status import Ceph, active_managers, good_osds, unmuted_checks
+from ...module_utils.node.answer import CephInfo
+from .status import active_managers, good_osds, unmuted_checks
 
 
 def _standbys(count: int) -> str:
     return "1 standby" if count == 1 else f"{count} standbys"
 
 
-def ceph_summary(ceph: Ceph) -> list[str]:
+def ceph_summary(ceph: CephInfo) -> list[str]:
     checks = [check["check"] for check in unmuted_checks(ceph)]
     quorum = sum(1 for mon in ceph["mons"] if mon["in_quorum"])
     active = active_managers(ceph)
@@ -29,5 +30,5 @@ def ceph_summary(ceph: Ceph) -> list[str]:
     for one in ceph["filesystems"]:
         lines.append(f"CephFS   {one['name']}: active on {', '.join(one['active']) or 'NONE'}, {_standbys(spare)}")
     if ceph["rgw"]:
-        lines.append(f"S3       object gateways on {', '.join(sorted(one['host'] for one in ceph['rgw']))}")
+        lines.append(f"S3       object gateways on {', '.join(sorted(str(one['host']) for one in ceph['rgw']))}")
     return lines

@@ -6,13 +6,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterable, Sequence
 
 from ...module_utils.core.findings import Finding
+from ...module_utils.node.answer import WatchdogInfo
 
 
-def watchdog_finding(host: str, watchdogs: Sequence[Mapping[str, Any]], wanted: str) -> Finding | None:
+def watchdog_finding(host: str, watchdogs: Sequence[WatchdogInfo], wanted: str) -> Finding | None:
     """C(watchdogs): from node_info. A working watchdog with another driver than C(wanted) is only a warning."""
     drivers = {_name(one) for one in watchdogs}
     if not watchdogs:
@@ -30,7 +30,7 @@ def watchdog_finding(host: str, watchdogs: Sequence[Mapping[str, Any]], wanted: 
     return Finding("pve_ha_watchdog", f"expected {wanted}, found {_listed(drivers)}", hint, host, warning=True)
 
 
-def _name(watchdog: Mapping[str, Any]) -> str:
+def _name(watchdog: WatchdogInfo) -> str:
     return str(watchdog.get("driver") or watchdog.get("identity") or watchdog.get("name"))
 
 

@@ -12,9 +12,10 @@ from typing import Any
 
 from ...module_utils.core import identifiers
 from ...module_utils.core.findings import Finding
+from ...module_utils.node.answer import NodeInfo
 
 # Results of node_info by host, empty for those that did not answer
-Nodes = Mapping[str, Any]
+Nodes = Mapping[str, NodeInfo]
 
 
 @dataclass(frozen=True)
@@ -36,7 +37,7 @@ class ClusterPlan:
     findings: list[Finding] = field(default_factory=list)
 
 
-def _state(node: Mapping[str, Any] | None, name: str) -> str:
+def _state(node: NodeInfo | None, name: str) -> str:
     """One of unread, foreign, member, unfinished (a create or join of this cluster), alone."""
     if not node:
         return "unread"

@@ -7,13 +7,13 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Any
 
 from ...module_utils.core import identifiers
 from ...module_utils.core.findings import Finding
 from ...module_utils.node import architectures
+from ...module_utils.node.answer import NodeInfo
 
 
 @dataclass(frozen=True)
@@ -44,16 +44,14 @@ def _address_finding(variable: str, address: str, owned: list[str]) -> Finding |
     return None
 
 
-def foreign_member(node: Mapping[str, Any], cluster_name: str) -> Finding | None:
+def foreign_member(node: NodeInfo, cluster_name: str) -> Finding | None:
     found = node["cluster"]["name"]
     if cluster_name and found and found != cluster_name:
         return Finding("pve_cluster_name", f"this node is in the cluster '{found}', not '{cluster_name}'")
     return None
 
 
-def host_problems(
-    node: Mapping[str, Any], wanted: Candidate, releases: Sequence[str], *, installed: bool
-) -> list[Finding]:
+def host_problems(node: NodeInfo, wanted: Candidate, releases: Sequence[str], *, installed: bool) -> list[Finding]:
     """C(node): from node_info. C(releases): the supported ones of Debian. C(installed): the product of the role is."""
     role, name, address = wanted.role, wanted.name, wanted.address
     findings = [foreign_member(node, wanted.cluster_name)]

@@ -6,15 +6,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
 from ...module_utils.node import ceph_keys
+from ...module_utils.node.answer import NodeInfo
 
 _SERVERS = ("ceph-base", "corosync-qnetd", "proxmox-backup-server")
 
 
-def upgrade_due(node: Mapping[str, Any], *, own_ceph: bool, external_ceph: bool) -> bool:
+def upgrade_due(node: NodeInfo, *, own_ceph: bool, external_ceph: bool) -> bool:
     """C(node): from node_info. The switches tell which kind of Ceph cluster the inventory has."""
     # the installation upgrades all packages itself
     if not node["proxmox"]["installed"] or node["unfinished"]["install"]:

@@ -8,9 +8,11 @@ from __future__ import annotations
 
 import base64
 import os
+from collections.abc import Mapping
 
 from ...module_utils.core import master_key
 from ...module_utils.core.effects import Change
+from ...module_utils.node.answer import NodeInfo, StorageInfo
 from ..backups.definitions import new_secrets, storage_definitions
 from ..backups.inventory import read_storages
 from ..backups.observed import Observed
@@ -183,12 +185,12 @@ def places(host: Host) -> dict[str, list[Storage]]:
     return found
 
 
-def unproven(host: Host, nodes: Data, *, skipped: bool) -> list[str]:
+def unproven(host: Host, nodes: Mapping[str, NodeInfo], *, skipped: bool) -> list[str]:
     """For the verification. C(nodes): answers of node_info by host. C(skipped): this run leaves the storages out."""
     own = {one.name for one in storages_of(host) if one.takes_backups and not skipped}
-    states: dict[str, list[tuple[str, Data]]] = {}
+    states: dict[str, list[tuple[str, StorageInfo]]] = {}
     for name, node in nodes.items():
-        for one in (one for one in node.get("storage", ()) if one["enabled"] and "tested" in one):
+        for one in (one for one in node.get("storage", ()) if one["enabled"] and one.get("tested") is not None):
             states.setdefault(one["storage"], []).append((name, one))
     found = []
     for storage, answers in states.items():

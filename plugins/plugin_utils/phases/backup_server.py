@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from ...module_utils.core.effects import Change
 from ..backups import sync_copies
 from . import alerts, base, debian, hooks, inner_servers, removals, resources, server_certificate, server_settings
-from .context import READ, SEEN, Data, Host
+from .context import READ, Data, Host, node_of
 from .debian import PBS
 from .model import Call, Phase, Problem, Unknown, Work
 
@@ -61,7 +61,7 @@ def ahead(host: Host) -> bool:
     """Whether the installation starts in the background, while the nodes are installed."""
     if hooks.listed(host, "before", [PHASE.name]):
         return False
-    seen = host.result(SEEN).get("node")
+    seen = host.seen
     return bool(
         seen and not seen["packages"][_PACKAGE] and host.name not in host.run.nodes and host.run.reaches(PHASE.name)
     )
@@ -207,7 +207,7 @@ def _entry(mount: Data) -> list[str]:
 def fstab(host: Host) -> Work:
     found = host.node.get("mounts", {})
     for one in host.values["pbs_server_mounts"]:
-        if found.get(one["path"], {}).get("entry") == _entry(one):
+        if one["path"] in found and found[one["path"]]["entry"] == _entry(one):
             continue
         source, kind, words = _entry(one)
         line = f"{source} {one['path']} {kind} {words} 0 0"
@@ -242,7 +242,7 @@ def mounts(host: Host) -> Work:
 
 
 def _server(host: Host) -> sync_copies.Server:
-    node = host.result(READ).get("node") or host.result(SEEN).get("node") or {}
+    node = node_of(host.result(READ)) or host.seen
     names = [host.name, *map(host.values.get, ("pbs_server_address", "ansible_host")), node.get("fqdn")]
     return sync_copies.Server(host.name, {*filter(None, names), *node.get("addresses", ())}, host.values)
 

@@ -12,7 +12,7 @@ from ...module_utils.core.changes import refuse
 from ...module_utils.node import base
 from ..host.findings import foreign_member
 from . import machines
-from .context import Data, Host
+from .context import Data, Host, node_of
 from .model import Call, Phase, Problem, Work
 
 
@@ -57,14 +57,14 @@ def bootstrap(host: Host) -> str:
 @PHASE.step("node_info", reads=True)
 def read(host: Host) -> Work:
     """Unless the comparison has done so. restore.yml has only read the storages."""
-    if list(machine(host)) and "cluster" not in host.node:
+    if list(machine(host)) and host.node.get("cluster") is None:
         yield Call({"gather": ["host", "cluster"]})
 
 
 @PHASE.step(reads=True)
 def check(host: Host) -> Work:
     """The phase host refuses a member of another cluster, too, but its proxy would be changed by then."""
-    node = host.answer("base.read").get("node") or host.node
+    node = node_of(host.answer("base.read")) or host.node
     name = host.values["pve_host_cluster_name"] if host.name in host.run.nodes else ""
     if node and options(host) and (finding := foreign_member(node, name)):
         yield Problem(f"{host.name}: {finding}")

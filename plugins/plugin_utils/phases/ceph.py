@@ -11,11 +11,12 @@ from typing import Any
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.findings import Finding
 from ...module_utils.health import ceph as ceph_health
+from ...module_utils.node.answer import CephInfo, DaemonKind
 from ..ceph import checks as ceph_checks
 from ..ceph.layout import KINDS
 from . import ceph_cluster, hooks, removals
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
-from .context import SEEN, Data, Host
+from .context import Data, Host, node_of
 from .model import Call, Note, Phase, Problem, Unknown, Work
 
 PHASE = Phase("ceph", applies=described, asks=lambda _host: {"packages": PACKAGES})
@@ -45,7 +46,7 @@ def new_monitors(host: Host) -> list[str]:
 @PHASE.decision
 def ahead(host: Host) -> bool:
     """Whether the installation starts in the background, while the cluster is created."""
-    seen = host.result(SEEN).get("node")
+    seen = host.seen
     due = seen and not seen["packages"]["ceph-mds"] and described(host) and host.run.reaches(PHASE.name)
     due = due and not hooks.listed(host, "before", [PHASE.name])
     return bool(due and ceph_cluster.release(host, ahead=True).certain)
@@ -101,7 +102,7 @@ def init(host: Host) -> Work:
     return administered(host, networks | host.values.pick(size="pve_ceph_size", min_size="pve_ceph_min_size"))
 
 
-def _create(host: Host, kind: str) -> Work:
+def _create(host: Host, kind: DaemonKind) -> Work:
     if host.name in plan(host).create.of(kind):
         change = Change(ceph_cluster.state(host).remedy(kind, host.name), _TITLES[kind])
         yield Call({"timeout": host.values["pve_ceph_timeout"]}, [change])
@@ -239,7 +240,7 @@ def _changed(host: Host) -> list[str]:
 @END.step("ceph_health", once=True)
 def health(host: Host) -> Work:
     """It waits for what this run has caused or is to cure. The verification reports the rest."""
-    before: Data = next((node["ceph"] for node in nodes(host).values() if node and node["ceph"].get("health")), {})
+    before = next((node["ceph"] for node in nodes(host).values() if node and node["ceph"].get("health")), CephInfo())
     options, flags = _health(host), host.values.get("pve_ceph_flags", {})
     if host.run.planning:
         accept = [*options["accept"], *ceph_health.own(before, flags, host.node.get("maintenance", ()))]
@@ -254,7 +255,7 @@ def health(host: Host) -> Work:
 @END.step("ceph_health", reads=True)
 def recovered(host: Host) -> Work:
     """The entry point health."""
-    ceph = host.answer("ceph.read")["node"]["ceph"]
+    ceph = node_of(host.answer("ceph.read"))["ceph"]
     if ceph["installed"] and ceph["mons"]:
         yield Call({**_health(host), "require": ["mons_quorum", "osds_up", "pgs_clean"]})
 

@@ -6,15 +6,16 @@
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Mapping
 
+from ...module_utils.node.answer import NodeInfo
 from ..ceph.layout import KINDS, Daemons, Layout, Networks, Source
 from ..ceph.members import Members
 from ..ceph.plan import CephPlan, plan_ceph
 from ..ceph.release import Choice, choose
 from ..common.awx import in_stable_order
 from . import debian
-from .context import SEEN, Data, Host, cached
+from .context import Data, Host, cached
 from .model import Call, Work
 
 # What `pveceph install` installs (PVE/CLI/pveceph.pm)
@@ -32,12 +33,12 @@ def _members(host: Host) -> list[str]:
     return in_stable_order(host.values["pve_ceph_members"], host.run.variables)
 
 
-def _seen(host: Host) -> dict[str, Any]:
-    return {name: host.run.host(name).result(SEEN).get("node", {}) for name in _members(host)}
+def _seen(host: Host) -> dict[str, NodeInfo]:
+    return {name: host.run.host(name).seen for name in _members(host)}
 
 
 @cached
-def nodes(host: Host) -> dict[str, Any]:
+def nodes(host: Host) -> dict[str, NodeInfo]:
     """By inventory name. Empty for members that did not answer. Ahead of the phase, only the comparison has read them."""
     members = [host.run.host(name) for name in _members(host)]
     if host.run.background:
@@ -77,7 +78,7 @@ def release(host: Host, *, ahead: bool = False) -> Choice:
     return choose(known, host.values.get("pve_ceph_release"), _deciding_url(host, known))
 
 
-def _deciding_url(host: Host, known: Data) -> str | None:
+def _deciding_url(host: Host, known: Mapping[str, NodeInfo]) -> str | None:
     """The mirror, unless it takes its release from a pve_ceph_release that is not set, and Ceph has a release already."""
     cephs = [node["ceph"] for node in known.values() if node and node.get("ceph")]
     given = host.values.get("pve_ceph_repository_url")
@@ -100,7 +101,7 @@ def repository(host: Host, name: str, satellite: str = "") -> Work:
     component = host.values["pve_ceph_repository"]
     if name and component != "manual":
         suite = nodes(host)[satellite or host.name]["debian"]["release"]
-        keyring = debian.PVE.keyring(host, suite, download=bool(satellite))
+        keyring = debian.PVE.keyring(host, suite or "", download=bool(satellite))
         keyring |= {} if satellite else host.values.pick(signed_by="pve_ceph_keyring")
         source = {"name": "ceph", "uri": url(host, name), "suite": suite, "components": [component], **keyring}
         yield Call({"config": [source], "disable": ["/debian/ceph-"]}, on=satellite)

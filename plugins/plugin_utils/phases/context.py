@@ -12,6 +12,7 @@ from typing import Any, TypeVar
 
 from ansible.parsing.dataloader import DataLoader
 
+from ...module_utils.node.answer import NodeInfo
 from ..common.awx import in_stable_order
 from ..common.vault import decrypted
 from ..validation.raw import plain
@@ -142,13 +143,24 @@ class Host:
         return self.result(variable_of(step))
 
     @property
-    def node(self) -> Data:
+    def seen(self) -> NodeInfo:
+        """The answer of node_info to the comparison. Empty if the host has not answered."""
+        return node_of(self.result(SEEN))
+
+    @property
+    def node(self) -> NodeInfo:
         """The newest answer of node_info. Empty if the host has not answered."""
         if self.name not in self.run.play and self is not self.run.own:
             answers = self.run.host(self.run.play[0]).result(OTHERS).get("results", ())
-            return next((one.get("node", {}) for one in answers if one.get("item") == self.name), {})
+            return node_of(next((one for one in answers if one.get("item") == self.name), {}))
         found = self.result(SEEN) if self.run.planning else self.result(READ) or self.result(SEEN)
-        return dict(found.get("node", {}))
+        return node_of(found).copy()
+
+
+def node_of(result: Data) -> NodeInfo:
+    """Return the answer in a registered result of node_info. Empty if the task has failed or was skipped."""
+    node: NodeInfo = result.get("node", {})
+    return node
 
 
 def cached(function: Callable[[Host], Result]) -> Callable[[Host], Result]:

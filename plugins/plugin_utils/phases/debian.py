@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Literal
 
 from ...module_utils.core.effects import Change
 from ...module_utils.node import kernel_pin, secure_boot
@@ -109,7 +109,7 @@ class Product:
 PVE, PBS = Product("pve_host", "pve", "proxmox"), Product("pbs_server", "pbs", "proxmox-backup")
 
 
-def finishing(host: Host, record: str) -> Work:
+def finishing(host: Host, record: Literal["install", "ceph", "backup_server"]) -> Work:
     """This may add repositories, so it comes before they are configured."""
     if host.node["dpkg_unfinished"] or host.node["unfinished"][record]:
         yield Call({}, [Change("finish", "interrupted package installations")])

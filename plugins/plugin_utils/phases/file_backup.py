@@ -16,7 +16,7 @@ from ..backups.file_backups import VARIABLE, Account, Job
 from ..backups.inventory import read_storages
 from ..backups.storages import Storage
 from . import debian, guest
-from .context import SEEN, Data, Host, cached
+from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
 
@@ -98,7 +98,7 @@ def _login(host: Host, job: Job, account: Account) -> Data:
     server = account.storage.server.name
     answers = {one["item"]: one for one in host.result("__pve_backup_servers").get("results", ())}
     files = {one["item"]: one.get("content") for one in host.answer("guest_files.tokens").get("results", ())}
-    seen = host.run.host(server).result(SEEN).get("node", {}).get("api", {}).get("backup_fingerprint")
+    seen = host.run.host(server).seen.get("api", {}).get("backup_fingerprint")
     fingerprint = answers.get(server, {}).get("fingerprint") or seen if account.storage.pinned else ""
     content = files.get(f"{server} {account.secret_file}")
     found = {"fingerprint": fingerprint, "secret": content and base64.b64decode(content).decode().strip()}

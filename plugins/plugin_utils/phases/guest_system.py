@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 
 from . import base, guest
-from .context import SEEN, Data, Host
+from .context import SEEN, Data, Host, node_of
 from .model import Call, Note, Phase, Problem, Work
 
 DISCOVERY = Phase("guests", tags=["guest"], asks=lambda host: {"guests": vmids(host)})
@@ -27,7 +27,7 @@ def vmids(host: Host) -> list[int]:
 
 def _outdated(host: Host) -> bool:
     """Whether the comparison may have missed a guest that runs now."""
-    return not host.run.settled("guests.keys", "guests.keys") or bool(host.result(SEEN)["node"]["api"]["error"])
+    return not host.run.settled("guests.keys", "guests.keys") or bool(host.seen["api"]["error"])
 
 
 @DISCOVERY.decision
@@ -44,7 +44,7 @@ def keys(host: Host) -> Work:
 @DISCOVERY.step(reads=True)
 def answered(host: Host) -> Work:
     for name in host.run.play:
-        node = host.run.host(name).result(_FOUND).get("node")
+        node = node_of(host.run.host(name).result(_FOUND))
         if node and node["proxmox"]["installed"] and node["api"]["error"]:
             yield Problem(f"{name}: {node['api']['error']}")
     rebuilt, known = guest.rebuilt(host), _host_keys(host)
@@ -59,7 +59,7 @@ def answered(host: Host) -> Work:
 def _host_keys(host: Host) -> dict[int, str | None]:
     """Those of the running guests, by VMID."""
     answers = [one.result(_FOUND) or one.result(SEEN) for one in map(host.run.host, host.run.play)]
-    return {one["vmid"]: one["host_key"] for answer in answers for one in answer.get("node", {}).get("guest_keys", ())}
+    return {one["vmid"]: one["host_key"] for answer in answers for one in node_of(answer).get("guest_keys", ())}
 
 
 @DISCOVERY.decision

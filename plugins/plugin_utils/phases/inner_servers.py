@@ -46,4 +46,4 @@ def _is_unknown(run: Run, answer: Data) -> bool:
 
 
 def _vmids(run: Run) -> set[int]:
-    return {vmid for name in run.nodes for vmid in run.host(name).result(SEEN).get("node", {}).get("vmids", ())}
+    return {vmid for name in run.nodes for vmid in run.host(name).seen.get("vmids", ())}

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ...module_utils.node.interfaces import stack
 from ..preflight.probes import Member, probes_from
 from ..validation.raw import plain
-from .context import SEEN, Host
+from .context import Host, node_of
 from .model import Call, Phase, Work
 
 PHASE = Phase("preflight", compared=False)
@@ -69,7 +69,7 @@ def others(host: Host) -> Work:
 @PHASE.step("preflight_verdict", reads=True)
 def verdict(host: Host) -> Work:
     answers = host.result("__pve_preflight_ceph").get("results", ())
-    fsids = sorted({fsid for one in answers if (fsid := one.get("node", {}).get("ceph", {}).get("fsid"))})
+    fsids = sorted({fsid for one in answers if (fsid := node_of(one).get("ceph", {}).get("fsid"))})
     options = host.values.pick(**{name: f"pve_preflight_{name}" for name in ("rack", "artifact")})
     options["members"] = _members(host)
     options["brief"] = "__pve_site" in host.run.variables
@@ -77,7 +77,7 @@ def verdict(host: Host) -> Work:
     options |= {"artifact": ""} if planning else {}
     # with --limit, site.yml has not read the hosts
     compared = options["brief"] and not (planning and host.run.limited)
-    seen = {name: host.run.host(name).result(SEEN).get("node") for name in options["members"] if compared}
+    seen = {name: host.run.host(name).seen for name in options["members"] if compared}
     options["in_service"] = [
         name for name, node in seen.items() if node and (node["cluster"]["member"] or node["guests"])
     ]

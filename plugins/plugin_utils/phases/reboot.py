@@ -9,7 +9,7 @@ from __future__ import annotations
 from ...module_utils.core.effects import INTERRUPTS, Change
 from ...module_utils.node import architectures
 from . import debian, gate
-from .context import Host
+from .context import Host, node_of
 from .host import KERNEL_MARK, config, may_reboot, unfinished, upgrade
 from .model import Call, Note, Phase, Problem, Work
 
@@ -73,7 +73,7 @@ def check(host: Host) -> Work:
     if (
         _switches(host)
         and not host.run.check_mode
-        and not host.answer("reboot.kernels")["node"]["kernel"]["installed_proxmox"]
+        and not node_of(host.answer("reboot.kernels"))["kernel"]["installed_proxmox"]
     ):
         hint = "None is installed in /boot. Reinstall the package proxmox-default-kernel."
         yield Problem(f"{start} cannot reboot into the Proxmox kernel. {hint}")
@@ -117,7 +117,7 @@ def leave(host: Host) -> Work:
 
 @PHASE.step(reads=True)
 def booted(host: Host) -> Work:
-    kernel = host.answer("reboot.kernels").get("node", {}).get("kernel")
+    kernel = node_of(host.answer("reboot.kernels")).get("kernel")
     if kernel and not kernel["proxmox"]:
         yield Problem(
             f"{host.name}: booted the kernel {kernel['running']} instead of {' or '.join(kernel['installed_proxmox'])}."

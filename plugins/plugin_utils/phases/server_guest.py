@@ -15,7 +15,7 @@ from ...module_utils.core.masking import masked_inside
 from ..guests.entry import Entry
 from ..validation.values import SPECS
 from . import guest, resources
-from .context import Data, Host, Run
+from .context import Data, Host, Run, node_of
 from .inner_servers import awaited
 from .model import Call, Phase, Problem, Work
 
@@ -91,7 +91,7 @@ def keys(host: Host) -> Work:
 def trust(host: Host) -> Work:
     """A VM only reveals its key through the guest agent. Without one, the settings of SSH decide."""
     run = host.run
-    answers = (run.host(name).answer("server_guest.keys").get("node", {}) for name in run.play)
+    answers = (node_of(run.host(name).answer("server_guest.keys")) for name in run.play)
     running = {one["vmid"]: one["host_key"] for answer in answers for one in answer.get("guest_keys", ())}
     for name, entry in awaited(run).items() if not run.check_mode else ():
         values = run.host(name).values

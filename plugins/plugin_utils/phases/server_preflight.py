@@ -9,7 +9,7 @@ from __future__ import annotations
 from ...module_utils.node.interfaces import stack
 from ..preflight import server
 from . import inner_servers
-from .context import SEEN, Host
+from .context import Host, node_of
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("server_preflight", hosts="servers", tags=["preflight"], compared=False)
@@ -22,7 +22,7 @@ def wanted(host: Host) -> bool:
     run = host.run
     if "backup_server" in run.variables["ansible_skip_tags"] or host.name in run.nodes:
         return False
-    if "__pve_planning" in run.variables and not host.result(SEEN).get("node"):
+    if "__pve_planning" in run.variables and not host.seen:
         return False
     return inner_servers.entry_of(run, host.name) is None
 
@@ -37,7 +37,7 @@ def verdict(host: Host) -> Work:
         "network_state": values["pbs_server_network_state"],
         "devices": [device for one in values["pbs_server_disks"] for device in one["devices"]],
     }
-    installed = bool(host.answer("server_preflight.read").get("node", {}).get("packages", {}).get(_PACKAGE))
+    installed = bool(node_of(host.answer("server_preflight.read")).get("packages", {}).get(_PACKAGE))
     found = server.judge(host.name, result, declared, installed=installed)
     yield from (Note(str(one)) for one in found.warnings)
     yield Call(returns={"refusals": [str(one) for one in (*found.errors, *found.failures)]})

@@ -17,6 +17,7 @@ from ...module_utils.health.check import Consumer, Policy, Severity
 from ...module_utils.health.rows.backups import FutureBackups, first_of
 from ...module_utils.health.rows.machine import Unread
 from ...module_utils.health.table import Examination
+from ...module_utils.node.answer import CephInfo, NodeInfo
 from ..ceph.findings import examine_ceph
 from ..ceph.layout import Daemons
 from ..ceph.status import first_answer
@@ -30,7 +31,7 @@ from ..verify.findings import bonds, examine_cluster
 from ..verify.outcome import Outcome, outcome_of
 from ..verify.summary import summary_lines
 from . import backup, guest_system, health_policy, result_files, tracking, verify_servers
-from .context import SEEN, Data, Host, cached
+from .context import SEEN, Data, Host, cached, node_of
 from .model import Call, Phase, Problem, Work
 
 _MOST_IDS = 12
@@ -62,7 +63,7 @@ def _answer(host: Host) -> Data:
     # pve_verify_members may name a node outside --limit
     if not host.run.keeps_readings or "node" not in host.result(SEEN):
         return dict(host.result("__pve_verify"))
-    node, asked = host.result(SEEN)["node"], _questions(host)["services"]
+    node, asked = host.seen, _questions(host)["services"]
     return {"node": {**node, "services": {name: node["services"][name] for name in asked}}}
 
 
@@ -74,8 +75,8 @@ def _without_answer(host: Host) -> Data:
 
 
 @cached
-def _nodes(host: Host) -> dict[str, Any]:
-    return {one.name: _answer(one).get("node", {}) for one in _members(host)}
+def _nodes(host: Host) -> dict[str, NodeInfo]:
+    return {one.name: node_of(_answer(one)) for one in _members(host)}
 
 
 def _skips(host: Host, tag: str) -> bool:
@@ -83,7 +84,7 @@ def _skips(host: Host, tag: str) -> bool:
     return tag in host.run.variables.get("ansible_skip_tags", ())
 
 
-def _cephs(host: Host) -> dict[str, Any]:
+def _cephs(host: Host) -> dict[str, CephInfo]:
     wanted = host.values["pve_verify_ceph_mons"] and not _skips(host, "ceph")
     return {name: node.get("ceph", {}) for name, node in _nodes(host).items()} if wanted else {}
 

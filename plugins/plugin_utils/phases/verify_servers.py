@@ -14,7 +14,7 @@ from ...module_utils.health.table import Examination
 from ..backups.storages import Server
 from ..report import servers
 from ..verify.findings import bonds, of_machine
-from .context import Data, Host
+from .context import Data, Host, node_of
 from .model import Call, Phase, Work
 
 PHASE = Phase("verify_servers", tags=["verify"], compared=False)
@@ -49,7 +49,7 @@ def _tests(host: Host, names: Iterable[str]) -> Work:
 
 @PHASE.step("notification_test", reads=True, checkable=False)
 def node_messages(host: Host) -> Work:
-    return _tests(host, (name for name in host.run.play if host.run.host(name).result("__pve_verify").get("node")))
+    return _tests(host, (name for name in host.run.play if node_of(host.run.host(name).result("__pve_verify"))))
 
 
 @PHASE.step("pbs_notification_test", reads=True, checkable=False)

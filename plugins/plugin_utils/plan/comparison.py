@@ -74,7 +74,7 @@ def taking_part(run: Run) -> list[str]:
 def useful(host: Host) -> bool:
     """A host that is new or cannot be read needs nearly every step."""
     run = host.run
-    nodes = {name: run.host(name).result(SEEN).get("node") for name in taking_part(run)}
+    nodes = {name: run.host(name).seen for name in taking_part(run)}
     return thorough(host) or all(
         one and (one["proxmox"]["installed"] or name not in run.nodes) for name, one in nodes.items()
     )
@@ -122,7 +122,7 @@ def postpone(host: Host) -> Work:
 
 @PHASE.step(reads=True)
 def release(host: Host) -> Work:
-    nodes = {name: host.run.host(name).result(SEEN).get("node", {}) for name in host.run.nodes}
+    nodes = {name: host.run.host(name).seen for name in host.run.nodes}
     versions = {name: node.get("proxmox", {}).get("version") for name, node in nodes.items()}
     yield from map(Note, releases.untested(versions))
 
@@ -201,7 +201,7 @@ def describe(host: Host, *, only_hooks: bool = False) -> tuple[list[Line], list[
 
 @PHASE.step("planned_changes", reads=True)
 def check(host: Host) -> Work:
-    node, kinds = host.result(SEEN).get("node", {}), _kinds(host)
+    node, kinds = host.seen, _kinds(host)
     if node or kinds == ["guests"]:
         lines, entries = describe(host)
         states = node.get("services", {})
@@ -297,7 +297,7 @@ def _of_guests(first: Host, lines: list[Line]) -> Iterator[Line]:
 @PHASE.step(reads=True)
 def plan(host: Host) -> Work:
     run = host.run
-    if any(run.host(name).result(SEEN).get("node", {}).get("shutdown") for name in run.play):
+    if any(run.host(name).seen.get("shutdown") for name in run.play):
         yield Problem(f"{host.name}: {shutdown_record.OPEN}. {shutdown_record.REMEDY} first.")
         return
     if not (wanted(host) and useful(host)):
@@ -348,7 +348,7 @@ def _warnings(run: Run) -> list[str]:
     said = []
     for name in (*taking_part(run), *run.variables["groups"].get("guest_system", ())):
         host = run.host(name)
-        own = f"{host.result(SEEN).get('node', {}).get('hostname')}: "
+        own = f"{host.seen.get('hostname')}: "
         for text in map(str, host.result(_COMPARED).get("warned", ())):
             said.append((name, text.replace(own, f"{name}: ", 1) if text.startswith(own) else text))
     return repeats.once(said)

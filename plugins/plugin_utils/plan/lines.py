@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Literal, TypedDict, cast
+from typing import Literal, NotRequired, TypedDict, cast
 
 from ...module_utils.core.effects import Change
 from ..phases.model import Step
@@ -29,6 +29,7 @@ class Line(TypedDict):
     old: dict[str, object]
     new: dict[str, object]
     effects: list[str]
+    summary: NotRequired[str]
 
 
 def line(step: Step, host: str, change: Change, kind: Kind = "change") -> Line:

@@ -30,7 +30,7 @@ def _includes(run: Run, tag: str) -> bool:
 def checks_hosts(host: Host) -> bool:
     """Preflight would install Python on a host that has not answered, and a plan changes nothing."""
     run = host.run
-    answered = all(run.host(name).result(SEEN).get("node") for name in comparison.taking_part(run))
+    answered = all(run.host(name).seen for name in comparison.taking_part(run))
     due = comparison.hosts_change(host) or host.values["pve_preflight_artifact"]
     return bool(answered and due and _includes(run, "preflight"))
 

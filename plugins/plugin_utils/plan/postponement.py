@@ -9,8 +9,9 @@ To Ansible, they are unreachable from then on, so that no play waits for them ag
 
 from __future__ import annotations
 
+from ...module_utils.node.answer import NodeInfo
 from ..phases import inner_servers
-from ..phases.context import SEEN, Data, Host, Run
+from ..phases.context import SEEN, Host, Run, node_of
 
 REASON = "is off, so all that concerns it is postponed"
 
@@ -20,7 +21,7 @@ def hosts(run: Run) -> list[str]:
     answers = {name: run.host(name).result(SEEN) for name in run.variables["ansible_play_hosts_all"]}
     awaited = inner_servers.awaited(run)
     lost = [name for name, answer in answers.items() if answer.get("unreachable") and name not in awaited]
-    nodes = {name: answers[name].get("node") for name in run.nodes if name in answers and name not in lost}
+    nodes = {name: node_of(answers[name]) for name in run.nodes if name in answers and name not in lost}
     if not (lost and nodes and all(node and _in_service(run.host(name), node) for name, node in nodes.items())):
         return []
     members = [one for node in nodes.values() if node for one in node["cluster"]["nodes"]]
@@ -29,7 +30,7 @@ def hosts(run: Run) -> list[str]:
     return lost if missed else []
 
 
-def _in_service(host: Host, node: Data) -> bool:
+def _in_service(host: Host, node: NodeInfo) -> bool:
     cluster = node["cluster"]
     if "pve_cluster_name" not in host.values:
         return bool(node["proxmox"]["installed"])

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.health.check import Policy
+from ...module_utils.node.answer import NodeInfo
 from . import model, page
 from .advice import advice
 from .changes import since
@@ -25,7 +26,7 @@ class Readings:
     C(remarks): the warnings and the accepted problems of the verification.
     """
 
-    nodes: Mapping[str, Any]
+    nodes: Mapping[str, NodeInfo]
     facts: Mapping[str, Any]
     usage: Mapping[str, Any]
     servers: Mapping[str, Any] = field(default_factory=dict)

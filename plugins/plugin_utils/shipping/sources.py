@@ -15,6 +15,8 @@ from collections.abc import Container, Iterable, Iterator
 from pathlib import Path
 
 _PLUGINS = Path(__file__).parents[2]
+# Only imported under TYPE_CHECKING
+TYPES = "module_utils.node.answer"
 _OWN_IMPORT = re.compile(r"from (\.+)([\w.]*) import (\([^)]*\)|.*)")
 _ANSIBLE_IMPORT = re.compile(r"from ansible\.module_utils[\w.]* import (?:\([^)]*\)|.*)")
 _DOCUMENTATION = re.compile(
@@ -31,7 +33,7 @@ def collect(roots: Iterable[str], registries: Container[str] = (), unused: Conta
     left = list(roots)
     while left:
         name = left.pop()
-        if name in found or name in unused:
+        if name in found or name in unused or name == TYPES:
             continue
         with open(_path(name), encoding="utf-8") as file:
             found[name] = without_documentation(file.read())

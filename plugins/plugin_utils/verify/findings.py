@@ -15,12 +15,13 @@ from ...module_utils.health.rows.machine import Api, Bond, Certificate, MissingN
 from ...module_utils.health.rows.storages import Replication, Storage
 from ...module_utils.health.table import Examination
 from ...module_utils.node import notify_worker
+from ...module_utils.node.answer import NodeInfo
 from ...module_utils.sdn import readings as sdn
 
 
 def examine_cluster(
     examination: Examination,
-    nodes: Mapping[str, Data],
+    nodes: Mapping[str, NodeInfo],
     cluster_name: str,
     ha_guests: Sequence[str],
     results: Mapping[str, Data],
@@ -43,25 +44,21 @@ def examine_cluster(
     examination.judge(Releases(releases))
 
 
-def bonds(machine: Data) -> list[Bond]:
+def bonds(machine: NodeInfo) -> list[Bond]:
     return [typed(Bond, one) for one in machine.get("bonds", ())]
 
 
-def of_machine(machine: Data) -> Iterator[object]:
+def of_machine(machine: NodeInfo) -> Iterator[object]:
     """Yield the readings that nodes and backup servers have in common, except for bonds."""
     services = dict(machine["services"])
-    if "notify_worker" in machine:
+    if machine.get("notify_worker"):
         services[notify_worker.UNIT] = machine["notify_worker"]
     for unit, state in services.items():
         yield Service(unit, state, unit in machine.get("disabled", ()))
-    for key, kind in (
-        ("storage", Storage),
-        ("sdn", Zone),
-        ("replication", Replication),
-        ("filesystems", disks.FileSystem),
-    ):
-        for one in machine.get(key, ()):
-            yield typed(kind, one)
+    yield from (typed(Storage, one) for one in machine.get("storage", ()))
+    yield from (typed(Zone, one) for one in machine.get("sdn", ()))
+    yield from (typed(Replication, one) for one in machine.get("replication", ()))
+    yield from (typed(disks.FileSystem, one) for one in machine.get("filesystems", ()))
     sentences = machine.get("missing_nics", [])
     # the filter verify_findings also accepts answers from before 0.5.0, which have no names
     for name, sentence in zip(machine.get("missing_nic_names") or sentences, sentences, strict=False):
@@ -71,7 +68,7 @@ def of_machine(machine: Data) -> Iterator[object]:
         yield Unread(f"{part} {machine['hostname']}", f"cannot read {part}: {reason}")
 
 
-def _of_node(node: Data, cluster_name: str, expected: Sequence[str]) -> Iterator[object]:
+def _of_node(node: NodeInfo, cluster_name: str, expected: Sequence[str]) -> Iterator[object]:
     cluster = node["cluster"]
     installation = Installation(node["proxmox"]["installed"], cluster["member"], cluster["name"], cluster_name)
     yield installation
@@ -89,7 +86,7 @@ def _of_node(node: Data, cluster_name: str, expected: Sequence[str]) -> Iterator
     yield typed(Api, node["api"])
 
 
-def _examine_ha(examination: Examination, nodes: Mapping[str, Data], wanted: Sequence[str]) -> None:
+def _examine_ha(examination: Examination, nodes: Mapping[str, NodeInfo], wanted: Sequence[str]) -> None:
     """HA belongs to the cluster, so the first node with an API is enough."""
     disabled = {node["hostname"] for node in nodes.values() if ha.UNITS["lrm"] in node["disabled"]}
     for host, node in nodes.items():

@@ -7,17 +7,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
 from ...module_utils.health.rows.machine import certificate
-from ..ceph.status import Ceph, first_answer
+from ...module_utils.node.answer import CephInfo, NodeInfo
+from ..ceph.status import first_answer
 from ..ceph.summary import ceph_summary
 
-# The result of node_info, empty if the host did not answer
-Node = Mapping[str, Any]
 
-
-def _links(node: Node) -> list[str]:
+def _links(node: NodeInfo) -> list[str]:
     lines = []
     for link in node["cluster"]["links"]:
         connected = sum(1 for peer in link["peers"] if peer["connected"])
@@ -27,7 +24,7 @@ def _links(node: Node) -> list[str]:
     return lines
 
 
-def _storages(nodes: Mapping[str, Node]) -> list[str]:
+def _storages(nodes: Mapping[str, NodeInfo]) -> list[str]:
     """Each as the nodes see it that have it."""
     lines = []
     for storage in next(iter(nodes.values()))["storage"]:
@@ -40,7 +37,7 @@ def _storages(nodes: Mapping[str, Node]) -> list[str]:
     return lines
 
 
-def summary_lines(nodes: Mapping[str, Node], cephs: Mapping[str, Ceph]) -> list[str]:
+def summary_lines(nodes: Mapping[str, NodeInfo], cephs: Mapping[str, CephInfo]) -> list[str]:
     known = {host: node for host, node in nodes.items() if node and node["proxmox"]["installed"]}
     if not known:
         return ["No Proxmox VE node yet."]
@@ -58,7 +55,7 @@ def summary_lines(nodes: Mapping[str, Node], cephs: Mapping[str, Ceph]) -> list[
         address = f"[{address}]" if ":" in address else address
         lines.append(f"Node     {node['hostname']}: Proxmox VE {node['proxmox']['version']}, https://{address}:8006")
     for node in (one for one in known.values() if one["memory"]["promised"]):
-        promised, total = (f"{node['memory'][name] / 1024:.3g}" for name in ("promised", "total"))
+        promised, total = (f"{mib / 1024:.3g}" for mib in (node["memory"]["promised"], node["memory"]["total"]))
         lines.append(f"Memory   {node['hostname']}: {promised} of {total} GiB promised to guests")
     for node in known.values():
         lines += _links(node)

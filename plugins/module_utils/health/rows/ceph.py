@@ -9,9 +9,13 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from ...ceph.health import counts, is_advisory
-from ..check import NEEDS_INVENTORY, Consumer, Context, Data, Fault, Faults, Quiet, Rows, Severity, typed
+from ..check import NEEDS_INVENTORY, Consumer, Context, Fault, Faults, Quiet, Rows, Severity, typed
+
+if TYPE_CHECKING:
+    from ...node.answer import CephInfo, DaemonKind
 
 ROWS = Rows()
 # The health checks that a node, an OSD or a monitor causes for as long as it is away
@@ -89,7 +93,7 @@ class HealthCheck:
 
 
 def readings(
-    ceph: Data, accept: Collection[str], names: Mapping[str, str], wanted: Mapping[str, Sequence[str]]
+    ceph: CephInfo, accept: Collection[str], names: Mapping[str, str], wanted: Mapping[DaemonKind, Sequence[str]]
 ) -> Iterator[object]:
     """Yield the readings in Ceph's answer. C(names): node names by host. C(wanted): hosts by kind of daemon."""
     hosts = {name: host for host, name in names.items() if host in wanted.get("mons", ())}
@@ -97,15 +101,15 @@ def readings(
         yield Monitor(one["name"], hosts.get(one["name"], one["name"]), one["in_quorum"])
     for kind, declared in wanted.items():
         yield Placement(kind, {one.get("host") or one["name"] for one in ceph[kind]}, declared, names)
-    for one in ceph["osds"]:
-        if not one["destroyed"]:
-            yield Osd(one["id"], one["host"] or one["bucket"] or "Ceph", one["up"], one["in"])
+    for osd in ceph["osds"]:
+        if not osd["destroyed"]:
+            yield Osd(osd["id"], osd["host"] or osd["bucket"] or "Ceph", osd["up"], osd["in"])
     yield Daemons(any(one["state"] == "active" for one in ceph["mgrs"]), ceph["versions"])
-    for one in ceph["filesystems"]:
-        yield typed(CephFs, one)
-    for one in ceph["health"]["checks"]:
-        if counts(one, accept):
-            yield typed(HealthCheck, one)
+    for filesystem in ceph["filesystems"]:
+        yield typed(CephFs, filesystem)
+    for check in ceph["health"]["checks"]:
+        if counts(check, accept):
+            yield typed(HealthCheck, check)
 
 
 @ROWS.add(

@@ -8,9 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from ...node import shutdown_record
-from ..check import NEEDS_INVENTORY, Consumer, Context, Data, Fault, Faults, Quiet, Rows, Severity
+from ..check import NEEDS_INVENTORY, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
+
+if TYPE_CHECKING:
+    from ...node.answer import ClusterInfo
 
 ROWS = Rows()
 
@@ -39,7 +43,7 @@ class Quorum:
     expected: int | None
 
     @classmethod
-    def of(cls, cluster: Data) -> Quorum:
+    def of(cls, cluster: ClusterInfo) -> Quorum:
         return cls(cluster["quorate"], cluster["writable"], cluster["votes"]["total"], cluster["votes"]["expected"])
 
 
@@ -49,14 +53,14 @@ class Members:
     expected: Collection[str] = ()
 
     @classmethod
-    def of(cls, cluster: Data, expected: Collection[str] = ()) -> Members:
+    def of(cls, cluster: ClusterInfo, expected: Collection[str] = ()) -> Members:
         return cls({node["name"]: node["online"] for node in cluster["nodes"]}, expected)
 
 
 @dataclass
 class Link:
     number: int
-    address: str
+    address: str | None
     peer: str
     connected: bool
 
@@ -69,7 +73,7 @@ class Corosync:
     qdevice_votes: int | None
 
     @classmethod
-    def of(cls, cluster: Data) -> Corosync:
+    def of(cls, cluster: ClusterInfo) -> Corosync:
         names = {node["nodeid"]: node["name"] for node in cluster["nodes"]}
         links = []
         for one in cluster["links"]:

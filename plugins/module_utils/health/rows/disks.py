@@ -8,9 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
-from ..check import OFTEN, SELDOM, Context, Data, Fault, Faults, Rows, Severity, Unknown, typed
+from ..check import OFTEN, SELDOM, Context, Fault, Faults, Rows, Severity, Unknown, typed
 from .storages import RELIEF_PERCENT
+
+if TYPE_CHECKING:
+    from ...node.answer import NodeInfo
 
 ROWS = Rows()
 
@@ -64,7 +68,7 @@ class ZfsPool:
     spares: Sequence[PoolDisk] = ()
 
 
-def readings(found: Data) -> Iterator[Disk | ThinPool | ZfsPool]:
+def readings(found: NodeInfo) -> Iterator[Disk | ThinPool | ZfsPool]:
     """Yield the readings in the part C(disks) of node_info, or in any of its keys."""
     for path in found.get("failing_disks", ()):
         yield Disk(path, failing=True)
@@ -72,11 +76,11 @@ def readings(found: Data) -> Iterator[Disk | ThinPool | ZfsPool]:
         yield Disk(path, damage=damage)
     for path in found.get("silent_disks", ()):
         yield Disk(path, silent=True)
-    for one in found.get("thin_pools", ()):
-        yield typed(ThinPool, one)
+    for thin_pool in found.get("thin_pools", ()):
+        yield typed(ThinPool, thin_pool)
     for one in found.get("zfs", ()):
         pool = typed(ZfsPool, one)
-        if "disks" in one:
+        if one.get("disks") is not None:
             pool.disks = [typed(PoolDisk, disk) for disk in one["disks"]]
         pool.spares = [typed(PoolDisk, disk) for disk in one.get("spares", ())]
         yield pool

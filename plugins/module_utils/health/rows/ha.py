@@ -8,8 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
-from ..check import NEEDS_INVENTORY, Context, Data, Fault, Faults, Quiet, Rows, Severity, typed
+from ..check import NEEDS_INVENTORY, Context, Fault, Faults, Quiet, Rows, Severity, typed
+
+if TYPE_CHECKING:
+    from ...node.answer import NodeInfo
 
 ROWS = Rows()
 UNITS = {"lrm": "pve-ha-lrm", "master": "pve-ha-crm"}
@@ -43,7 +47,7 @@ class Ha:
     wanted: Sequence[str]
 
     @classmethod
-    def of(cls, node: Data, optional: Collection[str], wanted: Sequence[str] = ()) -> Ha:
+    def of(cls, node: NodeInfo, optional: Collection[str], wanted: Sequence[str] = ()) -> Ha:
         """Read the parts C(ha) and C(cluster) of node_info."""
         resources = [typed(Resource, one) for one in node["ha"]]
         managers = [typed(Manager, one) for one in node["ha_managers"]]

@@ -8,10 +8,13 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ..machine import Machine
 from . import nics, sysfs
+
+if TYPE_CHECKING:
+    from ..answer import BondInfo
 
 _PROC, _NET = "/proc/net/bonding", "/sys/class/net"
 # Bits of the state of an LACP port
@@ -104,7 +107,7 @@ def _from_sysfs(machine: Machine, name: str) -> Bond:
     return bond
 
 
-def states(machine: Machine) -> list[dict[str, Any]]:
+def states(machine: Machine) -> list[BondInfo]:
     """Return RV(baremetal.proxmox.node_info#module:node.bonds)."""
     bonds = read(machine)
     if not bonds:
@@ -112,7 +115,7 @@ def states(machine: Machine) -> list[dict[str, Any]]:
     configured = {one["name"]: one["ports"] for one in nics.configured(machine)}
     found = []
     for name, bond in bonds.items():
-        state: dict[str, Any] = {"name": name, "members": list(bond.members), "down": []}
+        state: BondInfo = {"name": name, "members": list(bond.members), "down": []}
         for nic, member in bond.members.items():
             if not member.up:
                 state["down"].append(nic)

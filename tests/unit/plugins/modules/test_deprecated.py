@@ -5,7 +5,6 @@
 """The deprecated modules and filters answer as they did when they were released."""
 
 from ansible_collections.baremetal.proxmox.plugins.filter.ha_definitions import ha_definitions
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core import deprecated
 from ansible_collections.baremetal.proxmox.plugins.modules import ceph_info, kernel_command_line
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import test_node_settings
@@ -35,7 +34,7 @@ def test_ceph_info(machine, monkeypatch):
     ceph = run(monkeypatch, ceph_info, timeout=3)["ceph"]
     assert (ceph["initialised"], ceph["half_made"], timeouts) == (False, {"mon": [], "mgr": [], "mds": []}, [3])
     broken = {"initialized": True, "incomplete": {"mon": [{"name": "pve1", "missing": ["unit"]}]}}
-    assert deprecated.ceph_keys(broken)["half_made"] == {"mon": [{"name": "pve1", "lacks": ["unit"]}]}
+    assert ceph_info._former_keys(broken)["half_made"] == {"mon": [{"name": "pve1", "lacks": ["unit"]}]}
 
 
 def test_ha_definitions_with_groups():
