@@ -26,11 +26,11 @@ def modules(host: Host) -> Data:
 
 def elsewhere(host: Host) -> Iterator[str]:
     """Storages that other variables define or use."""
-    yield from definedelsewhere(host)
+    yield from defined_elsewhere(host)
     yield from (one["storage"] for one in host.values.get("pve_backup_jobs", ()) if one.get("storage"))
 
 
-def definedelsewhere(host: Host) -> Iterator[str]:
+def defined_elsewhere(host: Host) -> Iterator[str]:
     values = host.values
     local = [one for name in {host.name, *host.run.nodes} for one in host.run.host(name).values["pve_storage_local"]]
     yield from sorted(one["name"] for one in (*values["pve_ceph_pools"], *values["pve_ceph_filesystems"], *local))
