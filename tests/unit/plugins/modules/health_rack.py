@@ -259,6 +259,7 @@ class Rack:
         """Read the rack as the role pve_verify does, and return the host that gives the verdict."""
         shared = {
             "groups": {"pve": list(NODES), "pbs": ["pbs1"]},
+            "ansible_play_hosts": list(NODES),
             "ansible_play_hosts_all": list(NODES),
             "pve_verify_members": list(NODES),
             "pve_verify_cluster_name": "rack",
