@@ -97,7 +97,7 @@ argument_specs:
         type: list
         elements: str
         version_added: 0.5.0
-        description: Absent images and snippets that may be deleted, as the error names them, such as C(local:iso/old.iso).
+        description: Images and snippets that C(state=absent) may delete, each by its volume ID, such as C(local:iso/old.iso).
       pve_guest_remove:
         type: list
         elements: str
@@ -114,8 +114,8 @@ argument_specs:
         type: int
         version_added: 0.5.0
         description: >-
-          Most tasks that run at once on each node while guests are created, removed or migrated. V(1) does everything one
-          after another. By default, there are two, and migrations follow the datacenter option C(max_workers).
+          Maximum number of parallel tasks on each node for creating, removing or migrating guests. V(1) handles one guest
+          at a time. The default is two, except that migrations follow the datacenter option C(max_workers).
       pve_guest_rebuild:
         type: list
         elements: str

@@ -9,7 +9,7 @@ argument_specs:
       pve_patch_file:
         type: str
         default: inventory.patch
-        description: The patch on the controller. A relative path starts in the current directory.
+        description: File on the controller to write the patch to. A relative path starts in the current directory.
       pve_patch_adopt:
         type: list
         elements: str

@@ -46,7 +46,7 @@ class GuestChecks(GuestGoal):
     """The part of a guest's definition that judges a plan before its first change."""
 
     gathers = False
-    _review: Review
+    _review: Review | None = None
 
     def ignored(self, api: Api, items: Sequence[Any]) -> Iterable[Finding]:
         yield from super().ignored(api, items)
@@ -104,7 +104,7 @@ class GuestChecks(GuestGoal):
     def predicted(self, change: Change) -> Item:
         """Return the options of a new guest, with those that it inherits."""
         # before Proxmox VE is installed, nothing is reviewed
-        predicted = self._review.predicted(change.key) if hasattr(self, "_review") else None
+        predicted = self._review.predicted(change.key) if self._review else None
         return predicted or change.goal.values
 
     def effects(self, change: Any) -> Iterable[str]:
@@ -129,9 +129,10 @@ class GuestChecks(GuestGoal):
                 yield from self._setting_problems(api, change, drained)
         yield from self._volume_problems(api, changes)
         yield from self._removal_problems(api, [change for change in changes if change.action == "delete"])
-        yield from self._creation_problems(api, changes, drained)
+        review = self._review or Review(self, api, ())
+        yield from self._creation_problems(api, changes, drained, review)
         if any(change.action != "delete" for change in changes):
-            yield from self._review.addresses(changes)
+            yield from review.addresses(changes)
 
     def _other_name(self, change: Change) -> Iterator[Finding]:
         """A guest with another name than its item is probably not the one that was meant."""
@@ -175,7 +176,9 @@ class GuestChecks(GuestGoal):
             replicas = ReplicaRemoval(api, change.present.raw["location"], self.type, int(change.key))
             yield from (one.inside(change.where) for one in replicas.warnings())
 
-    def _creation_problems(self, api: Api, changes: Sequence[Change], drained: DrainedNodes) -> Iterator[Finding]:
+    def _creation_problems(
+        self, api: Api, changes: Sequence[Change], drained: DrainedNodes, review: Review
+    ) -> Iterator[Finding]:
         """Also chooses the nodes of the new guests."""
         new = [change for change in changes if change.action == "create"]
         if not new:
@@ -196,7 +199,7 @@ class GuestChecks(GuestGoal):
             yield from self.fit(change, architectures.get(self._node(api, change)))
         cloning = Cloning(self, api)
         yield from cloning.obstacles(changes)
-        yield from self._review.new(changes, cloning)
+        yield from review.new(changes, cloning)
         sources = CloneSources(self, api, list(self._given.values()))
         yield from newcomers.outside_next_id(api, [one for one in new if one.key not in guests])
         yield from newcomers.clones_to_older_nodes(api, new, rows)

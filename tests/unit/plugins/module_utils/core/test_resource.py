@@ -75,6 +75,7 @@ def test_argument_spec() -> None:
         "a": {"type": "list", "elements": "str", "choices": ["u", "v"]},
         "b_c": {"type": "bool"},
         "p": {"type": "str", "no_log": True},
+        "state": {"type": "str", "choices": ["present", "absent"]},
         "recreate": {"type": "bool", "default": False},
         "update_password": {"type": "str", "choices": ["on_create", "always"], "default": "on_create", "no_log": False},
     }
