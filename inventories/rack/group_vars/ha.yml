@@ -16,13 +16,7 @@ rack_ha_guests:
 # HA needs their disks on a shared storage. On other racks than the demo, the first machine brings these VMs along.
 pve_guest_vms: "{{ rack_ha_vms | selectattr('vmid', 'in', rack_new_guests) }}"
 rack_ha_vms:
-  - &web
-    vmid: 110
-    name: web
-    node: pve1
-    memory: 128
-    disks:
-      scsi0: {storage: "{{ 'vms' if 'ceph' in groups else 'guests' }}", size: 64M}
-    networks:
-      net0: {bridge: vmbr0}
-  - {<<: *web, vmid: 111, name: db}
+  - {vmid: 110, name: web, node: pve1, memory: 128, disks: "{{ rack_ha_disks }}", networks: {net0: {bridge: vmbr0}}}
+  - {vmid: 111, name: db, node: pve1, memory: 128, disks: "{{ rack_ha_disks }}", networks: {net0: {bridge: vmbr0}}}
+rack_ha_disks:
+  scsi0: {storage: "{{ 'vms' if 'ceph' in groups else 'guests' }}", size: 64M}
