@@ -195,16 +195,25 @@ fi
 exit $$code
 endef
 
-# `make test test-long` runs all parts together. The racks then take so long that one process is enough for the unit tests,
+# `make test-all test-long` runs all parts together. The racks then take so long that one process is enough for the unit tests,
 # and parts without timeouts give way.
-BOTH := $(and $(filter test,$(MAKECMDGOALS)),$(filter test-long,$(MAKECMDGOALS)))
+BOTH := $(and $(filter test-all,$(MAKECMDGOALS)),$(filter test-long,$(MAKECMDGOALS)))
 ifneq ($(BOTH),)
 export UNIT_WORKERS = 1
 export GIVE_WAY = nice -n 5
 endif
 
+FIRST_TESTS := tests/conformance/test_access_role.py tests/conformance/test_guest_template.py tests/unit/plugins
 .PHONY: test
-test: $(if $(BOTH),metal $(STATE)/browser-packages,tools) ## lint, types and unit tests: needs only Python
+test: tools ## ruff, mypy, the generated files, the tests of the plugins and a few playbooks: needs only Python
+	@echo "Checking the generated files, the style and the types ..."
+	$(MAKE) --no-print-directory lint-python
+	$(PYTEST) -n $(UNIT_WORKERS) -m 'not system' $(FIRST_TESTS)
+	echo "Passed in $$((SECONDS / 60)) min. Left to 'make test-all': ansible-lint, the other playbooks, the inventories, the manual's"
+	echo "examples, the rehearsal, and the comparison of the stand-in with Proxmox's answers."
+
+.PHONY: test-all
+test-all: $(if $(BOTH),metal $(STATE)/browser-packages,tools) ## all lint and all tests that need only Python
 	@$(call parts,$(if $(BOTH),$(LONG_PARTS)) $(PARTS))
 
 .PHONY: test-long
@@ -241,13 +250,16 @@ $(TIMED): timed-%:
 generate: tools ## write what comes from the resource definitions: modules, role options, docs/variables.md
 	@python3 tools/generate.py
 
-.PHONY: lint
-lint: tools
+.PHONY: lint-python
+lint-python: tools
 	@python3 tools/generate.py --check
 	ruff check .
 	ruff format --check .
 	$(MAKE) --no-print-directory types
-	# the copy that it made of the collection the last time
+
+.PHONY: lint
+lint: lint-python
+	@# the copy that it made of the collection the last time
 	rm -rf $(HOME)/.ansible/collections
 	ansible-lint --offline --profile production
 

@@ -15,15 +15,15 @@ concurrency:
 
 jobs:
   test:
-    name: make test, without root
+    name: make test-all, without root
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
           persist-credentials: false
-      - run: make --keep-going test
+      - run: make --keep-going test-all
 
   make:
     name: make ${{ matrix.target }}
