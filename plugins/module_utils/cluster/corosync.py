@@ -168,6 +168,12 @@ def parse_quorum(output: str) -> dict[str, Any] | None:
     }
 
 
+def parse_qdevice_states(output: str) -> dict[int, str]:
+    """C(corosync-quorumtool -s): the state of the QDevice on each member, by node ID."""
+    rows = re.findall(r"^ *(\S+) +\d+ +(NR|N?A,N?V,N?MW) ", output, re.MULTILINE)
+    return {int(nodeid, 0): state for nodeid, state in rows}
+
+
 def _qdevice(output: str) -> dict[str, Any] | None:
     """{state, votes} of the QDevice, from the lines of this node and of the device, which has node ID 0."""
     own = re.search(r"^ *\S+ +\d+ +(NR|N?A,N?V,N?MW) .*\(local\)$", output, re.MULTILINE)

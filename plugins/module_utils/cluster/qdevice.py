@@ -59,7 +59,7 @@ def converge(module: Options) -> dict[str, Any]:
         if wanted:
             # also what an interrupted setup has left
             machine.cli.run(SETUP, timeout=params["timeout"], address=wanted, force=True)
-            Deadline(params["timeout"]).until("the QDevice to vote", lambda: _votes(machine), interval=1)
+            await_vote(machine, params["timeout"])
     return {
         "changed": not same,
         "qdevice": wanted,
@@ -80,6 +80,10 @@ def _remove(machine: Machine, seconds: float) -> None:
     conf = await_quorum(machine, 30).conf
     if conf and conf.qdevice:
         raise ProxmoxError(f"The QDevice {conf.qdevice} is still in the cluster after 'pvecm qdevice remove'.")
+
+
+def await_vote(machine: Machine, seconds: float) -> None:
+    Deadline(seconds).until("the QDevice to vote", lambda: _votes(machine), interval=1)
 
 
 def _votes(machine: Machine) -> tuple[bool, str | None]:

@@ -6,15 +6,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
+from typing import Any
 
 from ..api.connection import Api
+from ..cluster.corosync import parse_qdevice_states
 from ..cluster.membership import corosync_status, read_membership
 from ..core.errors import Timeout
 from ..core.findings import Finding
 from ..core.options import Options
 from ..core.wait import Deadline
 from ..lease.record import Disruption
+from ..node.commands import QUORUMTOOL
 from ..node.machine import Machine
 from .links import links
 
@@ -54,14 +57,32 @@ def quorum(machine: Machine, away: Mapping[str, str], hint: str, *, strict: bool
     away = {name: why for name, why in away.items() if name in nodes and name != machine.hostname}
     voting = [name for name in away if name in local.members and local.members[name].online]
     others = votes["total"] - sum(nodes[name].votes for name in (machine.hostname, *voting))
+    staying = [node.nodeid for name, node in nodes.items() if name not in (machine.hostname, *away)]
+    difference = _qdevice_difference(machine, votes.get("qdevice"), staying) if local.conf.qdevice else 0
+    others += difference
     needed = votes["expected"] // 2 + 1
-    if others >= needed or (not strict and not away and votes["total"] == votes["expected"]):
+    if others >= needed or (not strict and not away and votes["total"] + difference == votes["expected"]):
         return
     problem = f"without {machine.hostname}, the cluster has {others} votes, and needs {needed} for quorum"
     if away:
         problem += "".join(f". {name} is in maintenance ({why})" for name, why in sorted(away.items()))
         hint = "End that first: with node_maintenance and state: absent, or with upgrade.yml if that was interrupted"
+    elif difference < 0:
+        hint = "The QDevice does not vote for all other nodes. Check the service corosync-qdevice there"
     yield Finding("", problem, hint)
+
+
+def _qdevice_difference(machine: Machine, device: Mapping[str, Any] | None, staying: Collection[int]) -> int:
+    """How many more votes the nodes with the IDs C(staying) have than this one. Each gets the QDevice's from its own client."""
+    if not device:
+        return 0
+    states = parse_qdevice_states(machine.cli.run(QUORUMTOOL).stdout)
+    served = [state.startswith("A,V") for nodeid, state in states.items() if nodeid in staying]
+    if device["state"].startswith("A,V"):
+        return 0 if all(served) else -int(device["votes"])
+    # if the client runs here and gets no vote, the others may be about to lose theirs
+    stopped = not device["state"].startswith("A,")
+    return int(device["votes"]) if stopped and served and all(served) else 0
 
 
 def until_back(machine: Machine, step: Disruption | None, deadline: Deadline) -> None:

@@ -16,15 +16,18 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from ..cluster import qdevice
+from ..cluster.corosync import parse_conf
+from ..cluster.membership import LOCAL_CONF
 from ..core.changes import judge
 from ..core.effects import Change, Declared
-from ..core.errors import ProxmoxError
+from ..core.errors import ProxmoxError, Timeout
 from ..core.findings import listed
 from ..core.history import recording
 from ..core.wait import Deadline
 from ..lease.lock import held
 from ..node import ceph_record, grub_devices, kernel_pin, nic_pins, secure_boot
-from ..node.commands import Command
+from ..node.commands import SYSTEMCTL, Command
 from ..node.machine import Machine, require_root
 from ..node.packages import RENAMES_NICS, UPDATE, UPGRADE, Apt, booted_unfinished
 from . import downloads
@@ -51,6 +54,7 @@ _STEP = re.compile(r"^(Inst|Remv) (\S+)(?: \[([^\]]+)\])?(?: \((\S+))?", re.MULT
 _BOOTED = re.compile(r"((proxmox|pve)-kernel-\d.*|linux-image-\d.*|(intel|amd64)-microcode)(:\w+)?")
 _MICROCODE = re.compile(r"(intel|amd64)-microcode(:\w+)?")
 _INFO = "/var/lib/dpkg/info"
+_QDEVICE = "corosync-qdevice"
 _NEVER = {"proxmox-ve", "proxmox-backup-server"}
 
 
@@ -74,6 +78,8 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
     plan = PackageChanges([], []) if switching else _upgrade(apt, check=module.check_mode)
     if module.params["release"] or switching:
         plan = _next_release(module, machine, apt) or plan
+    if not module.check_mode and (unfinished or any(one["name"] == _QDEVICE for one in plan.packages)):
+        _start_qdevice(machine)
     reasons = list(reboot_reasons(machine))
     if module.check_mode:
         reasons += [f"{one['name']} {one['to']}" for one in plan.packages if _is_booted(machine, one["name"])]
@@ -101,6 +107,17 @@ def _converge(module: Options, machine: Machine) -> dict[str, Any]:
         return Declared(result, Change("pin", "the names of the NICs"))
     count = f"{len(plan.packages)} package{'s' if len(plan.packages) != 1 else ''}"
     return Declared(result, Change("upgrade", f"{count}, which requires a reboot" if reasons else count))
+
+
+def _start_qdevice(machine: Machine) -> None:
+    """Debian's package stops the client for its upgrade, and does not start it again."""
+    text = machine.read(LOCAL_CONF)
+    enabled = machine.lstat(f"/etc/systemd/system/multi-user.target.wants/{_QDEVICE}.service")
+    if enabled and text and parse_conf(text).qdevice:
+        machine.cli.run(SYSTEMCTL, verb="start", units=[_QDEVICE])
+        # whether the cluster can do without the vote is checked before the reboot
+        with contextlib.suppress(Timeout):
+            qdevice.await_vote(machine, 60)
 
 
 def _require_pin(machine: Machine, wanted: str | None) -> None:
