@@ -3,7 +3,7 @@ minor_changes:
   - pve_guest, vm, container - warn about each setting that has no effect, such as an address without a cloud-init drive, SSH keys
     that a snippet replaces, or a different storage for an existing disk. They also warn if two guests share an address.
   - pve_guest, vm, container - ``clone`` accepts the unique name of any template in the cluster.
-  - pve_guest - the validation proposes a VMID for an entry without one.
+  - pve_guest - validation suggests a VMID for an entry without one.
 bugfixes:
   - pve_guest - ``address``, ``address6`` and ``ssh_keys`` of an entry now apply to a VM with the ``windows-11`` or ``appliance``
     preset if it has a cloud-init drive. The plan shows this change for existing VMs.
@@ -11,8 +11,8 @@ bugfixes:
     for ``scsi0`` gets the default ``disk``. Existing guests stay as they are.
   - pve_guest - a new VM that lists a cloud-init drive gets it on the guest's ``storage``, with the default address and SSH keys.
   - pve_guest - the ``iso`` of a new VM is attached to the slot that ``boot`` refers to.
-  - pve_guest - ``efidisk`` and ``tpmstate`` no longer take Secure Boot and TPM 2.0 away from a new ``windows-11`` VM.
+  - pve_guest - ``efidisk`` and ``tpmstate`` no longer disable Secure Boot and TPM 2.0 in a new ``windows-11`` VM.
   - pve_guest - the ``ostemplate`` of an entry takes precedence over the default ``image``.
-  - vm, container - the volumes of a new full clone are placed on the storages that they name.
+  - vm, container - the volumes of a new full clone are placed on the storages that you specify for them.
   - vm, container - a second cloud-init drive, a missing boot device, a smaller disk or a change to ``unprivileged`` is refused
     before the clone is created.

@@ -5,4 +5,5 @@ minor_changes:
     controller, commit or AWX job, changes and result. ``history.yml`` prints the records, and the report shows the latest runs.
     To get the ``history`` template in AWX, add ``playbooks/history.yml`` to an existing project, with an import of
     ``baremetal.proxmox.history``.
-  - phases callback - after Ctrl-C, it says that changes may have been made, that a step may still be running, and what to do.
+  - phases callback - after Ctrl-C, warns that changes may have been made and that a step may still be running, and explains
+    what to do next.

@@ -5,6 +5,6 @@ minor_changes:
 bugfixes:
   - pve_gather - nothing is written if the gathered files would hide files of an existing inventory, or make it invalid.
   - >-
-    pve_gather - a new project no longer overrides ``-u`` and ``--private-key``, and does not name a key in its author's home
-    directory. In an existing project, remove ``ansible_user`` and ``ansible_ssh_private_key_file`` from the inventory to get the
-    same result.
+    pve_gather - a new project no longer overrides ``-u`` and ``--private-key``, and does not refer to an SSH key in the home
+    directory of the user who generated it. In an existing project, remove ``ansible_user`` and ``ansible_ssh_private_key_file``
+    from the inventory to get the same result.

@@ -1,8 +1,9 @@
 ---
 minor_changes:
   - >-
-    Preflight names a CD or DVD that is still a package source (``apt_cdrom``), and a ``grub-pc`` whose boot disk is not set or
-    is missing (``grub_devices``). An installation or upgrade that would fail on that GRUB stops before it changes any package.
+    The preflight checks report a CD or DVD that is still a package source (``apt_cdrom``), and a ``grub-pc`` whose boot disk is
+    not set or is missing (``grub_devices``). An installation or upgrade that would fail because of this GRUB setting stops
+    before it changes any package.
 bugfixes:
   - >-
     On plain Debian and on backup servers, a new bridge or bond gets the MAC address of its first port instead of a generated one.

@@ -1,5 +1,5 @@
 ---
 bugfixes:
-  - upgrade - the QDevice's client is started again after its package was upgraded. A cluster of two nodes with a QDevice stopped
-    before the first reboot on its way from Proxmox VE 8 to 9.
-  - node_maintenance, cluster_gate - the check for quorum only counts the QDevice if it votes for the nodes that stay.
+  - upgrade - the QDevice client is restarted after its package is upgraded. Previously, the upgrade of a two-node cluster with
+    a QDevice from Proxmox VE 8 to 9 stopped before the first reboot.
+  - node_maintenance, cluster_gate - the quorum check only counts the QDevice if it votes for the remaining nodes.

@@ -11,4 +11,4 @@ minor_changes:
 bugfixes:
   - >-
     pve_guest - If a pool, a replication job or an HA list still names a guest that the run removes, the run stops before the
-    removal instead of failing after it. It points out backup jobs and ACLs that name the guest.
+    removal instead of failing after it. The run also reports backup jobs and ACL entries that refer to the guest.

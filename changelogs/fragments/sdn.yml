@@ -13,13 +13,14 @@ minor_changes:
     ``pve_firewall_allow_disconnect``, or ``allow_disconnect`` in the firewall modules.
 bugfixes:
   - >-
-    pve_sdn - disables Debian's unconfigured ``dnsmasq.service`` if a zone has DHCP. It kept the DHCP server of the zone from
-    starting after the second SDN change.
+    pve_sdn - disables Debian's unconfigured ``dnsmasq.service`` if a zone has DHCP. That service kept the zone's DHCP server
+    from starting after the second SDN change.
   - >-
     pve_sdn - removes the NAT rules of a subnet when ``snat`` is turned off, and warns about rules that earlier changes left
     behind.
   - sdn - refuses to apply while a node has pending changes to its host network, instead of activating them.
-  - sdn - applies again if the last reload of a node failed, even if Proxmox VE reports the zones as available.
+  - sdn - applies the configuration again if the last reload of a node failed, even if Proxmox VE reports the zones as
+    available.
   - >-
     sdn - check mode no longer promises to remove a subnet with assigned IPAM addresses, or to change the IPAM of a zone with
     subnets.
@@ -27,4 +28,4 @@ bugfixes:
     pve_gather - lists the packages that SDN needs and the address of a QDevice, so validation no longer warns that they are
     missing.
   - The NAT examples now work for guests that have a firewall. If you copied one, add the conntrack rule that validation shows.
-  - firewall_confirm - tries again if a busy node is still loading the rules, instead of failing at once.
+  - firewall_confirm - retries if a busy node is still loading the rules, instead of failing at once.
