@@ -3,7 +3,7 @@
 - name: Validate
   ansible.builtin.import_playbook: validate.yml
 
-- name: Prove the rack
+- name: Run the acceptance tests
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-- name: Make failures reach a person
+- name: Configure alerts and health monitoring
   # Avoids a warning if the inventory has no backup server
   hosts: >-
     {{ (query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve' if 'pve' in groups else 'all:!all'))
@@ -15,7 +15,7 @@
       ansible.builtin.meta: end_play
       when: not lookup('baremetal.proxmox.due', 'alerts', 'before_alerts', 'after_alerts')
 
-    - name: Leave out a backup server that this run has not set up
+    - name: Skip a backup server that this run has not set up
       ansible.builtin.meta: end_host
       when: lookup('baremetal.proxmox.due', 'machines.left_out')
 

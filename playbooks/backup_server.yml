@@ -12,7 +12,7 @@
       ansible.builtin.meta: end_play
       when: not lookup('baremetal.proxmox.due', 'backup_server.due', 'before_backup_server', 'after_backup_server')
 
-    - name: Leave out a server whose guest check mode has not created
+    - name: Skip a server whose guest check mode has not created
       ansible.builtin.meta: end_host
       when: lookup('baremetal.proxmox.due', 'machines.left_out')
 

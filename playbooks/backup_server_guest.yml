@@ -23,14 +23,14 @@
       baremetal.proxmox.step: {name: server_guest.check}
       run_once: true
 
-    - name: Use the disks of each node
+    - name: Set up storage on the disks of each node
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_storage
         tasks_from: disks
       when: lookup('baremetal.proxmox.due', 'storage.survey')
       vars: {__pve_background: true}
 
-    - name: Use the LUNs of the SAN
+    - name: Set up storage on the SAN LUNs
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_storage
         tasks_from: shared

@@ -46,7 +46,7 @@
   when: not ansible_check_mode
 
 # In site.yml, these come after the templates
-- name: Finish the systems of the guests
+- name: Configure the operating systems of the guests
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-- name: Set the proxy and the CA certificates of the site
+- name: Configure the APT proxy and CA certificates
   # Avoids a warning if the inventory has no backup server
   hosts: >-
     {{ (query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve' if 'pve' in groups else 'all:!all'))
@@ -15,7 +15,7 @@
       ansible.builtin.meta: end_play
       when: not lookup('baremetal.proxmox.due', 'base', 'before_base', 'after_base')
 
-    - name: Leave out a backup server that is skipped, or whose guest is still missing
+    - name: Skip a backup server that is skipped, or whose guest is still missing
       ansible.builtin.meta: end_host
       when: lookup('baremetal.proxmox.due', 'machines.missing')
 

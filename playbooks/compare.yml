@@ -29,15 +29,15 @@
           ignore_unreachable: true
           failed_when: false
       rescue:
-        - name: Go on without this host
+        - name: Continue without this host
           ansible.builtin.debug:
             msg: "{{ inventory_hostname }} cannot be compared, so no step is skipped."
 
-    - name: Go on without the hosts that are off
+    - name: Continue without the offline hosts
       baremetal.proxmox.step: {name: compare.postpone}
       register: __pve_postponed
 
-    - name: Warn of a newer Proxmox VE
+    - name: Warn about a newer Proxmox VE release
       baremetal.proxmox.step: {name: compare.release}
       run_once: true
 
@@ -55,7 +55,7 @@
           timeout: "{{ pve_read_timeout | default(180, true) }}"
           ignore_unreachable: true
       rescue:
-        - name: Go on without an answer
+        - name: Continue without an answer
           ansible.builtin.debug:
             msg: Some nodes outside --limit cannot be read.
 
@@ -69,14 +69,14 @@
 
     - name: Look for the backups of a lost cluster
       block:
-        - name: Ask the backup servers that the cluster does not know yet
+        - name: Query the backup servers that are not connected to the cluster yet
           baremetal.proxmox.step: {name: compare.backups, item: "{{ item }}"}
           loop: "{{ query('baremetal.proxmox.decided', 'compare.backups') }}"
           delegate_to: "{{ item }}"
           register: __pve_survivors
           ignore_unreachable: true
       rescue:
-        - name: Go on without an answer
+        - name: Continue without an answer
           ansible.builtin.debug:
             msg: The backup servers do not tell whether new guests have backups.
 
@@ -87,11 +87,11 @@
           register: __pve_compared
           ignore_unreachable: true
       rescue:
-        - name: Go on without this host
+        - name: Continue without this host
           ansible.builtin.debug:
             msg: "{{ inventory_hostname }} cannot be compared, so no step is skipped."
 
-    - name: Leave the guests to their phase, unless somebody reads the plan
+    - name: Defer the comparison of the guests unless the plan is needed
       ansible.builtin.meta: end_play
       when: not lookup('baremetal.proxmox.due', 'compare.guests')
 
@@ -100,14 +100,14 @@
         name: baremetal.proxmox.pve_guest
         tasks_from: hosts
 
-- name: Compare the systems of the guests
+- name: Compare the operating systems of the guests
   hosts: "{{ 'guest_system' if 'guest_system' in groups else 'all:!all' }}"
   become: true
   gather_facts: false
   strategy: ansible.builtin.linear
   tags: [always, compare]
   tasks:
-    - name: Leave the guests to their phase, unless somebody reads the plan
+    - name: Defer the comparison of the guests unless the plan is needed
       ansible.builtin.meta: end_play
       when: not lookup('baremetal.proxmox.due', 'compare.guests')
 
@@ -118,11 +118,11 @@
           register: __pve_compared
           ignore_unreachable: true
       rescue:
-        - name: Go on without this host
+        - name: Continue without this host
           ansible.builtin.debug:
             msg: "{{ inventory_hostname }} cannot be compared, so no step is skipped."
 
-- name: Make the plan
+- name: Compute the plan
   hosts: *rack
   become: true
   gather_facts: false
@@ -130,7 +130,7 @@
   tags: [always, compare]
   any_errors_fatal: true
   tasks:
-    - name: Make the plan, and check it against the approved one
+    - name: Compute the plan, and check it against the approved one
       baremetal.proxmox.step: {name: compare.plan}
       run_once: true
       register: __pve_plan

@@ -20,7 +20,7 @@
   ansible.builtin.import_playbook: report.yml
 
 # Last, so that the report shows a failed drill
-- name: Judge the drills
+- name: Evaluate the drills
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true
   gather_facts: false

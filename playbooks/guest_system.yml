@@ -50,7 +50,7 @@
       become: true
       run_once: true
 
-- name: Configure the systems of the guests
+- name: Configure the operating systems of the guests
   hosts: "{{ 'guest_system' if 'guest_system' in groups else 'all:!all' }}"
   become: true
   gather_facts: false

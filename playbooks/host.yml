@@ -33,7 +33,7 @@
       loop_control: {loop_var: __pve_hook}
 
     # Continues in the background while the cluster is created. The Ceph phase waits for it.
-    - name: Start to install Ceph
+    - name: Start installing Ceph
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_ceph
         tasks_from: packages

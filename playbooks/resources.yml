@@ -86,7 +86,7 @@
       loop_control: {loop_var: __pve_hook}
       tags: [always]
 
-    - name: Use the disks of each node
+    - name: Set up storage on the disks of each node
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_storage
         tasks_from: disks
@@ -94,7 +94,7 @@
       when: lookup('baremetal.proxmox.due', 'storage') and lookup('baremetal.proxmox.due', 'storage.survey')
       tags: [storage]
 
-    - name: Use the LUNs of the SAN
+    - name: Set up storage on the SAN LUNs
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_storage
         tasks_from: shared

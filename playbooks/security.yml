@@ -15,7 +15,7 @@
       ansible.builtin.meta: end_play
       when: not lookup('baremetal.proxmox.due', 'security', 'before_security', 'after_security')
 
-    - name: Leave out a backup server that this run has not set up
+    - name: Skip a backup server that this run has not set up
       ansible.builtin.meta: end_host
       when: lookup('baremetal.proxmox.due', 'machines.left_out')
 

@@ -73,7 +73,7 @@
       loop: "{{ query('baremetal.proxmox.decided', 'after_upgrade_node.tasks') }}"
       loop_control: {loop_var: __pve_hook}
 
-- name: Release the cluster
+- name: Release the cluster lock
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true
   gather_facts: false

@@ -90,11 +90,11 @@ def suboptions(resource: Any) -> dict[str, Any]:
 COMMON = {
     "state": ["V(absent) removes this item. Only the keys that identify it are required, and the others are ignored."],
     "recreate": [
-        "Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise, such a"
-        " difference is an error. Secrets have to be given again."
+        "Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise, such a"
+        " difference is an error. You have to provide the item's secrets again."
     ],
     "update_password": [
-        "Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always) writes them on"
+        "Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always) writes them on"
         " every run, which is always reported as a change."
     ],
 }

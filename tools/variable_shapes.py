@@ -198,8 +198,8 @@ def _preflight() -> dict[str, Shape]:
     requirements = {name: _of_option({"default": value}) for name, value in limits.LIMITS.items()}
     requirements |= {name: _of_option({"type": "list", "default": value}) for name, value in limits.LISTS.items()}
     levels = {name: _of_option({"choices": limits.LEVELS, "default": level}) for name, level in limits.FINDINGS.items()}
-    requirements["levels"] = Shape("dict", "Levels by check.", keys=levels, also=("array",))
-    reasons = dict.fromkeys(limits.FINDINGS, Shape("str", "Reason to accept a failure of this check."))
+    requirements["levels"] = Shape("dict", "The level of each check.", keys=levels, also=("array",))
+    reasons = dict.fromkeys(limits.FINDINGS, Shape("str", "Your reason for accepting a failure of this check."))
     return {
         "pve_preflight_requirements": Shape("dict", keys=requirements),
         "pve_preflight_overrides": Shape("dict", keys=reasons),

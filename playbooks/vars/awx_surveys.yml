@@ -15,8 +15,8 @@ awx_surveys:
           - auto
           - never
       - question_name: pve_upgrade_quorum
-        question_description: Refuse the upgrade if the other nodes have no quorum without the one that is upgraded. Two
-          nodes without a QDevice require false. Without an answer, the inventory decides.
+        question_description: Refuse to upgrade a node if the remaining nodes would lose quorum without it. Two nodes without
+          a QDevice require false. Without an answer, the inventory decides.
         variable: pve_upgrade_quorum
         required: false
         type: multiplechoice
@@ -84,14 +84,14 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_restore_before
-        question_description: Use the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. Without
-          a zone, it is UTC. Without an answer, the inventory decides.
+        question_description: Use the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. A time
+          without an offset is read as UTC. Without an answer, the inventory decides.
         variable: pve_restore_before
         required: false
         type: text
       - question_name: pve_restore_replace
-        question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. They lose their
-          data. Without an answer, the inventory decides.
+        question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. The current
+          data of these guests is lost. Without an answer, the inventory decides.
         variable: pve_restore_replace
         required: false
         type: text
@@ -100,14 +100,15 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_restore_confirm
-        question_description: Name of the cluster, or of a standalone node. If it is empty or does not match, a restore
-          of the whole site is refused. A new AWX template requires it, except in check mode.
+        question_description: Name of the cluster, or of a standalone node. If this variable is defined but is empty or
+          does not match, the playbook refuses to restore the whole site. A new AWX template requires it, except in check
+          mode.
         variable: pve_restore_confirm
         required: false
         type: text
       - question_name: pve_restore_before
-        question_description: Use the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. Without
-          a zone, it is UTC. Without an answer, the inventory decides.
+        question_description: Use the last backups before this time, such as 2026-11-21 or 2026-11-21T14:30+01:00. A time
+          without an offset is read as UTC. Without an answer, the inventory decides.
         variable: pve_restore_before
         required: false
         type: text
@@ -118,8 +119,8 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_restore_replace
-        question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. They lose their
-          data. Without an answer, the inventory decides.
+        question_description: Existing guests that may be replaced, each by VMID and name, such as 110 web. The current
+          data of these guests is lost. Without an answer, the inventory decides.
         variable: pve_restore_replace
         required: false
         type: text
@@ -134,8 +135,8 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_accept_with_guests
-        question_description: Put load on networks and disks even if guests are running, and reset a node even if it has
-          guests. Without an answer, the inventory decides.
+        question_description: Run the load tests on networks and disks even if guests are running, and reset a node even
+          if it has guests. Without an answer, the inventory decides.
         variable: pve_accept_with_guests
         required: false
         type: multiplechoice
@@ -149,8 +150,8 @@ awx_surveys:
         required: false
         type: integer
       - question_name: pve_accept_earlier
-        question_description: The JSON file of a run to compare with. By default, the one that this run replaces. Without
-          an answer, the inventory decides.
+        question_description: The JSON file of an earlier run to compare the results with. By default, the role uses the
+          JSON file that this run overwrites. Without an answer, the inventory decides.
         variable: pve_accept_earlier
         required: false
         type: text
@@ -165,7 +166,7 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_history_runs
-        question_description: How many of the latest runs to show. Without an answer, the inventory decides.
+        question_description: Number of recent runs to show. Without an answer, the inventory decides.
         variable: pve_history_runs
         required: false
         type: integer
@@ -180,13 +181,14 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_drill_count
-        question_description: Number of guests to test without pve_drill_guests. Without an answer, the inventory decides.
+        question_description: Number of guests to test if pve_drill_guests is not set. Without an answer, the inventory
+          decides.
         variable: pve_drill_count
         required: false
         type: integer
       - question_name: pve_drill_checks
-        question_description: Commands by VMID or name, each of which has to succeed in the copy of that guest, such as
-          pg_isready. Without an answer, the inventory decides.
+        question_description: Maps a VMID or guest name to a command, such as pg_isready, that must succeed in the copy
+          of that guest. Without an answer, the inventory decides.
         variable: pve_drill_checks
         required: false
         type: textarea
@@ -209,13 +211,14 @@ awx_surveys:
         required: false
         type: text
       - question_name: pve_power_force
-        question_description: VMIDs of guests that are turned off if they are paused or do not shut down in time. They lose
-          unsaved data. Without an answer, the inventory decides.
+        question_description: VMIDs of guests that may be stopped forcibly if they are paused or do not shut down in time.
+          They lose unsaved data. Without an answer, the inventory decides.
         variable: pve_power_force
         required: false
         type: text
       - question_name: pve_power_offline
-        question_description: Hosts that are off and stay off, such as a broken node. Without an answer, the inventory decides.
+        question_description: Hosts that are already powered off and should stay off, such as a broken node. Without an
+          answer, the inventory decides.
         variable: pve_power_offline
         required: false
         type: text
@@ -230,13 +233,14 @@ awx_surveys:
     description: ''
     spec:
       - question_name: pve_power_skip
-        question_description: VMIDs of guests that the startup leaves stopped, although they ran before. Without an answer,
-          the inventory decides.
+        question_description: VMIDs of guests to leave stopped at startup, even though they were running before the shutdown.
+          Without an answer, the inventory decides.
         variable: pve_power_skip
         required: false
         type: text
       - question_name: pve_power_offline
-        question_description: Hosts that are off and stay off, such as a broken node. Without an answer, the inventory decides.
+        question_description: Hosts that are already powered off and should stay off, such as a broken node. Without an
+          answer, the inventory decides.
         variable: pve_power_offline
         required: false
         type: text

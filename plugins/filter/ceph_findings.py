@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: ceph_findings
-short_description: Find problems of a running Ceph cluster
+short_description: Find problems in a running Ceph cluster
 version_added: 0.1.0
 description:
   - Compares what M(baremetal.proxmox.node_info) read on every node with the inventory and with a healthy Ceph cluster.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: ceph_release
-short_description: Choose the Ceph release whose repository the nodes get
+short_description: Choose the Ceph release for the nodes' repository
 version_added: 0.2.0
 description:
   - If any member has Ceph, the result is its release.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: guest_items
-short_description: Convert guests for the modules vm and container
+short_description: Convert guest entries to options of the vm and container modules
 version_added: 0.1.0
 description:
   - Converts the list C(pve_guests) of the role P(baremetal.proxmox.pve_guest#role), in which a guest is one line, to items of the

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: switch
-short_description: Read a boolean variable that may be text
+short_description: Convert a variable to a boolean, even if it is a string
 version_added: 0.2.0
 description:
   - Accepts the same values as a boolean option of a module, and fails on all others. Null is false.

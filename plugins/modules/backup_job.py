@@ -94,7 +94,7 @@ options:
         type: int
       prune_backups:
         description:
-          - Retention. The storage's own applies if unset.
+          - Retention. If unset, the storage's retention settings apply.
           - Keys are C(keep_all), C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly) and C(keep_yearly).
         type: dict
       remove:
@@ -125,7 +125,7 @@ options:
         type: str
         choices: [auto, legacy-sendmail, notification-system]
       mailnotification:
-        description: When to send mails (legacy notifications).
+        description: When to send email (legacy notifications).
         type: str
         choices: [always, failure]
       mailto:
@@ -136,7 +136,7 @@ options:
         description: I/O bandwidth limit in KiB/s.
         type: int
       ionice:
-        description: I/O priority with the BFQ scheduler. V(8) is idle.
+        description: I/O priority with the BFQ scheduler. V(8) selects the idle priority.
         type: int
       lockwait:
         description: Minutes to wait for the global lock.

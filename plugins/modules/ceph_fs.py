@@ -38,16 +38,16 @@ options:
         required: true
       pg_num:
         description: Number of placement groups of the first data pool, V(128) by default. The metadata
-          pool gets a quarter of it.
+          pool gets a quarter of that number.
         type: int
       data_pools:
-        description: Additional data pools, which must exist. Directory layouts select them. They cannot
-          be detached.
+        description: Additional data pools, which must exist. Use directory layouts to store files in them.
+          A data pool cannot be detached later.
         type: list
         elements: str
       add_storage:
-        description: Create a storage definition with the name of the file system, unless it has one. V(false)
-          does not remove an existing definition.
+        description: Create a storage definition with the name of the file system, unless the file system
+          already has a storage definition. V(false) does not remove an existing definition.
         type: bool
       state:
         description: V(absent) removes this item. Only the keys that identify it are required, and the others

@@ -21,9 +21,10 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - O(state=overridden) keeps the pool C(.mgr) and the pools of CephFS and of the object gateway.
-  - Removing a pool destroys its data and also removes the storage definition with the name of the pool. A pool that contains
-    images, or that another storage definition outside O(remove_storages) uses, is not removed.
-  - O(state=replaced) and O(state=overridden) keep an omitted size or autoscaler mode that a new pool would get, too.
+  - Removing a pool destroys its data and also removes the storage definition with the name of the pool. A pool
+    that contains images, or that another storage definition outside O(remove_storages) uses, is not removed.
+  - O(state=replaced) and O(state=overridden) keep an omitted size or autoscaler mode that a new pool would get,
+    too.
   - Ceph may move data after a change. M(baremetal.proxmox.ceph_health) waits until it has finished.
 options:
   config:
@@ -37,7 +38,7 @@ options:
         required: true
       size:
         description:
-          - Number of replicas. With 1, a single failed disk loses data.
+          - Number of replicas. With only one replica, a single disk failure causes data loss.
           - For an erasure-coded pool, this applies to the metadata.
           - Proxmox defaults to V(3).
         type: int
@@ -48,16 +49,16 @@ options:
           - Proxmox defaults to V(2).
         type: int
       pg_num:
-        description: Number of placement groups. A new pool gets V(32), or V(128) if its autoscaler is V(off). Ignored for
-          an existing pool whose autoscaler is V(on).
+        description: Number of placement groups. A new pool gets V(32), or V(128) if its autoscaler is V(off). Ignored
+          for an existing pool whose autoscaler is V(on).
         type: int
       pg_num_min:
         description: Minimum number of placement groups for the autoscaler.
         type: int
       pg_autoscale_mode:
         description:
-          - Mode of the placement group autoscaler. V(warn) only reports a health warning. A new pool gets V(on), or V(off)
-            if it has C(pg_num) but no C(pg_num_min), C(target_size) or C(target_size_ratio).
+          - Mode of the placement group autoscaler. V(warn) only reports a health warning. A new pool gets V(on),
+            or V(off) if it has C(pg_num) but no C(pg_num_min), C(target_size) or C(target_size_ratio).
           - Proxmox defaults to V(warn).
         type: str
         choices: ['on', 'off', warn]
@@ -68,40 +69,42 @@ options:
         description: Expected share of the capacity for the autoscaler, relative to the ratios of other pools.
         type: float
       application:
-        description: Application that uses the pool, V(rbd) by default. Ceph cannot change it.
+        description: Application that uses the pool, V(rbd) by default. The application cannot be changed later.
         type: str
         choices: [rbd, cephfs, rgw]
       crush_rule:
-        description: CRUSH rule. For an erasure-coded pool, it applies to the metadata. The data has a rule that Ceph creates
-          from the profile.
+        description: CRUSH rule. For an erasure-coded pool, it applies to the metadata. The data pool uses a rule
+          that Ceph creates from the erasure code profile.
         type: str
       erasure_coding:
         description:
-          - Erasure coding with C(k) data chunks and C(m) coding chunks, as a dict or as Proxmox writes it (C(k=2,m=1)).
-            C(profile) names an existing erasure code profile. Without it, Proxmox creates one, whose failure domain is
-            C(host) by default.
+          - Erasure coding with C(k) data chunks and C(m) coding chunks, as a dictionary or a Proxmox property string
+            (C(k=2,m=1)). C(profile) names an existing erasure code profile. Otherwise, Proxmox creates a profile,
+            whose failure domain is C(host) by default.
           - Keys are C(k), C(m), C(failure_domain), C(device_class) and C(profile).
           - Cannot be changed after creation.
         type: dict
       add_storages:
-        description: Create a storage definition with the name of the pool, unless the pool has one. V(true) by default
-          for an erasure-coded pool. V(false) does not remove an existing definition.
+        description: Create a storage definition with the name of the pool, unless the pool already has a storage
+          definition. V(true) by default for an erasure-coded pool. V(false) does not remove an existing definition.
         type: bool
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are
+          ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0
   default_size:
-    description: C(size) of new pools that do not set it. Defaults to C(osd_pool_default_size) in C(ceph.conf), or else
-      to 3.
+    description: C(size) of new pools that do not set it. Defaults to C(osd_pool_default_size) in C(ceph.conf),
+      or else to 3.
     type: int
   default_min_size:
     description: C(min_size) of new pools that do not set it. Defaults to C(osd_pool_default_min_size) in C(ceph.conf),
       or else to 2.
     type: int
   remove_storages:
-    description: Storage definitions that may be removed with the item that they use, although they have another name.
+    description: Storage definitions that may be removed with the item that they use, although they have another
+      name.
     type: list
     elements: str
     version_added: 0.5.0

@@ -38,8 +38,8 @@ options:
         description: Maximum size of all buckets of the user together, such as V(500G).
         type: str
       secret_file:
-        description: File for the keys, in the format of the AWS command line. Below C(/etc/pve/priv), it is available on
-          all nodes, and only to root.
+        description: File for the keys, in the credentials format of the AWS CLI. A file below C(/etc/pve/priv) is available
+          on all nodes, and only root can read it.
         type: str
       state:
         description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.

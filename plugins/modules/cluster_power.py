@@ -37,7 +37,8 @@ options:
     elements: str
     default: []
   force:
-    description: VMIDs of guests that are turned off if they are paused or do not shut down in time. They lose unsaved data.
+    description: VMIDs of guests that may be stopped forcibly if they are paused or do not shut down in time. They lose
+      unsaved data.
     type: list
     elements: int
     default: []

@@ -42,16 +42,16 @@ options:
         description: Host name. Can also be written as C(name).
         type: str
       node:
-        description: Node to create the guest on. Defaults to the one that has promised the smallest part of its memory
-          to guests, of all that have the storages and images and are not in maintenance. For a clone, it defaults to the
-          node of its source.
+        description: Node to create the guest on. By default, this is the node that has allocated the smallest share of
+          its memory to guests. Nodes are only considered if they have the required storages and images, and are not in
+          maintenance. For a clone, it defaults to the node of its source.
         type: str
       overcommit:
-        description: How much of a node's memory may be promised to guests when this one is created, in percent. Not limited
-          by default.
+        description: Maximum percentage of a node's memory that may be allocated to guests when this guest is created. Not
+          limited by default.
         type: int
       apart_from:
-        description: VMIDs of guests whose nodes a new guest avoids, unless there is no other node for it.
+        description: VMIDs of guests whose nodes a new guest avoids, unless no other node is suitable.
         type: list
         elements: int
       clone:
@@ -66,12 +66,13 @@ options:
           clones.
         type: str
       unique_name:
-        description: Refuse to create the guest if another one of its kind has the same name and is not listed.
+        description: Refuse to create the guest if an unlisted guest of the same kind has the same name.
         type: bool
       create_only:
-        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). No state
-          changes or resets them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device
-          is added. The C(size) of a volume is also the minimum for one that a new guest copies.
+        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). They are
+          never changed or reset afterwards, regardless of the state. A key of a device, such as V(networks.net0.bridge),
+          applies when that device is added. The C(size) of a volume is also the minimum size of a volume that is copied
+          for a new guest.
         type: list
         elements: str
       rebuild:
@@ -100,7 +101,8 @@ options:
         type: dict
       networks:
         description:
-          - Network interfaces by slot, C(net0) to C(net31). C(name) is the interface in the container, C(tag) a VLAN.
+          - Network interfaces by slot, C(net0) to C(net31). C(name) is the interface name inside the container, and C(tag)
+            is the VLAN tag.
           - Keys are C(name), C(bridge), C(ip), C(gw), C(ip6), C(gw6), C(hwaddr), C(tag), C(trunks), C(mtu), C(rate), C(firewall),
             C(link_down), C(host_managed) and C(type).
         type: dict
@@ -131,7 +133,7 @@ options:
         elements: str
       unprivileged:
         description:
-          - Run as an unprivileged user. New containers do by default.
+          - Run the container unprivileged, which is the default for new containers.
           - Cannot be changed after creation.
         type: bool
       features:
@@ -140,7 +142,8 @@ options:
           - Keys are C(nesting), C(keyctl), C(fuse), C(mknod), C(force_rw_sys) and C(mount).
         type: dict
       nameserver:
-        description: DNS servers. Those of the node if neither this nor O(config[].searchdomain) is set.
+        description: DNS servers. If neither this option nor O(config[].searchdomain) is set, the container uses the node's
+          DNS settings.
         type: list
         elements: str
       searchdomain:
@@ -148,7 +151,7 @@ options:
         type: list
         elements: str
       timezone:
-        description: Time zone, such as V(Europe/Vienna). V(host) is that of the node.
+        description: Time zone, such as V(Europe/Vienna). V(host) selects the node's time zone.
         type: str
       ostype:
         description: Operating system. Detected at creation.
@@ -184,14 +187,15 @@ options:
         type: bool
       env:
         description:
-          - Environment variables as C(NAME=value). Other variables stay, a name alone removes one, and null removes all.
+          - Environment variables as C(NAME=value). Unlisted variables are kept. A name without a value removes that variable,
+            and C(null) removes all variables.
           - Requires Proxmox VE 9.1 or later.
         type: list
         elements: str
       lxc:
-        description: Raw LXC settings, such as C(lxc.cap.drop = sys_time). They replace the lines with the same keys, a
-          key alone removes its lines, and null removes all. They take effect at the next start, and cannot be changed with
-          O(api_host).
+        description: Raw LXC settings, such as C(lxc.cap.drop = sys_time). Each setting replaces the existing lines with
+          the same key. A key without a value removes its lines, and C(null) removes all raw settings. The settings take
+          effect at the next start, and cannot be changed with O(api_host).
         type: list
         elements: str
       state:
@@ -199,9 +203,10 @@ options:
         type: str
         choices: [present, absent]
       adapt:
-        description: Slots that stand for the first disk, CD drive or network interface of an existing guest, in whatever
-          slot it is. Such an interface loses a VLAN tag that is not given when its address leaves the subnet. With V(ipconfig)
-          and V(sshkeys), these options are skipped for a VM without a cloud-init drive.
+        description: Slots whose settings apply to the first disk, CD drive or network interface of an existing guest, regardless
+          of that device's actual slot. If the address of such an interface moves to another subnet, its VLAN tag is removed
+          unless you specify one. If the list contains V(ipconfig) or V(sshkeys), that option is skipped for a VM without
+          a cloud-init drive.
         type: list
         elements: str
       template:
@@ -210,15 +215,16 @@ options:
           - Proxmox defaults to V(false).
         type: bool
       running:
-        description: Start or shut down the guest. It has the C(down) time of C(startup) to shut down, by default 60 seconds,
-          and is then stopped. No guest is started on a node in maintenance.
+        description: Start or shut down the guest. If the guest has not shut down within the C(down) timeout of C(startup)
+          (60 seconds by default), it is stopped forcibly. No guest is started on a node in maintenance.
         type: bool
       restart:
-        description: Restart a running guest if a change requires it, also a pending one of an earlier run.
+        description: Restart a running guest if a change requires a restart, including a change that is still pending from
+          an earlier run.
         type: bool
       move_volumes:
         description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused
-          disks. A container has to be stopped, and so has a VM whose TPM state moves.
+          disks. A container must be stopped for the move, and so must a VM whose TPM state is moved.
         type: bool
       rename:
         description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to
@@ -226,7 +232,7 @@ options:
         type: bool
       cpulimit:
         description:
-          - Limit of CPU time, in cores. V(0) is no limit.
+          - Limit of CPU time, in cores. V(0) means no limit.
           - Proxmox defaults to V(0).
         type: float
       cpuunits:
@@ -258,7 +264,7 @@ options:
         description: Hook script as a volume, such as V(local:snippets/hook.pl).
         type: str
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
           writes them on every run, which is always reported as a change.
         type: str
         choices: [on_create, always]

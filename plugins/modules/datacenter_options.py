@@ -49,7 +49,7 @@ options:
         description: Notes for the datacenter summary, in Markdown.
         type: str
       email_from:
-        description: Sender address of notification mails.
+        description: Sender address for email notifications.
         type: str
       fencing:
         description:
@@ -97,12 +97,12 @@ options:
       next_id:
         description:
           - Range from which new guests get their VMID. In Proxmox VE 9.3, C(unique) skips VMIDs that were
-            used before, and C(enforce) refuses those that would not be offered.
+            used before, and C(enforce) rejects VMIDs that Proxmox would not suggest.
           - Keys are C(lower), C(upper), C(unique) and C(enforce).
         type: dict
       notify:
         description:
-          - Notification settings from before M(baremetal.proxmox.notification_matcher).
+          - Legacy notification settings, superseded by M(baremetal.proxmox.notification_matcher).
           - Keys are C(fencing), C(package_updates), C(replication), C(target_fencing), C(target_package_updates)
             and C(target_replication).
         type: dict
@@ -123,7 +123,7 @@ options:
         type: dict
       token_policy:
         description:
-          - Limits for new and changed API tokens. C(max_lifetime) is in seconds. The switches are C(require_expiry),
+          - Limits for new and changed API tokens. C(max_lifetime) is in seconds. The boolean keys are C(require_expiry),
             C(default_to_max_lifetime), C(disallow_expiry_extension), C(allow_extension_on_regenerate) and
             C(require_privilege_separation).
           - Keys are C(max_lifetime), C(require_expiry), C(default_to_max_lifetime), C(disallow_expiry_extension),

@@ -24,7 +24,7 @@ options:
     required: true
     suboptions:
       name:
-        description: Name of the job. Its units are called C(baremetal-file-backup-NAME).
+        description: Name of the job. The job's systemd units are named C(baremetal-file-backup-NAME).
         type: str
         required: true
       state:
@@ -33,21 +33,23 @@ options:
         choices: [present, absent]
         default: present
       paths:
-        description: Directories to back up, with tar also files. File systems that are mounted below them are left out.
+        description: Directories to back up. Tar archives can also include single files. File systems that are mounted below
+          these paths are not included.
         type: list
         elements: str
         default: []
       node_configuration:
-        description: Back up C(/etc), C(/etc/pve) and a consistent copy of the database of pmxcfs.
+        description: Back up C(/etc), C(/etc/pve) and a consistent copy of the pmxcfs database.
         type: bool
         default: false
       before:
-        description: Command to run first, such as a database dump, as a list of arguments. If it fails, the backup fails.
+        description: Command to run first, such as a database dump, as a list of arguments. If the command fails, the backup
+          fails.
         type: list
         elements: str
         default: []
       schedule:
-        description: Calendar event of systemd, such as V(daily) or V(Sun 03:00).
+        description: Schedule as a systemd calendar event, such as V(daily) or V(Sun 03:00).
         type: str
         default: daily
       storage:
@@ -61,7 +63,7 @@ options:
         type: str
       fingerprint:
         description: Fingerprint of the certificate of O(config[].repository). If omitted, the stored one is kept. An empty
-          one removes it.
+          string removes the stored fingerprint.
         type: str
       secret:
         description: Secret of the token in O(config[].repository). If omitted, the stored one is kept.

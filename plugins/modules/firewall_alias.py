@@ -30,7 +30,7 @@ options:
     elements: dict
     suboptions:
       name:
-        description: Name of the alias. Upper and lower case are the same.
+        description: Name of the alias. Names are case-insensitive.
         type: str
         required: true
       cidr:

@@ -41,7 +41,7 @@ options:
         description: Comment.
         type: str
       rules:
-        description: All rules of the security group, in their order.
+        description: All rules of the security group, in the order of evaluation.
         type: list
         elements: dict
         suboptions:

@@ -87,7 +87,7 @@ options:
         type: int
       nftables:
         description:
-          - Use the firewall based on nftables, a technology preview.
+          - Use the nftables-based firewall, which is a technology preview.
           - Proxmox defaults to V(false).
         type: bool
       nosmurfs:

@@ -68,9 +68,9 @@ options:
         choices: [ACCEPT, DROP, REJECT]
       trial:
         description:
-          - Enable the firewall for 60 seconds. Proxmox disables it again unless the module runs once more without
-            O(config.trial) in that time.
-          - This has no effect if the firewall is already enabled. It is refused if a node uses nftables.
+          - Enable the firewall for 60 seconds. Proxmox then disables the firewall, unless the module has run again
+            without O(config.trial) in the meantime.
+          - This has no effect if the firewall is already enabled. A trial is refused if a node uses nftables.
           - Proxmox defaults to V(false).
         type: bool
   allow_lockout:

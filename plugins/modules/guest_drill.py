@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: guest_drill
 version_added: 0.2.0
-short_description: Prove that backups can be restored and boot
+short_description: Test that backups can be restored and booted
 description:
   - Restores the latest backup of each guest on this node under a spare VMID, boots the copy, and removes it.
   - The copy has no network, no devices or directories of the node, and no hook script. Its name begins with C(drill-).
@@ -46,7 +46,7 @@ options:
       again.
     type: str
   timeout:
-    description: Seconds for a copy to boot and pass its check.
+    description: Time limit in seconds for a copy to boot and pass its check.
     type: int
     default: 600
   fail:

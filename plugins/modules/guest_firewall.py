@@ -80,14 +80,14 @@ options:
         type: bool
       macfilter:
         description:
-          - Drop packets from other MAC addresses than that of the interface.
+          - Drop packets whose source MAC address is not the interface's own.
           - Proxmox defaults to V(true).
         type: bool
       ipfilter:
         description:
           - Drop packets from addresses that are not in the IP set of their interface, such as V(ipfilter-net0).
-            The fixed addresses of a container always pass. An interface that has such an IP set is filtered
-            in any case.
+            The fixed addresses of a container always pass. An interface that has such an IP set is always
+            filtered, regardless of this option.
           - Proxmox defaults to V(false).
         type: bool
       log_level_in:
@@ -108,7 +108,7 @@ options:
         elements: dict
         suboptions:
           name:
-            description: Name of the alias. Upper and lower case are the same.
+            description: Name of the alias. Names are case-insensitive.
             type: str
             required: true
           cidr:
@@ -116,7 +116,7 @@ options:
             type: str
             required: true
           comment:
-            description: Comment. An empty one removes it.
+            description: Comment. An empty string removes the comment.
             type: str
       ipsets:
         description: IP sets of the guest.
@@ -128,7 +128,7 @@ options:
             type: str
             required: true
           comment:
-            description: Comment. An empty one removes it.
+            description: Comment. An empty string removes the comment.
             type: str
           members:
             description: All members of the IP set.
@@ -146,7 +146,7 @@ options:
                 description: Comment.
                 type: str
       rules:
-        description: Rules in their order.
+        description: Rules in the order of evaluation.
         type: list
         elements: dict
         suboptions:
@@ -195,9 +195,9 @@ options:
             description: Comment.
             type: str
       addresses:
-        description: Addresses of the guest. If their interface has an IP filter, those that it would drop
-          are added to its IP set. That is the interface on which one of them is configured, or else the
-          first one.
+        description: Addresses of the guest. If the interface has an IP filter, any of these addresses that
+          the filter would drop are added to its IP set. This applies to the interface on which one of the
+          addresses is configured, or otherwise to the first interface.
         type: list
         elements: str
       vrrp_peers:

@@ -36,9 +36,9 @@ options:
     elements: dict
     suboptions:
       name:
-        description: 'Name of the file on the storage. The ending of a compression is dropped. To Proxmox, C(.img) is an
-          ISO image: with O(config[].type=import), or with an ending such as C(.img.gz), it is stored as the disk image
-          C(NAME.img.qcow2).'
+        description: Name of the file on the storage. A compression suffix is removed from the name. Proxmox treats C(.img)
+          files as ISO images, so with O(config[].type=import), or with an extension such as C(.img.gz), the file is stored
+          as the disk image C(NAME.img.qcow2).
         type: str
         required: true
       storage:
@@ -46,12 +46,13 @@ options:
         type: str
         required: true
       type:
-        description: Content type. Follows from the ending of the name.
+        description: Content type. By default, it is derived from the file extension.
         type: str
         choices: [import, iso, vztmpl]
       url:
         description:
-          - Where to download the file. Without it, a container template comes from Proxmox, which C(pveam available) lists.
+          - URL to download the file from. Without a URL, a container template is downloaded from Proxmox's catalog, which
+            C(pveam available) lists.
           - Required for types V(import) and V(iso).
         type: str
       reference:
@@ -69,14 +70,14 @@ options:
         type: bool
       compression:
         description:
-          - Decompress the file after the download. Follows from the ending of the URL by default. The checksum is that
-            of the compressed file. Disk images and V(xz) cannot be unpacked with O(api_host).
+          - Decompress the file after the download. By default, the format is derived from the file extension in the URL.
+            The checksum refers to the compressed file. Disk images and V(xz) cannot be unpacked with O(api_host).
           - Only for types V(import) and V(iso).
         type: str
         choices: [bz2, gz, lzo, xz, zst]
       nodes:
-        description: Nodes that need the file, if the storage is not shared. All nodes with the storage if unset. Nodes
-          that are offline get it with the next run.
+        description: Nodes that need the file, if the storage is not shared. All nodes with the storage if unset. Offline
+          nodes receive the file in the next run.
         type: list
         elements: str
       state:

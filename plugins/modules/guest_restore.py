@@ -30,7 +30,7 @@ options:
     default: []
     suboptions:
       vmid:
-        description: VMID that the guest had.
+        description: Original VMID of the guest.
         type: int
       name:
         description: Name of the guest. Together with O(guests[].vmid), the backup must have this name.
@@ -42,7 +42,7 @@ options:
         description: Take the last backup before this time, instead of O(before).
         type: str
       new_vmid:
-        description: Restore it under this VMID.
+        description: Restore the guest under this VMID.
         type: int
       node:
         description:
@@ -63,10 +63,10 @@ options:
           - Beside its original, it does not start by default, because it has the same IP address.
         type: bool
       onboot:
-        description: Start it with its node. By default as in the backup, but V(false) beside its original.
+        description: Start the guest when its node boots. By default as in the backup, but V(false) beside its original.
         type: bool
       unique:
-        description: Give it new MAC addresses. By default, only beside its original.
+        description: Give the guest new MAC addresses. By default, only beside its original.
         type: bool
   all:
     description:
@@ -82,8 +82,8 @@ options:
     default: []
   before:
     description:
-      - Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). Without a zone, it is
-        UTC.
+      - Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time without an offset
+        is read as UTC.
     type: str
   allow_replace:
     description:

@@ -41,7 +41,7 @@ options:
         required: true
       content:
         description:
-          - Text of the file. It is compared, but never shown.
+          - Contents of the file. It is compared, but never shown.
           - Required to create the item.
         type: str
       state:

@@ -40,7 +40,8 @@ options:
         type: str
         required: true
       guests:
-        description: Addresses of all guests that share it, of the same IP version and in the order in which they take over.
+        description: Addresses of all guests that share the address, in the order in which they take over. All addresses
+          must have the same IP version.
         type: list
         elements: str
         required: true
@@ -59,7 +60,7 @@ options:
             description: A shell command that has to succeed within five seconds. It runs as root.
             type: str
   template:
-    description: Prepare the guest for clones, which get a machine ID and SSH host keys of their own.
+    description: Prepare the guest for cloning, so that each clone gets its own machine ID and SSH host keys.
     type: bool
     default: false
   port:

@@ -36,9 +36,9 @@ options:
         required: true
       state:
         description:
-          - Requested state. V(stopped) still recovers the guest if its node fails, V(disabled) does not. HA does not touch
-            the guest with V(ignored). V(enabled) is an old name for V(started). V(absent) takes the guest out of HA and
-            keeps the guest itself. V(present) is the same as omitting this option.
+          - Requested state. V(stopped) still recovers the guest if its node fails, whereas V(disabled) does not. With V(ignored),
+            HA does not manage the guest. V(enabled) is an old name for V(started). V(absent) takes the guest out of HA
+            and keeps the guest itself. V(present) is the same as omitting this option.
           - Proxmox defaults to V(started).
         type: str
         choices: [started, stopped, enabled, disabled, ignored, present, absent]

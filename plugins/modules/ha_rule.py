@@ -79,8 +79,8 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. Secrets have to be given again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
+          such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
 """

@@ -30,7 +30,7 @@ options:
     suboptions:
       wwid:
         description:
-          - WWID of the LUN. NVMe namespaces need no entry, because the kernel joins their paths.
+          - WWID of the LUN. NVMe namespaces need no entry, because the kernel provides multipath for them.
           - Can also be written as C(name).
         type: str
         required: true
@@ -45,7 +45,7 @@ options:
         description: 'What I/O does when all paths are down: V(queue), V(fail), or fail after this number of retries.'
         type: str
       paths_expected:
-        description: Expected number of paths. With fewer, the LUN is degraded.
+        description: Expected number of paths. With fewer paths, the LUN counts as degraded.
         type: int
       state:
         description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.

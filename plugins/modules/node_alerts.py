@@ -38,7 +38,7 @@ options:
         type: bool
         default: true
       username:
-        description: User name at the relay.
+        description: User name for the relay.
         type: str
       password:
         description: SMTP password. Can be omitted if it is already set and the server, port and user name are unchanged.
@@ -57,7 +57,7 @@ options:
     elements: dict
     suboptions:
       server:
-        description: Host name or address. With V(tls), the name in its certificate.
+        description: Host name or address. With V(tls), this must match the name in the server's certificate.
         type: str
         required: true
       port:

@@ -22,10 +22,10 @@ options:
       is.
     type: str
   proxy_username:
-    description: User name at the proxy.
+    description: User name for the proxy.
     type: str
   proxy_password:
-    description: Password at the proxy. With a login, only root can read the file.
+    description: Password for the proxy. With a login, only root can read the file.
     type: str
   proxy_exceptions:
     description: Hosts that APT connects to directly, as they stand in the URLs of their repositories.

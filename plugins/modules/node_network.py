@@ -13,24 +13,24 @@ version_added: 0.1.0
 short_description: Configure node networking with automatic rollback
 description:
   - Manages C(/etc/network/interfaces) in the format of Proxmox VE, and applies changes with C(ifreload).
-  - Changes have to be confirmed with M(baremetal.proxmox.node_network_confirm). Otherwise, the node restores
-    the previous configuration after O(confirm_timeout) seconds, even if the controller is unreachable.
-  - The file is only replaced with the confirmation. A reboot or power failure before that also restores
-    the previous configuration.
+  - Changes have to be confirmed with M(baremetal.proxmox.node_network_confirm). Otherwise, the node restores the
+    previous configuration after O(confirm_timeout) seconds, even if the controller is unreachable.
+  - The file is only replaced with the confirmation. A reboot or power failure before that also restores the previous
+    configuration.
   - The module returns shortly before the network changes, because its connection may break.
   - The module refuses to remove an address that corosync or Ceph uses.
-  - It refuses to take the uplink or a VLAN from a running guest because an option is omitted. If you ask
-    for such a change, for example with an empty O(config[].bridge_ports), it names the guests in a warning.
+  - It refuses to take the uplink or a VLAN from a running guest because an option is omitted. If you ask for such
+    a change, for example with an empty O(config[].bridge_ports), it names the guests in a warning.
   - If an earlier run left an unconfirmed change, the module waits for its rollback.
   - The role C(baremetal.proxmox.pve_network) runs these steps in the right order.
 options:
   config:
     description:
       - The interfaces, with the parameters of Proxmox's API and C(_) instead of C(-).
-      - With O(state=merged), listed interfaces get exactly these options. Lines without a matching option
-        are kept, as are comments if O(config[].comments) is not set. Other interfaces are not changed.
-      - With O(state=overridden), interfaces that are not listed are removed. NICs stay without configuration,
-        and the loopback interface and C(source) lines are kept.
+      - With O(state=merged), listed interfaces get exactly these options. Lines without a matching option are kept,
+        as are comments if O(config[].comments) is not set. Other interfaces are not changed.
+      - With O(state=overridden), interfaces that are not listed are removed. NICs stay without configuration, and
+        the loopback interface and C(source) lines are kept.
     type: list
     elements: dict
     default: []
@@ -40,8 +40,8 @@ options:
         type: str
         required: true
       type:
-        description: Type of the interface. By default, it is derived from name and options like in Proxmox
-          VE.
+        description: Type of the interface. By default, the type is derived from the name and the options, as in
+          Proxmox VE.
         type: str
         choices: [eth, bond, bridge, vlan, alias, OVSBridge, OVSBond, OVSIntPort, OVSPort]
       autostart:
@@ -49,18 +49,20 @@ options:
         type: bool
         default: true
       method:
-        description: IPv4 configuration method. The default is V(static) with an address, else V(manual).
+        description: IPv4 configuration method. The default is V(static) if the interface has an address, and V(manual)
+          otherwise.
         type: str
         choices: [static, dhcp, manual]
       method6:
-        description: IPv6 configuration method. The default is V(static) with an address, else V(manual).
+        description: IPv6 configuration method. The default is V(static) if the interface has an address, and V(manual)
+          otherwise.
         type: str
         choices: [static, dhcp, auto, manual]
       addresses:
         description:
           - IPv4 and IPv6 addresses with their prefix length.
-          - Proxmox VE supports one address of each family per interface. Additional ones are written as
-            aliases (C(vmbr0:1)).
+          - Proxmox VE supports one address of each family per interface. Additional ones are written as aliases
+            (C(vmbr0:1)).
         type: list
         elements: str
       gateway:
@@ -70,8 +72,8 @@ options:
         description: IPv6 default gateway.
         type: str
       mtu:
-        description: MTU, from 1280 to 65520. The default for a VLAN is the MTU of the device below, for
-          a NIC in a bond that of the bond, and 1500 for everything else, including bridges.
+        description: MTU, from 1280 to 65520. By default, a VLAN uses the MTU of its parent device, and a bond member
+          uses the MTU of the bond. All other interfaces, including bridges, use 1500.
         type: int
       comments:
         description: Comment lines.
@@ -82,22 +84,21 @@ options:
         elements: str
       bond_mode:
         description:
-          - Mode of a bond, one of V(balance-rr) (default), V(active-backup), V(balance-xor), V(broadcast),
-            V(802.3ad) (LACP), V(balance-tlb) and V(balance-alb).
-          - Mode of an OVSBond, one of V(active-backup) (default), V(balance-slb), V(lacp-balance-slb) and
-            V(lacp-balance-tcp).
+          - Mode of a bond, one of V(balance-rr) (default), V(active-backup), V(balance-xor), V(broadcast), V(802.3ad)
+            (LACP), V(balance-tlb) and V(balance-alb).
+          - Mode of an OVSBond, one of V(active-backup) (default), V(balance-slb), V(lacp-balance-slb) and V(lacp-balance-tcp).
         type: str
       bond_miimon:
-        description: Interval of link checks in milliseconds. The default is 100. An existing bond without
-          link checks only gets them if you set this.
+        description: Link monitoring interval in milliseconds. The default is 100. If an existing bond has no link
+          monitoring, monitoring is only enabled if you set this option.
         type: int
       bond_lacp_rate:
         description: Rate of LACP packets for V(802.3ad). The default is V(slow).
         type: str
         choices: [slow, fast]
       bond_xmit_hash_policy:
-        description: Transmit hash policy for V(802.3ad) and V(balance-xor), one of V(layer2) (default),
-          V(layer2+3), V(layer3+4), V(encap2+3), V(encap3+4) and V(vlan+srcmac).
+        description: Transmit hash policy for V(802.3ad) and V(balance-xor), one of V(layer2) (default), V(layer2+3),
+          V(layer3+4), V(encap2+3), V(encap3+4) and V(vlan+srcmac).
         type: str
       bond_primary:
         description: Preferred NIC for V(active-backup).
@@ -112,8 +113,8 @@ options:
       bridge_vids:
         description:
           - VLAN tags and ranges that a VLAN-aware bridge forwards. The default is C(2-4094).
-          - An existing VLAN-aware bridge without this setting forwards none, and only gets it if you set
-            it.
+          - An existing VLAN-aware bridge that lacks this setting forwards no VLANs. The default is not applied
+            to such a bridge, so set the option explicitly.
         type: raw
       bridge_stp:
         description: Whether to enable the spanning tree protocol. The default is V(false).
@@ -123,15 +124,15 @@ options:
         type: int
       hwaddress:
         description:
-          - MAC address of a bridge, for providers and switches that accept only that of a certain NIC.
-            By default, a bridge takes that of one of its ports.
-          - With O(state=merged), an existing one is kept if this is not set.
+          - MAC address of a bridge, for providers and switches that only accept the MAC address of a specific NIC.
+            By default, a bridge uses the MAC address of one of its ports.
+          - With O(state=merged), an existing C(hwaddress) is kept if you omit this option.
         type: str
       vlan_raw_device:
-        description: Device below a VLAN. Required unless the name starts with it.
+        description: Parent device of a VLAN. Required unless the interface name starts with the name of that device.
         type: str
       vlan_id:
-        description: VLAN tag, from 1 to 4094. Required unless the name ends with it.
+        description: VLAN tag, from 1 to 4094. Required unless the interface name ends with the tag.
         type: int
       ovs_ports:
         description: Ports of an OVSBridge.
@@ -196,10 +197,10 @@ options:
             type: str
       pin:
         description:
-          - Whether to name the matched NIC O(config[].name) permanently, with a file C(50-pmx-NAME.link)
+          - Whether to permanently rename the matched NIC to O(config[].name), using the file C(50-pmx-NAME.link)
             in C(/usr/local/lib/systemd/network), like C(pve-network-interface-pinning).
-          - The NIC is renamed immediately, which interrupts its link for a moment, and gets its old name
-            back on a rollback. The file is written with the confirmation.
+          - The NIC is renamed immediately, which interrupts its link for a moment, and gets its old name back on
+            a rollback. The file is written when the change is confirmed.
           - References to the NIC in firewall rules, SDN controllers and fabrics are not changed.
         type: bool
   state:

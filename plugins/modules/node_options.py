@@ -33,32 +33,32 @@ options:
         type: dict
       acmedomain0:
         description:
-          - Domain of the certificate that needs a plugin or an alias.
+          - Certificate domain that needs a plugin or an alias.
           - Keys are C(domain), C(plugin) and C(alias).
         type: dict
       acmedomain1:
         description:
-          - Domain of the certificate that needs a plugin or an alias.
+          - Certificate domain that needs a plugin or an alias.
           - Keys are C(domain), C(plugin) and C(alias).
         type: dict
       acmedomain2:
         description:
-          - Domain of the certificate that needs a plugin or an alias.
+          - Certificate domain that needs a plugin or an alias.
           - Keys are C(domain), C(plugin) and C(alias).
         type: dict
       acmedomain3:
         description:
-          - Domain of the certificate that needs a plugin or an alias.
+          - Certificate domain that needs a plugin or an alias.
           - Keys are C(domain), C(plugin) and C(alias).
         type: dict
       acmedomain4:
         description:
-          - Domain of the certificate that needs a plugin or an alias.
+          - Certificate domain that needs a plugin or an alias.
           - Keys are C(domain), C(plugin) and C(alias).
         type: dict
       acmedomain5:
         description:
-          - Domain of the certificate that needs a plugin or an alias.
+          - Certificate domain that needs a plugin or an alias.
           - Keys are C(domain), C(plugin) and C(alias).
         type: dict
       ballooning_target:

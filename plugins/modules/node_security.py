@@ -55,7 +55,7 @@ options:
     type: str
     default: ECDHE+AESGCM:ECDHE+CHACHA20
   confirm_timeout:
-    description: Seconds after which an unconfirmed change of SSH is rolled back.
+    description: Seconds after which an unconfirmed change to the SSH configuration is rolled back.
     type: int
     default: 120
   confirm:

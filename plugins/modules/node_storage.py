@@ -43,7 +43,7 @@ options:
         type: str
         required: true
       devices:
-        description: Disks as C(/dev/disk/by-id/…). Only ZFS and Btrfs take more than one.
+        description: Disks as C(/dev/disk/by-id/…). Only ZFS and Btrfs support more than one disk.
         type: list
         elements: path
         required: true
@@ -77,7 +77,7 @@ options:
         type: list
         elements: path
       cache:
-        description: Cache devices (L2ARC) of a ZFS pool. Remove failed ones with C(zpool remove).
+        description: Cache devices (L2ARC) of a ZFS pool. Remove failed cache devices with C(zpool remove).
         type: list
         elements: path
       special:

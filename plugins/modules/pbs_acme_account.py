@@ -34,7 +34,7 @@ options:
         required: true
       contact:
         description:
-          - Mail addresses for messages from the CA.
+          - Email addresses for messages from the CA.
           - Required to create the item.
         type: list
         elements: str
@@ -44,8 +44,8 @@ options:
           - Cannot be changed after creation. Proxmox defaults to V(https://acme-v02.api.letsencrypt.org/directory).
         type: str
       tos_url:
-        description: URL of the CA's terms of service. Setting it accepts them, which most CAs require. The error message
-          shows the URL if it is missing or outdated.
+        description: URL of the CA's terms of service. By setting this URL, you accept the terms, which most CAs require.
+          The error message shows the URL if it is missing or outdated.
         type: str
       eab_kid:
         description: Key ID for external account binding, if the CA requires it.

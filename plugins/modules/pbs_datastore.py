@@ -67,7 +67,8 @@ options:
         description: Description.
         type: str
       gc_schedule:
-        description: Calendar event for garbage collection, such as V(02:00). Without it, no space is ever freed.
+        description: Calendar event for garbage collection, such as V(02:00). Without garbage collection, no space
+          is ever freed.
         type: str
       verify_new:
         description:
@@ -89,7 +90,7 @@ options:
         type: dict
       tuning:
         description:
-          - Tuning options, as a dict or as Proxmox writes it.
+          - Tuning options, as a dictionary or a Proxmox property string.
           - Keys are C(chunk_order), C(sync_level), C(gc_atime_safety_check), C(gc_atime_cutoff), C(gc_cache_capacity),
             C(default_verification_workers) and C(default_verification_readers).
         type: dict

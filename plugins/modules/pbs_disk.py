@@ -47,7 +47,7 @@ options:
         type: str
         required: true
       devices:
-        description: Disks as C(/dev/disk/by-id/…). Only ZFS takes more than one.
+        description: Disks as C(/dev/disk/by-id/…). Only ZFS supports more than one disk.
         type: list
         elements: path
         required: true

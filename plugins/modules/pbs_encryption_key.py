@@ -40,12 +40,12 @@ options:
         required: true
       key:
         description:
-          - Text of the key file, without a passphrase.
+          - Contents of the key file, without a passphrase.
           - Required to create the item.
         type: jsonarg
       archived:
         description:
-          - Use the key only to decrypt.
+          - Use the key only for decryption.
           - Proxmox defaults to V(false).
         type: bool
       state:
@@ -54,7 +54,7 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
           writes them on every run, which is always reported as a change.
         type: str
         choices: [on_create, always]

@@ -31,7 +31,7 @@ options:
     suboptions:
       ns:
         description:
-          - Namespace, such as V(site/rack). Its parent has to exist or to be in O(config).
+          - Namespace, such as V(site/rack). The parent namespace must either exist or be listed in O(config).
           - Can also be written as C(name).
         type: str
         required: true

@@ -58,7 +58,7 @@ options:
           - Keys are C(domain), C(plugin) and C(alias).
         type: dict
       ciphers_tls_1_2:
-        description: Ciphers for TLS 1.2, as OpenSSL lists them.
+        description: Ciphers for TLS 1.2, in OpenSSL's cipher list format.
         type: str
       ciphers_tls_1_3:
         description: Cipher suites for TLS 1.3, separated by colons.
@@ -75,7 +75,7 @@ options:
         description: Notes for the dashboard, in Markdown.
         type: str
       email_from:
-        description: Sender address of mails.
+        description: Sender address for email.
         type: str
       http_proxy:
         description: Proxy for APT, subscriptions and webhooks. Never shown, because it can contain a password.

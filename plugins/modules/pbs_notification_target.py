@@ -52,7 +52,7 @@ options:
         type: bool
       mailto:
         description:
-          - Mail addresses of the recipients.
+          - Email addresses of the recipients.
           - Only for types V(sendmail) and V(smtp).
         type: list
         elements: str
@@ -137,7 +137,7 @@ options:
         version_added: 0.5.0
       update_password:
         description: Proxmox does not return secrets. V(on_create) only writes them when
-          the item is created, V(always) writes them on every run, which is always reported
+          the item is created. V(always) writes them on every run, which is always reported
           as a change.
         type: str
         choices: [on_create, always]

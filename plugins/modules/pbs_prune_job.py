@@ -60,7 +60,7 @@ options:
         type: str
       max_depth:
         description:
-          - Levels of namespaces below the namespace to include.
+          - Number of nested namespace levels to include.
           - Proxmox defaults to V(7).
         type: int
       keep_last:

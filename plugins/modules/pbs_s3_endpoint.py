@@ -101,12 +101,12 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. Secrets have to be given again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
+          such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
           writes them on every run, which is always reported as a change.
         type: str
         choices: [on_create, always]

@@ -63,14 +63,14 @@ options:
         choices: [pull, push]
       remove_vanished:
         description:
-          - Remove backups that no longer exist in the source. A pull job also removes each namespace below C(ns) that the
-            source lacks, with the backups of all owners, so give it a namespace of its own.
+          - Remove backups that no longer exist in the source. A pull job also removes each namespace below C(ns)
+            that the source lacks, including the backups of all owners, so give the job its own namespace.
           - Proxmox defaults to V(false).
         type: bool
       max_depth:
         description:
-          - Levels of namespaces below the namespace to include. If C(ns) or C(remote_ns) is set, omit this to include all
-            levels.
+          - Number of nested namespace levels to include. If C(ns) or C(remote_ns) is set, omit this to include
+            all levels.
           - Proxmox defaults to V(7).
         type: int
       comment:
@@ -112,7 +112,7 @@ options:
         type: bool
       resync_corrupt:
         description:
-          - Copy backups again that failed their last verification.
+          - Copy a backup again if it failed its last verification.
           - Proxmox defaults to V(false). Requires Proxmox Backup Server 3.3 or later.
         type: bool
       run_on_mount:
@@ -137,13 +137,14 @@ options:
         type: str
       associated_key:
         description:
-          - Keys with which a pull job decrypts backups, and former keys of a push job, which the server adds by itself.
-            The listed keys are added to those that the job has. V(null) removes them all.
+          - For a pull job, the keys that decrypt the backups. For a push job, its former keys, which the server
+            adds automatically. The listed keys are added to the job's existing keys. V(null) removes them all.
           - Requires Proxmox Backup Server 4.1.9 or later.
         type: list
         elements: str
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are
+          ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

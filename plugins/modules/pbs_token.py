@@ -46,7 +46,7 @@ options:
         type: bool
       expire:
         description:
-          - Expiration date in seconds since 1970 (Unix time). V(0) never expires.
+          - Expiration date in seconds since 1970 (Unix time). V(0) means no expiration.
           - Proxmox defaults to V(0).
         type: int
       secret_file:

@@ -37,12 +37,12 @@ options:
         type: list
         elements: str
       timeframe:
-        description: Times at which the rule applies, such as V(mon..fri 8:00-18:00). Always if unset.
+        description: Times at which the rule applies, such as V(mon..fri 8:00-18:00). If unset, the rule always applies.
         type: list
         elements: str
       users:
         description:
-          - Users to which the rule applies, not API tokens. All if unset.
+          - Users to which the rule applies. API tokens are not allowed. If unset, the rule applies to all users.
           - Requires Proxmox Backup Server 4.0.21 or later.
         type: list
         elements: str

@@ -45,7 +45,7 @@ options:
         type: bool
       expire:
         description:
-          - Expiration date in seconds since 1970 (Unix time). V(0) never expires.
+          - Expiration date in seconds since 1970 (Unix time). V(0) means no expiration.
           - Proxmox defaults to V(0).
         type: int
       firstname:
@@ -58,7 +58,7 @@ options:
         description: Email address for notifications.
         type: str
       password:
-        description: Password, 8 to 64 characters. Only for the realm C(pbs).
+        description: Password, 8 to 64 characters. Only for users in the C(pbs) realm.
         type: str
       state:
         description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
@@ -66,7 +66,7 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
           writes them on every run, which is always reported as a change.
         type: str
         choices: [on_create, always]

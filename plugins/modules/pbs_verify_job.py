@@ -41,16 +41,16 @@ options:
         type: str
       max_depth:
         description:
-          - Levels of namespaces below the namespace to include.
+          - Number of nested namespace levels to include.
           - Proxmox defaults to V(7).
         type: int
       ignore_verified:
         description:
-          - Skip backups with a verification that is not outdated.
+          - Skip backups that have already been verified, unless their verification is outdated.
           - Proxmox defaults to V(true).
         type: bool
       outdated_after:
-        description: Number of days after which a verification is outdated. Never if unset.
+        description: Number of days after which a verification is outdated. If unset, verifications never expire.
         type: int
       comment:
         description: Description.

@@ -50,8 +50,8 @@ options:
         type: bool
       tfa:
         description:
-          - Second factor that is required for all users, as Proxmox writes it (V(type=oath,digits=6)). Never shown, because
-            it can contain a key.
+          - Second factor that is required for all users, as a Proxmox property string (V(type=oath,digits=6)). Never shown,
+            because it can contain a key.
           - Only for types V(ad), V(ldap), V(pam) and V(pve).
         type: str
       server1:
@@ -165,8 +165,8 @@ options:
         elements: str
       sync_defaults_options:
         description:
-          - Default options for syncs, as a dict or as Proxmox writes it. See M(baremetal.proxmox.realm_sync_job) for their
-            values.
+          - Default options for syncs, as a dictionary or a Proxmox property string. See M(baremetal.proxmox.realm_sync_job)
+            for their values.
           - Keys are C(scope), C(remove_vanished) and C(enable_new).
           - Only for types V(ad) and V(ldap).
         type: dict
@@ -177,16 +177,16 @@ options:
         type: bool
       check_connection:
         description:
-          - Test the connection to the server before the realm is created or changed. If the test fails, so does the module.
+          - Test the connection to the server before the realm is created or changed. If the test fails, the module fails.
           - Only for types V(ad) and V(ldap).
         type: bool
       sync:
         description:
-          - 'When to synchronize users and groups at once: V(never), which is the default, V(always), or V(missing), which
-            is if the realm has no users and groups yet, or lacks one of O(needed). The role passes those that ACL entries
-            name.'
-          - The scope is that of O(config[].sync_defaults_options), or else V(both). This sync sets the members of groups,
-            but removes no user, group or ACL entry.
+          - 'When to sync users and groups immediately: V(never) (the default), V(always) or V(missing). With V(missing),
+            the realm is synced if it has no users and groups yet, or lacks an entry of O(needed). The role sets that option
+            to the users and groups that ACL entries refer to.'
+          - The sync uses the scope in O(config[].sync_defaults_options), or V(both) by default. This sync sets the members
+            of groups, but removes no user, group or ACL entry.
           - Only for types V(ad) and V(ldap).
         type: str
         choices: [never, missing, always]
@@ -261,12 +261,12 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. Secrets have to be given again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
+          such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
           writes them on every run, which is always reported as a change.
         type: str
         choices: [on_create, always]

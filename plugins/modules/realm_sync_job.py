@@ -20,7 +20,8 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 options:
   config:
-    description: List of realm sync jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
+    description: List of realm sync jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings
+      alone.
     type: list
     elements: dict
     suboptions:
@@ -48,8 +49,8 @@ options:
         choices: [users, groups, both]
       remove_vanished:
         description:
-          - 'What to remove of users and groups that no longer exist in the directory: V(none), or V(acl), V(entry) and
-            V(properties), separated by semicolons.'
+          - 'What to remove when a user or group no longer exists in the directory: V(none), or V(acl), V(entry)
+            and V(properties), separated by semicolons.'
           - Proxmox defaults to V(none).
         type: str
       enable_new:
@@ -66,13 +67,14 @@ options:
         description: Description.
         type: str
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify it are required, and the others are
+          ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. Secrets have to be given again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place.
+          Otherwise, such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
 """

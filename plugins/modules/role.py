@@ -35,7 +35,8 @@ options:
         type: str
         required: true
       privs:
-        description: Privileges of the role. The role V(Administrator) has all privileges of a release.
+        description: Privileges of the role. The built-in V(Administrator) role has every privilege that the installed release
+          supports.
         type: list
         elements: str
       state:

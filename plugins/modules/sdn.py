@@ -219,8 +219,8 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. Secrets have to be given again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
+          such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
   dns:
@@ -255,8 +255,8 @@ options:
         description: Prefix length of the IPv6 reverse zones, instead of the subnet's.
         type: int
       fingerprint:
-        description: SHA-256 fingerprint of a certificate that the nodes do not trust otherwise. Proxmox compares it in
-          upper case.
+        description: SHA-256 fingerprint of a certificate that the nodes would not otherwise trust. Proxmox compares it
+          in upper case.
         type: str
       state:
         description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
@@ -295,7 +295,8 @@ options:
         type: int
       fingerprint:
         description:
-          - SHA-256 fingerprint of a certificate that the nodes do not trust otherwise. Proxmox compares it in upper case.
+          - SHA-256 fingerprint of a certificate that the nodes would not otherwise trust. Proxmox compares it in upper
+            case.
           - Only for types V(netbox) and V(phpipam).
         type: str
       state:
@@ -315,8 +316,8 @@ options:
         type: str
         required: true
       type:
-        description: Type of the zone. V(simple) networks are local to each node, the others connect the nodes. Required
-          to create a zone.
+        description: Type of the zone. V(simple) zones are local to each node, whereas the other types connect the nodes.
+          Required to create a zone.
         type: str
         choices: [simple, vlan, qinq, vxlan, evpn]
       nodes:
@@ -346,7 +347,7 @@ options:
         type: str
       bridge:
         description:
-          - Bridge of the nodes to use.
+          - Bridge on the nodes that the zone uses.
           - Only for types V(qinq) and V(vlan). Required.
         type: str
       bridge_disable_mac_learning:
@@ -440,8 +441,8 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. Secrets have to be given again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
+          such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
   vnets:
@@ -504,14 +505,14 @@ options:
         type: str
       interfaces:
         description:
-          - Interfaces of the node in the fabric. C(ip) and C(ip6) have a prefix length, and are not for BGP.
+          - Interfaces of the node in the fabric. C(ip) and C(ip6) include a prefix length, and cannot be used with BGP.
           - C(hello_multiplier) is for OpenFabric, C(network_type) for OSPF. WireGuard creates the interfaces, which require
             a C(listen_port) and may have a link-local address (C(ip6_ll)).
           - Keys are C(name), C(ip), C(ip6), C(hello_multiplier), C(network_type), C(listen_port) and C(ip6_ll).
         type: list
         elements: dict
       asn:
-        description: Autonomous system number. Only for BGP, which requires it.
+        description: Autonomous system number. Required for BGP fabrics, and only used for them.
         type: int
       role:
         description:
@@ -520,11 +521,11 @@ options:
         type: str
         choices: [internal, external]
       endpoint:
-        description: Address or host name at which WireGuard peers reach the node. An external peer requires it, with a
-          port.
+        description: Address or host name at which WireGuard peers reach the node. Required for an external peer, in which
+          case it must include a port.
         type: str
       public_key:
-        description: Public key of an external WireGuard peer, which requires it.
+        description: Public key of an external WireGuard peer. Required for such a peer.
         type: str
       allowed_ips:
         description: Networks that WireGuard peers route to the node.

@@ -61,7 +61,8 @@ options:
         type: bool
       shared:
         description:
-          - The same content is available on all nodes. This does not share anything by itself, it only tells Proxmox.
+          - The same content is available on all nodes. This option does not share the storage. It only tells Proxmox that
+            the storage is already shared.
           - Only for types V(btrfs), V(dir), V(esxi) and V(lvm). Proxmox defaults to V(false).
         type: bool
       path:
@@ -310,8 +311,8 @@ options:
             is none.
           - Without this key, the backups cannot be restored. Proxmox stores it in C(/etc/pve/priv/storage). Keep a copy
             elsewhere.
-          - Only O(config[].update_password=always) replaces a key. On a node, the module first saves the old one there
-            as C(STORAGE.enc.DIGEST).
+          - Only O(config[].update_password=always) replaces a key. On a node, the module first saves the old key in that
+            directory as C(STORAGE.enc.DIGEST).
           - Only for type V(pbs).
         type: jsonarg
       master_pubkey:
@@ -327,13 +328,13 @@ options:
         type: bool
       prune_backups:
         description:
-          - Retention, as a dict or as Proxmox writes it (C(keep-daily=7,keep-weekly=4)).
+          - Retention, as a dictionary or a Proxmox property string (C(keep-daily=7,keep-weekly=4)).
           - Keys are C(keep_all), C(keep_last), C(keep_hourly), C(keep_daily), C(keep_weekly), C(keep_monthly) and C(keep_yearly).
           - Only for types V(btrfs), V(cephfs), V(cifs), V(dir), V(glusterfs), V(nfs) and V(pbs).
         type: dict
       max_protected_backups:
         description:
-          - Maximum number of protected backups per guest. V(-1) is unlimited.
+          - Maximum number of protected backups per guest. V(-1) means unlimited.
           - Only for types V(btrfs), V(cephfs), V(cifs), V(dir), V(glusterfs), V(nfs) and V(pbs).
         type: int
       maxfiles:
@@ -344,12 +345,12 @@ options:
         type: int
       content_dirs:
         description:
-          - Subdirectory for each content type, as a dict or as Proxmox writes it.
+          - Subdirectory for each content type, as a dictionary or a Proxmox property string.
           - Only for types V(cephfs), V(cifs), V(dir) and V(nfs).
         type: dict
       bwlimit:
         description:
-          - Bandwidth limits in KiB/s, as a dict or as Proxmox writes it.
+          - Bandwidth limits in KiB/s, as a dictionary or a Proxmox property string.
           - Keys are C(clone), C(default), C(migration), C(move) and C(restore).
           - Not for types V(btrfs), V(esxi) and V(pbs).
         type: dict
@@ -373,7 +374,8 @@ options:
         type: bool
       is_mountpoint:
         description:
-          - Only use the storage while its directory is mounted (V(yes)), or while another directory is (its path).
+          - Only use the storage while a file system is mounted. Set V(yes) to check the storage's own directory, or give
+            the path of another mount point.
           - Only for types V(btrfs) and V(dir). Proxmox defaults to V(no).
         type: str
       mkdir:
@@ -402,12 +404,12 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       recreate:
-        description: Delete the item and create it again if a setting differs that Proxmox cannot change in place. Otherwise,
-          such a difference is an error. Secrets have to be given again.
+        description: Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise,
+          such a difference is an error. You have to provide the item's secrets again.
         type: bool
         default: false
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
           writes them on every run, which is always reported as a change.
         type: str
         choices: [on_create, always]

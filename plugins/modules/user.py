@@ -44,7 +44,7 @@ options:
         type: bool
       expire:
         description:
-          - Expiration date in seconds since 1970 (Unix time). V(0) never expires.
+          - Expiration date in seconds since 1970 (Unix time). V(0) means no expiration.
           - Proxmox defaults to V(0).
         type: int
       firstname:
@@ -68,8 +68,9 @@ options:
         type: str
       password:
         description:
-          - Password, 8 to 64 characters. Only for the realms C(pam) and C(pve).
-          - In the realm C(pam), it replaces the password of the Linux account on the node that answers.
+          - Password, 8 to 64 characters. Only for the C(pam) and C(pve) realms.
+          - In the C(pam) realm, this changes the password of the Linux account on the node that handles the API
+            request.
           - An API token cannot change the password of an existing user.
         type: str
       state:
@@ -79,7 +80,7 @@ options:
         choices: [present, absent]
         version_added: 0.5.0
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
           writes them on every run, which is always reported as a change.
         type: str
         choices: [on_create, always]

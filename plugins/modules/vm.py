@@ -46,16 +46,16 @@ options:
         description: Name of the VM.
         type: str
       node:
-        description: Node to create the guest on. Defaults to the one that has promised the smallest part of its memory
-          to guests, of all that have the storages and images and are not in maintenance. For a clone, it defaults to the
-          node of its source.
+        description: Node to create the guest on. By default, this is the node that has allocated the smallest share of
+          its memory to guests. Nodes are only considered if they have the required storages and images, and are not in
+          maintenance. For a clone, it defaults to the node of its source.
         type: str
       overcommit:
-        description: How much of a node's memory may be promised to guests when this one is created, in percent. Not limited
-          by default.
+        description: Maximum percentage of a node's memory that may be allocated to guests when this guest is created. Not
+          limited by default.
         type: int
       apart_from:
-        description: VMIDs of guests whose nodes a new guest avoids, unless there is no other node for it.
+        description: VMIDs of guests whose nodes a new guest avoids, unless no other node is suitable.
         type: list
         elements: int
       clone:
@@ -70,12 +70,13 @@ options:
           clones.
         type: str
       unique_name:
-        description: Refuse to create the guest if another one of its kind has the same name and is not listed.
+        description: Refuse to create the guest if an unlisted guest of the same kind has the same name.
         type: bool
       create_only:
-        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). No state
-          changes or resets them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device
-          is added. The C(size) of a volume is also the minimum for one that a new guest copies.
+        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). They are
+          never changed or reset afterwards, regardless of the state. A key of a device, such as V(networks.net0.bridge),
+          applies when that device is added. The C(size) of a volume is also the minimum size of a volume that is copied
+          for a new guest.
         type: list
         elements: str
       rebuild:
@@ -114,7 +115,7 @@ options:
         type: dict
       networks:
         description:
-          - Network interfaces by slot, C(net0) to C(net31). C(model) is V(virtio) by default, C(tag) a VLAN.
+          - Network interfaces by slot, C(net0) to C(net31). C(model) is V(virtio) by default, and C(tag) is the VLAN tag.
           - Keys are C(model), C(bridge), C(macaddr), C(tag), C(trunks), C(mtu), C(queues), C(rate), C(firewall) and C(link_down).
         type: dict
       ipconfig:
@@ -173,7 +174,8 @@ options:
         type: str
         choices: [seabios, ovmf]
       machine:
-        description: Machine type, such as V(q35). Without a version, Windows VMs keep the one that they were created with.
+        description: Machine type, such as V(q35). Without a version, Windows VMs keep the machine version that they were
+          created with.
         type: str
       scsihw:
         description: SCSI controller.
@@ -190,7 +192,7 @@ options:
         description: First serial port, such as V(socket).
         type: str
       boot:
-        description: Devices to boot from, in their order.
+        description: Boot devices, in boot order.
         type: list
         elements: str
       hotplug:
@@ -224,7 +226,7 @@ options:
         description: Watchdog, such as V(model=i6300esb,action=reset).
         type: str
       ciuser:
-        description: 'Cloud-init: user. Defaults to that of the image.'
+        description: 'Cloud-init: user. Defaults to the image''s default user.'
         type: str
       cipassword:
         description: 'Cloud-init: password of the user. Stored as a hash, except for Windows.'
@@ -243,7 +245,7 @@ options:
         type: str
         choices: [configdrive2, nocloud, opennebula]
       cicustom:
-        description: 'Cloud-init: own files, such as V(vendor=local:snippets/vendor.yml).'
+        description: 'Cloud-init: custom configuration files, such as V(vendor=local:snippets/vendor.yml).'
         type: str
       nameserver:
         description: 'Cloud-init: DNS servers.'
@@ -265,14 +267,14 @@ options:
           - Keys are C(cpus), C(hostnodes), C(memory) and C(policy).
         type: dict
       args:
-        description: Further arguments for QEMU. Only C(root@pam) may set them.
+        description: Additional command-line arguments for QEMU. Only C(root@pam) may set them.
         type: str
       arch:
-        description: Architecture. That of the node if unset.
+        description: Architecture. Defaults to the node's architecture.
         type: str
         choices: [x86_64, aarch64]
       vcpus:
-        description: Number of CPUs that are plugged in. All if unset.
+        description: Number of hot-plugged vCPUs. If unset, all vCPUs are active.
         type: int
       shares:
         description:
@@ -299,7 +301,7 @@ options:
         type: str
       smbios1:
         description:
-          - SMBIOS data. With C(base64), all texts but C(uuid) are given in Base64.
+          - SMBIOS data. With C(base64), all values except C(uuid) must be Base64-encoded.
           - Keys are C(uuid), C(family), C(manufacturer), C(product), C(serial), C(sku), C(version) and C(base64).
         type: dict
       vmgenid:
@@ -324,13 +326,13 @@ options:
         description: Keyboard layout for VNC, such as V(de).
         type: str
       serial1:
-        description: Further serial port, V(socket) or a device of the host.
+        description: Additional serial port, either V(socket) or a host device.
         type: str
       serial2:
-        description: Further serial port, V(socket) or a device of the host.
+        description: Additional serial port, either V(socket) or a host device.
         type: str
       serial3:
-        description: Further serial port, V(socket) or a device of the host.
+        description: Additional serial port, either V(socket) or a host device.
         type: str
       parallel0:
         description: Parallel port of the host, such as V(/dev/parport0).
@@ -343,7 +345,7 @@ options:
         type: str
       autostart:
         description:
-          - Stored, but without effect in Proxmox VE. See O(config[].onboot).
+          - Proxmox VE stores this option, but ignores it. See O(config[].onboot).
           - Proxmox defaults to V(false).
         type: bool
       freeze:
@@ -358,11 +360,11 @@ options:
         type: bool
       startdate:
         description:
-          - Time of the clock at each start, such as V(2020-01-31T12:00:00).
+          - Initial time of the real-time clock at each start, such as V(2020-01-31T12:00:00).
           - Proxmox defaults to V(now).
         type: str
       tdf:
-        description: Compensate for the drift of the clock.
+        description: Compensate for clock drift.
         type: bool
       migrate_downtime:
         description:
@@ -371,20 +373,21 @@ options:
         type: float
       migrate_speed:
         description:
-          - Bandwidth limit for migrations in MB/s. V(0) is no limit.
+          - Bandwidth limit for migrations in MB/s. V(0) means no limit.
           - Proxmox defaults to V(0).
         type: int
       vmstatestorage:
-        description: Storage for the memory of snapshots and hibernation.
+        description: Storage for the RAM state that snapshots and hibernation save.
         type: str
       state:
         description: V(absent) removes this guest with its data, if it is also in O(allow_remove).
         type: str
         choices: [present, absent]
       adapt:
-        description: Slots that stand for the first disk, CD drive or network interface of an existing guest, in whatever
-          slot it is. Such an interface loses a VLAN tag that is not given when its address leaves the subnet. With V(ipconfig)
-          and V(sshkeys), these options are skipped for a VM without a cloud-init drive.
+        description: Slots whose settings apply to the first disk, CD drive or network interface of an existing guest, regardless
+          of that device's actual slot. If the address of such an interface moves to another subnet, its VLAN tag is removed
+          unless you specify one. If the list contains V(ipconfig) or V(sshkeys), that option is skipped for a VM without
+          a cloud-init drive.
         type: list
         elements: str
       template:
@@ -393,15 +396,16 @@ options:
           - Proxmox defaults to V(false).
         type: bool
       running:
-        description: Start or shut down the guest. It has the C(down) time of C(startup) to shut down, by default 60 seconds,
-          and is then stopped. No guest is started on a node in maintenance.
+        description: Start or shut down the guest. If the guest has not shut down within the C(down) timeout of C(startup)
+          (60 seconds by default), it is stopped forcibly. No guest is started on a node in maintenance.
         type: bool
       restart:
-        description: Restart a running guest if a change requires it, also a pending one of an earlier run.
+        description: Restart a running guest if a change requires a restart, including a change that is still pending from
+          an earlier run.
         type: bool
       move_volumes:
         description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused
-          disks. A container has to be stopped, and so has a VM whose TPM state moves.
+          disks. A container must be stopped for the move, and so must a VM whose TPM state is moved.
         type: bool
       rename:
         description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to
@@ -409,7 +413,7 @@ options:
         type: bool
       cpulimit:
         description:
-          - Limit of CPU time, in cores. V(0) is no limit.
+          - Limit of CPU time, in cores. V(0) means no limit.
           - Proxmox defaults to V(0).
         type: float
       cpuunits:
@@ -441,7 +445,7 @@ options:
         description: Hook script as a volume, such as V(local:snippets/hook.pl).
         type: str
       update_password:
-        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created, V(always)
+        description: Proxmox does not return secrets. V(on_create) only writes them when the item is created. V(always)
           writes them on every run, which is always reported as a change.
         type: str
         choices: [on_create, always]

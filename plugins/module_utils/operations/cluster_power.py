@@ -65,7 +65,8 @@ options:
   offline:
     description: Nodes that may be offline.
   force:
-    description: VMIDs of guests that are turned off if they are paused or do not shut down in time. They lose unsaved data.
+    description: >-
+      VMIDs of guests that may be stopped forcibly if they are paused or do not shut down in time. They lose unsaved data.
   skip:
     description: VMIDs of guests that O(state=started) leaves stopped.
   controller_macs:

@@ -31,18 +31,20 @@ options:
     description: List of jobs.
     suboptions:
       name:
-        description: Name of the job. Its units are called C(baremetal-file-backup-NAME).
+        description: Name of the job. The job's systemd units are named C(baremetal-file-backup-NAME).
       state:
         description: V(absent) removes the timer and the secrets of the job, and keeps its backups.
       paths:
-        description: Directories to back up, with tar also files. File systems that are mounted below them are left out.
+        description: >-
+          Directories to back up. Tar archives can also include single files. File systems that are mounted below these paths
+          are not included.
       node_configuration:
-        description: Back up C(/etc), C(/etc/pve) and a consistent copy of the database of pmxcfs.
+        description: Back up C(/etc), C(/etc/pve) and a consistent copy of the pmxcfs database.
       before:
         description: >-
-          Command to run first, such as a database dump, as a list of arguments. If it fails, the backup fails.
+          Command to run first, such as a database dump, as a list of arguments. If the command fails, the backup fails.
       schedule:
-        description: Calendar event of systemd, such as V(daily) or V(Sun 03:00).
+        description: Schedule as a systemd calendar event, such as V(daily) or V(Sun 03:00).
       storage:
         description: Storage of this node on a backup server. The job uses its token and encryption key.
       repository:
@@ -51,8 +53,8 @@ options:
         description: Namespace in O(config[].repository).
       fingerprint:
         description: >-
-          Fingerprint of the certificate of O(config[].repository). If omitted, the stored one is kept. An empty one
-          removes it.
+          Fingerprint of the certificate of O(config[].repository). If omitted, the stored one is kept. An empty string
+          removes the stored fingerprint.
       secret:
         description: Secret of the token in O(config[].repository). If omitted, the stored one is kept.
       encryption_key:

@@ -25,7 +25,7 @@ class GuestDrill(OnCluster):
         return converge(module, api, machine, ceph)
 
     documentation = """
-short_description: Prove that backups can be restored and boot
+short_description: Test that backups can be restored and booted
 description:
   - Restores the latest backup of each guest on this node under a spare VMID, boots the copy, and removes it.
   - The copy has no network, no devices or directories of the node, and no hook script. Its name begins with C(drill-).
@@ -52,7 +52,7 @@ options:
   max_age:
     description: Leave out guests whose last drill has passed within this time, such as V(7d). By default, all are tested again.
   timeout:
-    description: Seconds for a copy to boot and pass its check.
+    description: Time limit in seconds for a copy to boot and pass its check.
   fail:
     description: Fail after the last guest if a drill has failed. With V(false), look at RV(drills).
 """

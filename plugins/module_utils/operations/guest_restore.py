@@ -41,7 +41,7 @@ options:
     description: Guests to restore. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
     suboptions:
       vmid:
-        description: VMID that the guest had.
+        description: Original VMID of the guest.
       name:
         description: Name of the guest. Together with O(guests[].vmid), the backup must have this name.
       backup:
@@ -49,7 +49,7 @@ options:
       before:
         description: Take the last backup before this time, instead of O(before).
       new_vmid:
-        description: Restore it under this VMID.
+        description: Restore the guest under this VMID.
       node:
         description:
           - Node of the guest. By default, the one with its storages that has promised the smallest part of its memory.
@@ -63,9 +63,9 @@ options:
           - Start the guest. By default, it starts if its backup has C(onboot), or if it replaces a running guest.
           - Beside its original, it does not start by default, because it has the same IP address.
       onboot:
-        description: Start it with its node. By default as in the backup, but V(false) beside its original.
+        description: Start the guest when its node boots. By default as in the backup, but V(false) beside its original.
       unique:
-        description: Give it new MAC addresses. By default, only beside its original.
+        description: Give the guest new MAC addresses. By default, only beside its original.
   all:
     description:
       - Also restore all other guests that have a backup and whose VMID is free.
@@ -75,7 +75,9 @@ options:
     description: VMIDs that O(all) leaves out.
   before:
     description:
-      - Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). Without a zone, it is UTC.
+      - >-
+        Take the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time without an offset
+        is read as UTC.
   allow_replace:
     description:
       - VMIDs and names of existing guests that are replaced, such as V(110 web). They lose their snapshots, and everything

@@ -40,7 +40,9 @@ options:
       address:
         description: The shared IPv4 or IPv6 address. Its last byte is the VRRP router ID.
       guests:
-        description: Addresses of all guests that share it, of the same IP version and in the order in which they take over.
+        description: >-
+          Addresses of all guests that share the address, in the order in which they take over. All addresses must have the
+          same IP version.
       check:
         description: A guest only has the address while all of these succeed in it.
         version_added: 0.3.0
@@ -52,7 +54,7 @@ options:
           command:
             description: A shell command that has to succeed within five seconds. It runs as root.
   template:
-    description: Prepare the guest for clones, which get a machine ID and SSH host keys of their own.
+    description: Prepare the guest for cloning, so that each clone gets its own machine ID and SSH host keys.
   port:
     description: TCP port on which a shared address is tested. It does not matter whether it is open.
 extends_documentation_fragment:

@@ -47,7 +47,7 @@ options:
       verify:
         description: Verify the certificate of the server against the machine's authorities and O(relay.server).
       username:
-        description: User name at the relay.
+        description: User name for the relay.
       password:
         description: SMTP password. Can be omitted if it is already set and the server, port and user name are unchanged.
       sender:
@@ -58,7 +58,7 @@ options:
     description: Servers that rsyslog forwards the logs to. An empty list ends that.
     suboptions:
       server:
-        description: Host name or address. With V(tls), the name in its certificate.
+        description: Host name or address. With V(tls), this must match the name in the server's certificate.
       port:
         description: Defaults to 514, and to 6514 for V(tls).
       protocol:

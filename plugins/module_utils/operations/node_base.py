@@ -33,9 +33,9 @@ options:
   proxy:
     description: URL of the proxy for HTTP and HTTPS, without a login. An empty text removes it. If unset, it stays as it is.
   proxy_username:
-    description: User name at the proxy.
+    description: User name for the proxy.
   proxy_password:
-    description: Password at the proxy. With a login, only root can read the file.
+    description: Password for the proxy. With a login, only root can read the file.
   proxy_exceptions:
     description: Hosts that APT connects to directly, as they stand in the URLs of their repositories.
   ca_certificates:

@@ -46,13 +46,15 @@ options:
       name:
         description: Name of the interface, at most 15 characters.
       type:
-        description: Type of the interface. By default, it is derived from name and options like in Proxmox VE.
+        description: Type of the interface. By default, the type is derived from the name and the options, as in Proxmox VE.
       autostart:
         description: Whether to start the interface at boot.
       method:
-        description: IPv4 configuration method. The default is V(static) with an address, else V(manual).
+        description: >-
+          IPv4 configuration method. The default is V(static) if the interface has an address, and V(manual) otherwise.
       method6:
-        description: IPv6 configuration method. The default is V(static) with an address, else V(manual).
+        description: >-
+          IPv6 configuration method. The default is V(static) if the interface has an address, and V(manual) otherwise.
       addresses:
         description:
           - IPv4 and IPv6 addresses with their prefix length.
@@ -63,8 +65,8 @@ options:
         description: IPv6 default gateway.
       mtu:
         description: >-
-          MTU, from 1280 to 65520. The default for a VLAN is the MTU of the device below, for a NIC in a bond that of the bond,
-          and 1500 for everything else, including bridges.
+          MTU, from 1280 to 65520. By default, a VLAN uses the MTU of its parent device, and a bond member uses the MTU of the
+          bond. All other interfaces, including bridges, use 1500.
       comments:
         description: Comment lines.
       slaves:
@@ -75,8 +77,9 @@ options:
             V(balance-tlb) and V(balance-alb).
           - Mode of an OVSBond, one of V(active-backup) (default), V(balance-slb), V(lacp-balance-slb) and V(lacp-balance-tcp).
       bond_miimon:
-        description: Interval of link checks in milliseconds. The default is 100. An existing bond without link checks only gets
-          them if you set this.
+        description: >-
+          Link monitoring interval in milliseconds. The default is 100. If an existing bond has no link monitoring, monitoring
+          is only enabled if you set this option.
       bond_lacp_rate:
         description: Rate of LACP packets for V(802.3ad). The default is V(slow).
       bond_xmit_hash_policy:
@@ -92,20 +95,23 @@ options:
       bridge_vids:
         description:
           - VLAN tags and ranges that a VLAN-aware bridge forwards. The default is C(2-4094).
-          - An existing VLAN-aware bridge without this setting forwards none, and only gets it if you set it.
+          - >-
+            An existing VLAN-aware bridge that lacks this setting forwards no VLANs. The default is not applied to such a
+            bridge, so set the option explicitly.
       bridge_stp:
         description: Whether to enable the spanning tree protocol. The default is V(false).
       bridge_fd:
         description: Forwarding delay in seconds. The default is 0 without O(config[].bridge_stp).
       hwaddress:
         description:
-          - MAC address of a bridge, for providers and switches that accept only that of a certain NIC. By default, a bridge
-            takes that of one of its ports.
-          - With O(state=merged), an existing one is kept if this is not set.
+          - >-
+            MAC address of a bridge, for providers and switches that only accept the MAC address of a specific NIC. By
+            default, a bridge uses the MAC address of one of its ports.
+          - With O(state=merged), an existing C(hwaddress) is kept if you omit this option.
       vlan_raw_device:
-        description: Device below a VLAN. Required unless the name starts with it.
+        description: Parent device of a VLAN. Required unless the interface name starts with the name of that device.
       vlan_id:
-        description: VLAN tag, from 1 to 4094. Required unless the name ends with it.
+        description: VLAN tag, from 1 to 4094. Required unless the interface name ends with the tag.
       ovs_ports:
         description: Ports of an OVSBridge.
       ovs_bonds:
@@ -144,10 +150,12 @@ options:
             description: PCI address, such as V(0000:01:00.0).
       pin:
         description:
-          - Whether to name the matched NIC O(config[].name) permanently, with a file C(50-pmx-NAME.link) in
+          - >-
+            Whether to permanently rename the matched NIC to O(config[].name), using the file C(50-pmx-NAME.link) in
             C(/usr/local/lib/systemd/network), like C(pve-network-interface-pinning).
-          - The NIC is renamed immediately, which interrupts its link for a moment, and gets its old name back on a rollback. The
-            file is written with the confirmation.
+          - >-
+            The NIC is renamed immediately, which interrupts its link for a moment, and gets its old name back on a rollback.
+            The file is written when the change is confirmed.
           - References to the NIC in firewall rules, SDN controllers and fabrics are not changed.
   state:
     description:

@@ -54,7 +54,7 @@ options:
   tls_ciphers:
     description: Its ciphers for TLS 1.2, with O(hardening).
   confirm_timeout:
-    description: Seconds after which an unconfirmed change of SSH is rolled back.
+    description: Seconds after which an unconfirmed change to the SSH configuration is rolled back.
   confirm:
     description: Only confirm the last change. The task sets this itself for its second login.
 """

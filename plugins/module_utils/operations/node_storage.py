@@ -48,7 +48,7 @@ options:
           - Name of the storage, and of its ZFS pool, volume group or file system, which is mounted on C(/mnt/pve/NAME).
           - An LVM-thin pool has the same name as its volume group.
       devices:
-        description: Disks as C(/dev/disk/by-id/…). Only ZFS and Btrfs take more than one.
+        description: Disks as C(/dev/disk/by-id/…). Only ZFS and Btrfs support more than one disk.
       type:
         description: What to create.
       raidlevel:
@@ -67,7 +67,7 @@ options:
       log:
         description: Log devices (SLOG) of a ZFS pool. Several are a mirror.
       cache:
-        description: Cache devices (L2ARC) of a ZFS pool. Remove failed ones with C(zpool remove).
+        description: Cache devices (L2ARC) of a ZFS pool. Remove failed cache devices with C(zpool remove).
       special:
         description:
           - Disks for the metadata of a ZFS pool. Several are a mirror.

@@ -53,7 +53,7 @@ options:
       name:
         description: Name of the file system, which is mounted on C(/mnt/datastore/NAME). Also the name of a ZFS pool.
       devices:
-        description: Disks as C(/dev/disk/by-id/…). Only ZFS takes more than one.
+        description: Disks as C(/dev/disk/by-id/…). Only ZFS supports more than one disk.
       filesystem:
         description: Type of the file system. V(zfs) requires a Proxmox kernel.
       raidlevel:

@@ -127,7 +127,7 @@ class AcmeAccount(_OfNodes):
     fields: ClassVar[Sequence[Field]] = (
         Field(
             "contact",
-            "Mail addresses for messages from the CA.",
+            "Email addresses for messages from the CA.",
             SET,
             required=True,
             pattern=r"[^\s@,;]+@[^\s@,;]+",
@@ -136,8 +136,8 @@ class AcmeAccount(_OfNodes):
         Field("directory", "URL of the CA's ACME directory.", fixed=True, default=LETS_ENCRYPT, **_URL),
         Field(
             "tos_url",
-            "URL of the CA's terms of service. Setting it accepts them, which most CAs require. The error message shows the"
-            " URL if it is missing or outdated.",
+            "URL of the CA's terms of service. By setting this URL, you accept the terms, which most CAs require. The error"
+            " message shows the URL if it is missing or outdated.",
             transient=True,
             **_URL,
         ),

@@ -138,7 +138,7 @@ class DatacenterOptions(Settings):
         Field("crs", "Cluster resource scheduling: how HA chooses nodes for its resources.", _CRS),
         Field("description", "Notes for the datacenter summary, in Markdown.", NOTES),
         Field(
-            "email_from", "Sender address of notification mails.", pattern=r"[^\s@]+@\S+", meaning="an e-mail address"
+            "email_from", "Sender address for email notifications.", pattern=r"[^\s@]+@\S+", meaning="an e-mail address"
         ),
         Field(
             "fencing",
@@ -175,10 +175,14 @@ class DatacenterOptions(Settings):
         Field(
             "next-id",
             "Range from which new guests get their VMID. In Proxmox VE 9.3, C(unique) skips VMIDs that were used before, and"
-            " C(enforce) refuses those that would not be offered.",
+            " C(enforce) rejects VMIDs that Proxmox would not suggest.",
             properties("range of VMIDs", {"lower": _COUNT, "upper": _COUNT, "unique": read_bool, "enforce": read_bool}),
         ),
-        Field("notify", "Notification settings from before M(baremetal.proxmox.notification_matcher).", _NOTIFY),
+        Field(
+            "notify",
+            "Legacy notification settings, superseded by M(baremetal.proxmox.notification_matcher).",
+            _NOTIFY,
+        ),
         Field("registered-tags", "Tags that only administrators may set or remove.", TAGS),
         Field(
             "replication", "Type (V(secure) or V(insecure)) and network of storage replication.", _TRAFFIC, since=(9, 0)
@@ -190,7 +194,7 @@ class DatacenterOptions(Settings):
         ),
         Field(
             "token-policy",
-            "Limits for new and changed API tokens. C(max_lifetime) is in seconds. The switches are C(require_expiry),"
+            "Limits for new and changed API tokens. C(max_lifetime) is in seconds. The boolean keys are C(require_expiry),"
             " C(default_to_max_lifetime), C(disallow_expiry_extension), C(allow_extension_on_regenerate) and"
             " C(require_privilege_separation).",
             token_policy.KIND,
@@ -259,7 +263,7 @@ class NodeOptions(Settings):
             "ACME account and domains of the node's certificate.",
             properties("ACME", {"account": STR.read, "domains": SET.read}, short="account"),
         ),
-        *(Field(slot, "Domain of the certificate that needs a plugin or an alias.", _DOMAIN) for slot in ACME_DOMAINS),
+        *(Field(slot, "Certificate domain that needs a plugin or an alias.", _DOMAIN) for slot in ACME_DOMAINS),
         Field(
             "ballooning-target",
             "Memory usage of the node, in percent, up to which guests with ballooning may grow.",

@@ -86,7 +86,7 @@ class MetricServer(Resource):
     )
     discriminator = Field(
         "type",
-        "Type of the server. Required to create it. V(opentelemetry) requires Proxmox VE 9.",
+        "Type of the server. Required to create the server. V(opentelemetry) requires Proxmox VE 9.",
         choices=["graphite", "influxdb", "opentelemetry"],
     )
     fields = (

@@ -43,7 +43,7 @@ class MultipathLun(Resource):
     path = "/cluster/multipath/wwid"
     key = Field(
         "wwid",
-        "WWID of the LUN. NVMe namespaces need no entry, because the kernel joins their paths.",
+        "WWID of the LUN. NVMe namespaces need no entry, because the kernel provides multipath for them.",
         pattern=r"(?!eui\.|uuid\.|nvme\.|\d+:-?\d)[A-Za-z0-9][A-Za-z0-9._:-]{0,127}",
         meaning="the WWID of a SCSI LUN",
     )
@@ -61,7 +61,12 @@ class MultipathLun(Resource):
             pattern=r"queue|fail|\d+",
             meaning="queue, fail or a number",
         ),
-        Field("paths-expected", "Expected number of paths. With fewer, the LUN is degraded.", INT, limits=(1, 2**31)),
+        Field(
+            "paths-expected",
+            "Expected number of paths. With fewer paths, the LUN counts as degraded.",
+            INT,
+            limits=(1, 2**31),
+        ),
     )
 
     def problems(self, api: Api, changes: Sequence[Change]) -> Iterable[Finding]:

@@ -125,7 +125,7 @@ class NotificationTarget(Resource):
     fields = (
         Field("comment", "Comment."),
         Field("disable", "Disable the target.", BOOL, default=False),
-        Field("mailto", "Mail addresses of the recipients.", texts("addresses")),
+        Field("mailto", "Email addresses of the recipients.", texts("addresses")),
         Field("mailto-user", "Proxmox users who receive mail at the address of their account.", texts("users")),
         Field("from-address", "Sender address."),
         Field("author", "Sender name."),

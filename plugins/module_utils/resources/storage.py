@@ -279,7 +279,8 @@ class Storage(Resource):
         Field("disable", "Define the storage without using it.", BOOL, default=False),
         Field(
             "shared",
-            "The same content is available on all nodes. This does not share anything by itself, it only tells Proxmox.",
+            "The same content is available on all nodes. This option does not share the storage. It only tells Proxmox that the"
+            " storage is already shared.",
             BOOL,
             default=False,
         ),
@@ -423,8 +424,8 @@ class Storage(Resource):
                 " there is none.",
                 "Without this key, the backups cannot be restored. Proxmox stores it in C(/etc/pve/priv/storage). Keep a copy"
                 " elsewhere.",
-                "Only O(config[].update_password=always) replaces a key. On a node, the module first saves the old one there"
-                " as C(STORAGE.enc.DIGEST).",
+                "Only O(config[].update_password=always) replaces a key. On a node, the module first saves the old key in that"
+                " directory as C(STORAGE.enc.DIGEST).",
             ],
             JSON,
             secret=True,
@@ -441,12 +442,12 @@ class Storage(Resource):
         Field("skip-cert-verification", "Do not verify the certificate of the ESXi host.", BOOL, default=False),
         Field(
             "prune-backups",
-            "Retention, as a dict or as Proxmox writes it (C(keep-daily=7,keep-weekly=4)).",
+            "Retention, as a dictionary or a Proxmox property string (C(keep-daily=7,keep-weekly=4)).",
             PRUNE,
         ),
         Field(
             "max-protected-backups",
-            "Maximum number of protected backups per guest. V(-1) is unlimited.",
+            "Maximum number of protected backups per guest. V(-1) means unlimited.",
             INT,
             limits=(-1, 2**31),
         ),
@@ -458,10 +459,14 @@ class Storage(Resource):
             instead="prune_backups",
             **_LAST_8,
         ),
-        Field("content-dirs", "Subdirectory for each content type, as a dict or as Proxmox writes it.", DIRECTORIES),
+        Field(
+            "content-dirs",
+            "Subdirectory for each content type, as a dictionary or a Proxmox property string.",
+            DIRECTORIES,
+        ),
         Field(
             "bwlimit",
-            "Bandwidth limits in KiB/s, as a dict or as Proxmox writes it.",
+            "Bandwidth limits in KiB/s, as a dictionary or a Proxmox property string.",
             BWLIMIT,
         ),
         Field("format", "Default format of new disk images.", choices=["raw", "qcow2", "subvol", "vmdk"]),
@@ -480,7 +485,8 @@ class Storage(Resource):
         ),
         Field(
             "is_mountpoint",
-            "Only use the storage while its directory is mounted (V(yes)), or while another directory is (its path).",
+            "Only use the storage while a file system is mounted. Set V(yes) to check the storage's own directory, or give the"
+            " path of another mount point.",
             SWITCH,
             default="no",
         ),

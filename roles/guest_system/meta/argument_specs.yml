@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Configure the system of a guest
+    short_description: Configure the operating system of a guest
     description:
       - Installs packages, sets the time zone, and shares an address with other guests, in guests with Debian or Ubuntu.
     options:
@@ -13,11 +13,11 @@ argument_specs:
       guest_system_timezone:
         type: str
         default: ''
-        description: Time zone, such as V(Europe/Vienna). If empty, the current one is kept.
+        description: Time zone, such as V(Europe/Vienna). If empty, the current setting is kept.
       guest_system_locale:
         type: str
         default: ''
-        description: Default locale, such as V(en_US.UTF-8). If empty, the current one is kept.
+        description: Default locale, such as V(en_US.UTF-8). If empty, the current setting is kept.
       guest_system_pairs:
         type: list
         elements: dict
@@ -34,11 +34,13 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Addresses of all guests that share it, of the same IP version and in the order in which they take over.
+            description: >-
+              Addresses of all guests that share the address, in the order in which they take over. All addresses must have
+              the same IP version.
           check:
             type: dict
             version_added: 0.3.0
-            description: Health checks. A guest only holds the address while all checks succeed inside it.
+            description: Health checks. A guest only holds the address while all checks succeed inside that guest.
             options:
               service:
                 type: str
@@ -52,4 +54,4 @@ argument_specs:
       guest_system_template:
         type: bool
         default: false
-        description: Prepare the guest for clones, which get a machine ID and SSH host keys of their own.
+        description: Prepare the guest for cloning, so that each clone gets its own machine ID and SSH host keys.

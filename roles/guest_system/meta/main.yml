@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: The baremetal.proxmox authors
-  description: Configure the system of a guest
+  description: Configure the operating system of a guest
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -5,7 +5,7 @@
     tasks_from: python
     rolespec_validate: false
 
-- name: Set the proxy and the CA certificates of the site
+- name: Configure the APT proxy and CA certificates
   baremetal.proxmox.step: {name: guest_system.site}
 
 - name: Configure the system

@@ -15,8 +15,8 @@ argument_specs:
       pbs_server_address:
         type: str
         description: >-
-          IP address that the host name resolves to and that clusters connect to. The host must already have it. Defaults to
-          C(ansible_host).
+          IP address that the host name resolves to and that clusters connect to. The address must already be configured on
+          the host. Defaults to C(ansible_host).
       pbs_server_repository:
         type: str
         choices: [no-subscription, enterprise, test, none]
@@ -74,7 +74,7 @@ argument_specs:
         type: list
         elements: str
         version_added: 0.3.0
-        description: NTP servers for chrony, optionally followed by chrony options. They replace all configured servers.
+        description: NTP servers for chrony, optionally followed by chrony options. This list replaces all configured servers.
       pbs_server_kernel:
         type: str
         version_added: 0.3.0
@@ -84,7 +84,7 @@ argument_specs:
         type: list
         elements: str
         version_added: 0.3.0
-        description: Kernel parameters to set. They replace parameters with the same key.
+        description: Kernel parameters to set. Each parameter replaces any existing parameter with the same key.
       pbs_server_cmdline_absent:
         type: list
         elements: str
@@ -102,7 +102,7 @@ argument_specs:
         type: bool
         default: false
         version_added: 0.3.0
-        description: Reboot the server if a setting requires it, as soon as no backup or job runs.
+        description: Reboot the server if a setting requires it, as soon as no backup or job is running.
       pbs_server_certificate_pem:
         type: str
         version_added: 0.3.0
@@ -116,7 +116,8 @@ argument_specs:
         type: list
         elements: dict
         version_added: 0.3.0
-        description: Domains to order a certificate for, at most five. An empty list removes them from the options.
+        description: >-
+          Domains to order a certificate for, at most five. An empty list removes all domains from the server's options.
         options:
           domain:
             type: str
@@ -137,7 +138,9 @@ argument_specs:
         type: int
         default: 30
         version_added: 0.3.0
-        description: Days before expiry at which an ACME certificate is renewed. For your own certificate, the role warns instead.
+        description: >-
+          Number of days before expiry at which an ACME certificate is renewed. For your own certificate, the role prints a
+          warning instead.
       pbs_server_certificate_absent:
         type: bool
         default: false
@@ -167,7 +170,7 @@ argument_specs:
         type: list
         elements: str
         version_added: 0.3.0
-        description: The datastores to recover. Defaults to all that a sync job copies.
+        description: The datastores to recover. Defaults to all datastores that a sync job copies.
       pbs_server_recover_owners:
         type: list
         elements: dict
@@ -205,7 +208,7 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Disks by their /dev/disk/by-id names. Only ZFS takes more than one.
+            description: Disks by their /dev/disk/by-id names. Only ZFS supports more than one disk.
           filesystem:
             type: str
             choices: [ext4, xfs, zfs]
@@ -247,26 +250,28 @@ argument_specs:
         choices: [merged, replaced, overridden]
         default: merged
         description: >-
-          How the lists are applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
-          defaults, V(overridden) also removes items that are not listed.
+          How the lists are applied. V(merged) adds and updates items. V(replaced) also resets omitted options to their
+          defaults, and V(overridden) also removes unlisted items.
       pbs_server_datastores_remove:
         type: list
         elements: str
         default: []
-        description: Datastores that V(overridden) may remove. Their backups stay on disk.
+        description: Datastores that C(state=absent) or V(overridden) may remove. Their backups stay on disk.
       pbs_server_encryption_keys_remove:
         type: list
         elements: str
         default: []
         no_log: false
         version_added: 0.3.0
-        description: Encryption keys that V(overridden) may remove. Their backups cannot be read without them.
+        description: >-
+          Encryption keys that C(state=absent) or V(overridden) may remove. Backups that were encrypted with a removed key
+          cannot be read without it.
       pbs_server_acme_accounts_remove:
         type: list
         elements: str
         default: []
         version_added: 0.3.0
-        description: ACME accounts that V(overridden) may deactivate. This cannot be undone.
+        description: ACME accounts that C(state=absent) or V(overridden) may deactivate. This cannot be undone.
       pbs_server_s3_endpoints:
         type: list
         elements: dict

@@ -2,7 +2,7 @@
 argument_specs:
   main:
     version_added: 0.3.0
-    short_description: Prove a new rack before it carries guests
+    short_description: Run acceptance tests on a new cluster
     description:
       - Tests cabling, sameness, networks, disks, guests and failures by using the rack, and writes the result as a page.
     options:
@@ -12,7 +12,8 @@ argument_specs:
       pve_accept_with_guests:
         type: bool
         default: false
-        description: Put load on networks and disks even if guests are running, and reset a node even if it has guests.
+        description: >-
+          Run the load tests on networks and disks even if guests are running, and reset a node even if it has guests.
       pve_accept_known:
         type: dict
         default: {}
@@ -20,19 +21,20 @@ argument_specs:
       pve_accept_limits:
         type: dict
         default: {}
-        description: Limits that differ from the defaults.
+        description: Overrides for the default thresholds.
         options:
           network_share:
             type: float
             description: >-
-              Minimum throughput as a fraction of the link speed, by default 0.7. For a bond, the speed of one member counts.
+              Minimum throughput as a fraction of the link speed, by default 0.7. For a bond, the link speed is the speed of
+              one member.
           network_load:
             type: float
             description: Maximum test traffic as a fraction of the link speed. The default of 1 saturates a bond.
           link_mbit:
             type: float
             version_added: 0.4.0
-            description: Minimum link speed in Mbit/s, by default 1000. The C(speed) of a network has precedence.
+            description: Minimum link speed in Mbit/s, by default 1000. The declared C(speed) of a network takes precedence.
           storage_link_mbit:
             type: float
             version_added: 0.4.0
@@ -40,7 +42,9 @@ argument_specs:
           link_factor:
             type: float
             version_added: 0.4.0
-            description: How many times slower than its card a link may be, by default 10. Management and corosync are exempt.
+            description: >-
+              Maximum ratio between the speed that a NIC supports and its link speed, by default 10. Management and corosync
+              links are exempt.
           frame_loss:
             type: float
             version_added: 0.4.0
@@ -65,7 +69,7 @@ argument_specs:
             description: Corosync latency in ms at which the load tests stop, by default 100.
           disk_factor:
             type: float
-            description: How many times slower than the median of its kind a disk may be, by default 3.
+            description: Maximum ratio between a disk's latency and the median for disks of the same type, by default 3.
           disk_noise_ms:
             type: float
             description: A disk whose latency is within this many ms of the median always passes, by default 0.2.
@@ -73,7 +77,8 @@ argument_specs:
             type: float
             version_added: 0.4.0
             description: >-
-              Maximum median latency in ms of an NVMe disk or its OSD, by default 2. A file system may take twice as long.
+              Maximum median latency in ms of an NVMe disk or its OSD, by default 2. For a file system, the limit is twice as
+              high.
           disk_ssd_ms:
             type: float
             version_added: 0.4.0
@@ -85,11 +90,11 @@ argument_specs:
           disk_stall_ms:
             type: float
             version_added: 0.4.0
-            description: Longest time for one request to a disk or OSD in ms, by default 1000.
+            description: Maximum latency in ms of a single request to a disk or OSD, by default 1000.
           disk_reallocated:
             type: float
             version_added: 0.4.0
-            description: Reallocated sectors or grown defects that a disk may have, by default 16.
+            description: Maximum number of reallocated sectors or grown defects on a disk, by default 16.
           disk_worn_percent:
             type: float
             version_added: 0.4.0
@@ -97,30 +102,34 @@ argument_specs:
           pool_mib:
             type: float
             version_added: 0.4.0
-            description: MiB/s that Ceph has to write and read. By default 15 with hard disks, else 30 to 100 by link speed.
+            description: >-
+              Minimum write and read throughput of Ceph in MiB/s. The default is 15 with hard disks, and otherwise 30 to 100,
+              depending on the link speed.
           canary_seconds:
             type: float
             version_added: 0.4.0
-            description: Time limit for each operation on the test guest (canary), such as a migration, by default 120.
+            description: >-
+              Time limit in seconds for each operation on the test guest (canary), such as a migration, by default 120.
           memory_share:
             type: float
             description: Fraction of the available memory that a burn-in uses, by default 0.75.
           link_seconds:
             type: float
-            description: Maximum interruption when a link fails, by default 10.
+            description: Maximum interruption in seconds when a link fails, by default 10.
           ceph_seconds:
             type: float
-            description: Maximum interruption of Ceph and of the cluster's file system after the reset, by default 60.
+            description: >-
+              Maximum interruption in seconds of Ceph and the cluster file system after a node is reset, by default 60.
           ha_seconds:
             type: float
-            description: Time limit for HA to restart the test guest, by default 300.
+            description: Time limit in seconds for HA to restart the test guest, by default 300.
           boot_seconds:
             type: float
-            description: Time limit for the reset node to come back, by default 900.
+            description: Time limit in seconds for the node to come back online after the reset, by default 900.
       pve_accept_seconds:
         type: int
         default: 10
-        description: Duration of the load on each network and on the scratch pool, up to 120.
+        description: Duration in seconds of the load test on each network and on the scratch pool, at most 120.
       pve_accept_burn_in_minutes:
         type: int
         default: 0
@@ -129,17 +138,22 @@ argument_specs:
         type: list
         elements: str
         default: [acceptance.html, acceptance.json, acceptance.xml]
-        description: Files on the controller. The suffix selects the format, C(.html), C(.md), C(.json), or C(.xml) for JUnit.
+        description: >-
+          Output files on the controller. The file extension selects the format, which is C(.html), C(.md), C(.json), or
+          C(.xml) for JUnit.
       pve_accept_earlier:
         type: str
-        description: The JSON file of a run to compare with. By default, the one that this run replaces.
+        description: >-
+          The JSON file of an earlier run to compare the results with. By default, the role uses the JSON file that this run
+          overwrites.
       pve_accept_install:
         type: bool
         default: true
-        description: Install lldpd, iperf3, fio and stress-ng where a stage needs them. Their services stay off.
+        description: Install lldpd, iperf3, fio and stress-ng where a stage needs them. Their services are not started.
       pve_accept_port:
         type: int
-        description: TCP port for iperf3. By default 60050, and 7300 in a network of Ceph that is not for management.
+        description: >-
+          TCP port for iperf3. The default is 60050, or 7300 on a Ceph network that is not also the management network.
       pve_accept_storage:
         type: str
         description: Storage for the disk of the test guest. By default, a storage that all nodes have, preferably shared.
@@ -154,4 +168,4 @@ argument_specs:
       pve_accept_spare_vmid:
         type: int
         default: 9000000
-        description: First VMID for the canary.
+        description: Lowest VMID to use for the test guest (canary).

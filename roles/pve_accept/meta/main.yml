@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: The baremetal.proxmox authors
-  description: Prove a new rack before it carries guests
+  description: Run acceptance tests on a new cluster
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -27,7 +27,7 @@
   register: __pve_accept_arm
   failed_when: false
 
-- name: Hand a canary to HA
+- name: Add a canary to HA
   baremetal.proxmox.step: {name: accept.ha_canary, item: "{{ item }}"}
   loop: "{{ query('baremetal.proxmox.decided', 'accept.ha_canary') }}"
   register: __pve_accept_ha_canary

@@ -3,7 +3,7 @@
 - name: Read the rack, and plan the tests
   tags: [always]
   block:
-    - name: Look which nodes answer
+    - name: Check which nodes respond
       baremetal.proxmox.step: {name: accept.reach}
       register: __pve_accept_reach
 
@@ -53,7 +53,7 @@
       any_errors_fatal: true
       tags: [always]
 
-    - name: Clear up after interrupted runs
+    - name: Clean up after interrupted runs
       ansible.builtin.import_tasks: clear.yml
       tags: [always]
 
@@ -95,7 +95,7 @@
       when: lookup('baremetal.proxmox.due', 'accept.fails')
       tags: [failure]
 
-    - name: Clear up
+    - name: Clean up
       ansible.builtin.import_tasks: clear.yml
       tags: [always]
 
@@ -105,7 +105,7 @@
       failed_when: false
       tags: [always]
 
-- name: Judge the tests, and write the result
+- name: Evaluate the tests, and write the result
   ansible.builtin.import_tasks: result.yml
   when: not ansible_check_mode
   tags: [always, sameness]

@@ -21,7 +21,7 @@
     apply: {tags: [always]}
   when: lookup('baremetal.proxmox.due', 'verify_servers.wanted')
 
-- name: Judge the tests
+- name: Evaluate the tests
   baremetal.proxmox.step: {name: accept.verdict}
   register: __pve_accept_verdict
   run_once: true

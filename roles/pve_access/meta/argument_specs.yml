@@ -11,8 +11,8 @@ argument_specs:
         choices: [merged, replaced, overridden]
         default: merged
         description: >-
-          How the lists are applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
-          defaults, V(overridden) also removes items that are not listed. Built-in realms and roles and C(root@pam) are never
+          How the lists are applied. V(merged) adds and updates items. V(replaced) also resets omitted options to their
+          defaults, and V(overridden) also removes unlisted items. Built-in realms and roles and C(root@pam) are never
           removed.
       pve_access_members:
         type: list

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Make failures reach a person
+    short_description: Configure alerts and health monitoring
     version_added: 0.3.0
     description:
       - Routes the notifications of the cluster and the backup servers, sets up mail and log forwarding, and installs the watch.
@@ -14,7 +14,7 @@ argument_specs:
         description: Email addresses that receive alerts.
       pve_alerts_relay:
         type: dict
-        description: The server through which Postfix sends all mail of the machine.
+        description: SMTP relay through which Postfix sends all mail from the host.
         options:
           server:
             type: str
@@ -34,7 +34,7 @@ argument_specs:
             description: Verify the certificate of the server.
           username:
             type: str
-            description: User name at the relay.
+            description: User name for the relay.
           password:
             type: str
             no_log: true
@@ -47,12 +47,12 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: URLs to which the messages are posted.
+        description: Webhooks that receive the alerts as HTTP POST requests.
         options:
           name:
             type: str
             required: true
-            description: Name of the webhook. Its target is C(alerts-NAME).
+            description: Name of the webhook. The notification target is named C(alerts-NAME).
           url:
             type: str
             required: true
@@ -77,7 +77,9 @@ argument_specs:
       pve_alerts_mail_to_root:
         type: bool
         default: false
-        description: With recipients or webhooks, keep Proxmox's own target C(mail-to-root) enabled, which gets all messages.
+        description: >-
+          Keep Proxmox's built-in C(mail-to-root) target enabled even if you configure recipients or webhooks. That target
+          receives all notifications.
       pve_alerts_test:
         type: bool
         default: true
@@ -90,7 +92,7 @@ argument_specs:
           server:
             type: str
             required: true
-            description: Host name or address. With V(tls), the name in its certificate.
+            description: Host name or address. With V(tls), this must match the name in the server's certificate.
           port:
             type: int
             description: Defaults to 514, and to 6514 for V(tls).
@@ -112,8 +114,8 @@ argument_specs:
       pve_alerts_watch:
         type: bool
         description: >-
-          Whether nodes and backup servers run the health monitor (watch). By default, they do if there are recipients, webhooks
-          or a heartbeat. V(false) removes the monitor.
+          Whether nodes and backup servers run the health monitor (watch). By default, the monitor runs if you configure
+          recipients, webhooks or a heartbeat. V(false) removes the monitor.
       pve_alerts_watch_interval:
         type: int
         default: 60
@@ -125,10 +127,10 @@ argument_specs:
       pve_alerts_backup_max_age:
         type: str
         default: 8d
-        description: Age at which the latest backup of a guest in a backup job is too old.
+        description: Maximum age of the latest backup of each guest that is in a backup job.
       pve_alerts_heartbeat:
         type: str
         no_log: true
         description: >-
-          URL that one node requests in each check interval, as long as the cluster has quorum. An empty string removes it. A
-          backup server only sends a heartbeat if no node uses the same URL.
+          URL that one node requests in each check interval, as long as the cluster has quorum. An empty string disables the
+          heartbeat. A backup server only sends a heartbeat if no node uses the same URL.

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: The baremetal.proxmox authors
-  description: Make failures reach a person
+  description: Configure alerts and health monitoring
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -62,7 +62,8 @@ argument_specs:
             no_log: false
             description: >-
               RSA public key (PEM) of at least 3072 bits on the controller. Each backup then includes a copy of the encryption
-              key that only your private key can decrypt. After you replace it, older backups still need the old private key.
+              key that only your private key can decrypt. After you replace the public key, older backups still need the old
+              private key.
           prune_backups:
             type: raw
             description: >-
@@ -81,11 +82,11 @@ argument_specs:
           recreate:
             type: bool
             description: >-
-              Allow a change of C(server) or C(datastore), for which the storage is removed and defined again with its keys.
-              No backups are moved.
+              Allow C(server) or C(datastore) to change. The role then removes the storage and recreates it with the same
+              encryption keys. No backups are moved.
       pve_backup_user:
         type: str
-        description: User on the backup servers. Defaults to C(CLUSTER@pbs).
+        description: User account that the cluster uses on the backup servers. Defaults to C(CLUSTER@pbs).
       pve_backup_jobs:
         type: list
         elements: dict
@@ -95,18 +96,19 @@ argument_specs:
         choices: [merged, replaced, overridden]
         default: merged
         description: >-
-          How the list is applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
-          defaults, V(overridden) also removes items that are not listed.
+          How the list is applied. V(merged) adds and updates items. V(replaced) also resets omitted options to their
+          defaults, and V(overridden) also removes unlisted items.
       pve_backup_files:
         type: list
         elements: dict
         default: []
-        description: Scheduled backups of files, of the nodes or inside guests. Each job needs C(storage), C(nfs) or C(mount).
+        description: >-
+          Scheduled file backups, which run on the nodes or inside guests. Each job needs C(storage), C(nfs) or C(mount).
         options:
           name:
             type: str
             required: true
-            description: Name of the job. Its units are called C(baremetal-file-backup-NAME).
+            description: Name of the job. The job's systemd units are named C(baremetal-file-backup-NAME).
           state:
             type: str
             choices: [present, absent]
@@ -115,7 +117,7 @@ argument_specs:
           guests:
             type: list
             elements: str
-            description: Names of guests in C(pve_guests) that run the job. Without them, nodes run it.
+            description: Names of guests in C(pve_guests) that run the job. If you omit this key, the job runs on the nodes.
           nodes:
             type: list
             elements: str
@@ -125,25 +127,25 @@ argument_specs:
             elements: str
             default: []
             description: >-
-              Directories to back up. Tar archives can also include single files. File systems that are mounted below them are
-              left out.
+              Directories to back up. Tar archives can also include single files. File systems that are mounted below these
+              paths are not included.
           node_configuration:
             type: bool
             default: false
-            description: Back up C(/etc), C(/etc/pve) and a consistent copy of the database of pmxcfs.
+            description: Back up C(/etc), C(/etc/pve) and a consistent copy of the pmxcfs database.
           before:
             type: list
             elements: str
             default: []
             description: >-
-              Command to run first, such as a database dump, as a list of arguments. If it fails, the backup fails.
+              Command to run first, such as a database dump, as a list of arguments. If the command fails, the backup fails.
           schedule:
             type: str
             default: daily
-            description: Calendar event of systemd, such as V(daily) or V(Sun 03:00).
+            description: Schedule as a systemd calendar event, such as V(daily) or V(Sun 03:00).
           storage:
             type: str
-            description: Storage of C(pve_backup_storages) to back up to. A guest gets a token and a namespace of its own.
+            description: Storage in C(pve_backup_storages) to back up to. A guest gets a token and a namespace of its own.
           server:
             type: str
             version_added: 0.3.0
@@ -155,12 +157,13 @@ argument_specs:
           test:
             type: bool
             version_added: 0.3.0
-            description: Test a new or changed job of a guest with a small backup to the backup server. Defaults to V(true).
+            description: Test each new or changed guest job with a small backup to the backup server. Defaults to V(true).
           encryption_key:
             type: raw
             no_log: true
             description: >-
-              Text of a key file without a passphrase, for backups of a guest to a backup server. Never the cluster's key.
+              Contents of a key file without a passphrase, to encrypt a guest's backups to a backup server. You cannot use the
+              cluster's key.
           nfs:
             type: str
             description: NFS share for tar archives, as C(SERVER:/EXPORT). It is only mounted while the job runs.
@@ -170,7 +173,8 @@ argument_specs:
           directory:
             type: str
             description: >-
-              Directory in the share, in which the archives are below C(CLUSTER/HOST). Defaults to C(file-backups).
+              Directory on the share. The archives are stored in its C(CLUSTER/HOST) subdirectory. Defaults to
+              C(file-backups).
           keep:
             type: int
             description: Number of tar archives to keep. Required with C(nfs) and C(mount).

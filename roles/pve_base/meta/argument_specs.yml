@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Set the APT proxy and the CA certificates of the site
+    short_description: Configure your APT proxy and CA certificates
     version_added: 0.3.0
     description:
       - Runs on nodes and backup servers before their first package is installed.
@@ -9,14 +9,14 @@ argument_specs:
     options:
       pve_base_proxy:
         type: str
-        description: URL of the proxy for APT, such as C(http://proxy.example.org:3128). An empty string removes it.
+        description: URL of the proxy for APT, such as C(http://proxy.example.org:3128). An empty string removes the setting.
       pve_base_proxy_username:
         type: str
-        description: User name at the proxy.
+        description: User name for the proxy.
       pve_base_proxy_password:
         type: str
         no_log: true
-        description: Password at the proxy.
+        description: Password for the proxy.
       pve_base_proxy_exceptions:
         type: list
         elements: str

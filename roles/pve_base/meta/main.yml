@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: The baremetal.proxmox authors
-  description: Set the proxy and the CA certificates of the site
+  description: Configure your APT proxy and CA certificates
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -46,10 +46,12 @@ argument_specs:
         type: str
         choices: [quincy, reef, squid, tentacle, umbrella]
         description: >-
-          Ceph release. Proxmox VE 8 supports V(quincy), V(reef) and V(squid), Proxmox VE 9 supports V(squid),
-          V(tentacle) and, from 9.3, V(umbrella). Defaults to the installed release. A new cluster gets the one that
-          C(pve_ceph_repository_url) names, or else V(tentacle) from 9.2 and V(squid) before. Only C(ceph_upgrade.yml) changes an
-          installed release. With a release that this collection does not know, the repositories are left as they are.
+          Ceph release. Proxmox VE 8 supports V(quincy), V(reef) and V(squid). Proxmox VE 9 supports V(squid), V(tentacle)
+          and, from 9.3, V(umbrella). Defaults to the installed release. A new cluster gets the release in
+          C(pve_ceph_repository_url). Otherwise, it gets V(tentacle) on Proxmox VE 9.2 and later, and V(squid) on earlier
+          releases. Only C(ceph_upgrade.yml) changes an installed release. With a release that this collection does not know,
+          the repositories are left as they are.
+          the repositories are left as they are.
       pve_ceph_repository:
         type: str
         choices: [enterprise, no-subscription, test, manual]
@@ -73,10 +75,10 @@ argument_specs:
           network.
       pve_ceph_size:
         type: int
-        description: Number of replicas for new pools that do not set it. Defaults to 3.
+        description: Default number of replicas for new pools. Defaults to 3.
       pve_ceph_min_size:
         type: int
-        description: Minimum number of replicas for I/O, for new pools that do not set it. Defaults to 2.
+        description: Default C(min_size) for new pools, which is the minimum number of replicas required for I/O. Defaults to 2.
       pve_ceph_osds:
         type: list
         elements: dict
@@ -113,7 +115,7 @@ argument_specs:
             description: Wipe the disk first. Requires C(-e ceph_allow_wipe=true).
           crush_location:
             type: dict
-            description: CRUSH location by bucket type, such as C(rack), if it differs from that of the host.
+            description: CRUSH location by bucket type, such as C(rack), if it differs from the host's location.
           replaces:
             type: list
             elements: int
@@ -153,8 +155,8 @@ argument_specs:
         choices: [merged, replaced, overridden]
         default: merged
         description: >-
-          How the list of pools is applied. V(merged) creates and updates pools, V(replaced) also resets omitted options to
-          their defaults, V(overridden) also removes pools that are not listed. These must be named in
+          How the list of pools is applied. V(merged) creates and updates pools. V(replaced) also resets omitted options to
+          their defaults, and V(overridden) also removes unlisted pools. You must confirm each removal in
           C(pve_ceph_pools_remove).
       pve_ceph_pools_remove:
         type: list
@@ -259,7 +261,8 @@ argument_specs:
           keyring:
             type: str
             no_log: true
-            description: Credentials of the user. V(rbd) takes the content of a keyring file, V(cephfs) only the key.
+            description: >-
+              Credentials of the user. For V(rbd), this is the content of a keyring file. For V(cephfs), it is only the key.
           conf:
             type: str
             no_log: true

@@ -16,5 +16,5 @@
       ansible.builtin.include_tasks: upgrade_cluster.yml
       when: lookup('baremetal.proxmox.due', 'ceph_upgrade.wanted')
   always:
-    - name: Release the cluster
+    - name: Release the cluster lock
       baremetal.proxmox.step: {name: ceph_upgrade.unlock}

@@ -17,7 +17,7 @@ argument_specs:
       pve_certificate_domains:
         type: list
         elements: dict
-        description: Domains to order a certificate for, at most six. An empty list removes them from the node options.
+        description: Domains to order a certificate for, at most six. An empty list removes all domains from the node options.
         options:
           domain:
             type: str
@@ -56,10 +56,10 @@ argument_specs:
         choices: [merged, replaced, overridden]
         default: merged
         description: >-
-          How the lists are applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
-          defaults, V(overridden) also removes items that are not listed.
+          How the lists are applied. V(merged) adds and updates items. V(replaced) also resets omitted options to their
+          defaults, and V(overridden) also removes unlisted items.
       pve_certificate_allow_remove:
         type: list
         elements: str
         default: []
-        description: Names of ACME accounts that V(overridden) may deactivate. This cannot be undone.
+        description: Names of ACME accounts that C(state=absent) or V(overridden) may deactivate. This cannot be undone.

@@ -27,8 +27,8 @@ argument_specs:
         elements: dict
         default: []
         description: >-
-          Corosync links of this node. A running cluster gets exactly these links, and keeps its own if the list is empty.
-          Defaults to link 0 on the address that the node name resolves to.
+          Corosync links of this node. A running cluster is reconfigured to have exactly these links. If the list is empty,
+          the cluster keeps its current links. Defaults to link 0 on the address that the node name resolves to.
         options:
           number:
             type: int
@@ -52,22 +52,23 @@ argument_specs:
         choices: [ticket, password, ssh]
         default: ticket
         description: >-
-          How a joining node authenticates. V(ticket) uses a short-lived ticket from a member and needs no setup, V(password)
-          uses C(pve_cluster_root_password), V(ssh) uses root's existing SSH keys.
+          How a joining node authenticates. V(ticket) uses a short-lived ticket from a member and needs no setup. V(password)
+          uses C(pve_cluster_root_password), and V(ssh) uses root's existing SSH keys.
       pve_cluster_root_password:
         type: str
         no_log: true
-        description: Password of C(root@pam) on the cluster members, for V(password).
+        description: Password of C(root@pam) on the cluster members. Only used with the V(password) join method.
       pve_cluster_qdevice:
         type: str
         description: >-
-          Host in the inventory that gives the cluster another vote if its number of nodes is even, so that one of two nodes keeps
-          quorum without the other. Any Debian machine outside the cluster, such as the backup server.
+          Inventory host that provides an additional vote as a QDevice if the cluster has an even number of nodes. With this
+          vote, a two-node cluster keeps quorum when one node fails. You can use any Debian machine outside the cluster, such
+          as the backup server.
       pve_cluster_qdevice_address:
         type: str
         description: >-
-          IP address at which the nodes reach O(pve_cluster_qdevice). The default is its C(ansible_host). Without
-          O(pve_cluster_qdevice), it declares an existing QDevice that the role leaves alone.
+          IP address at which the nodes reach O(pve_cluster_qdevice). The default is that host's C(ansible_host). Without
+          O(pve_cluster_qdevice), this variable declares an existing QDevice that the role leaves alone.
       pve_cluster_timeout:
         type: int
         default: 300

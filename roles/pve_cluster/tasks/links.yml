@@ -4,7 +4,7 @@
   check_mode: true
   register: __pve_cluster_link_survey
 
-- name: Change the links while this run holds the cluster
+- name: Change the links under the cluster lock
   block:
     - name: Lock the cluster and disarm HA
       baremetal.proxmox.step: {name: cluster.enter}

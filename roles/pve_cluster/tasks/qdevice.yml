@@ -30,6 +30,6 @@
       baremetal.proxmox.step: {name: qdevice.trust}
       run_once: true
 
-- name: Give the cluster the vote of the QDevice if its number of nodes is even, or else remove it
+- name: Add the QDevice if the number of nodes is even, and remove it otherwise
   baremetal.proxmox.step: {name: qdevice.vote}
   run_once: true

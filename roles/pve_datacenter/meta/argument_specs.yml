@@ -11,8 +11,8 @@ argument_specs:
         choices: [merged, replaced, overridden]
         default: merged
         description: >-
-          How the lists are applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
-          defaults, V(overridden) also removes items that are not listed.
+          How the lists are applied. V(merged) adds and updates items. V(replaced) also resets omitted options to their
+          defaults, and V(overridden) also removes unlisted items.
       pve_datacenter_options:
         type: dict
         description: Datacenter options, in the format of C(config) of the module M(baremetal.proxmox.datacenter_options).

@@ -2,7 +2,7 @@
 argument_specs:
   main:
     version_added: 0.2.0
-    short_description: Prove that backups can be restored and boot
+    short_description: Test that backups can be restored and booted
     description:
       - Restores guests under spare VMIDs, boots the copies without a network, and removes them.
     options:
@@ -13,18 +13,18 @@ argument_specs:
       pve_drill_count:
         type: int
         default: 3
-        description: Number of guests to test without O(pve_drill_guests).
+        description: Number of guests to test if O(pve_drill_guests) is not set.
       pve_drill_checks:
         type: dict
         default: {}
-        description: Commands by VMID or name, each of which has to succeed in the copy of that guest, such as V(pg_isready).
+        description: Maps a VMID or guest name to a command, such as V(pg_isready), that must succeed in the copy of that guest.
       pve_drill_timeout:
         type: int
         default: 600
-        description: Seconds for a copy to boot and pass its check.
+        description: Time limit in seconds for a copy to boot and pass its check.
       pve_drill_backup_storage:
         type: str
-        description: The only storage on which to look for backups.
+        description: Restrict the search for backups to this storage.
       pve_drill_storages:
         type: dict
         default: {}
@@ -36,7 +36,7 @@ argument_specs:
       pve_drill_spare_vmid:
         type: int
         default: 9000000
-        description: First VMID for the copies.
+        description: Lowest VMID to use for the temporary copies.
       pve_drill_parallel:
         type: int
         default: 1

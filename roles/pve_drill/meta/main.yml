@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: The baremetal.proxmox authors
-  description: Prove that backups can be restored and boot
+  description: Test that backups can be restored and booted
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -3,7 +3,7 @@
   baremetal.proxmox.step: {name: drill.read}
   register: __pve_read
 
-- name: Clear up after interrupted runs
+- name: Clean up after interrupted runs
   baremetal.proxmox.step: {name: drill.leftovers}
   run_once: true
 

@@ -2,5 +2,5 @@
 - name: Test the backups
   ansible.builtin.import_tasks: drills.yml
 
-- name: Judge the drills
+- name: Evaluate the drills
   ansible.builtin.import_tasks: verdict.yml

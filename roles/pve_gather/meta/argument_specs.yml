@@ -17,7 +17,9 @@ argument_specs:
       pve_gather_project:
         type: bool
         default: false
-        description: Write a whole project for a shell, Molecule and AWX, with the inventory in its directory C(inventory).
+        description: >-
+          Generate a complete project for the command line, Molecule and AWX. The inventory is written to the project's
+          C(inventory) directory.
       pve_gather_collection_url:
         type: str
         description: Git repository from which the project installs this collection. Required for a project.
@@ -27,7 +29,9 @@ argument_specs:
         description: Branch, tag or commit in that repository. The project pins the commit.
       pve_gather_groups:
         type: dict
-        description: Hosts of the new inventory by group (C(pve) and C(pbs)). Defaults to all hosts of the play in C(pve).
+        description: >-
+          The hosts to put in each group of the new inventory (C(pve) and C(pbs)). Defaults to all hosts of the play in
+          C(pve).
       pve_gather_keep:
         type: list
         elements: str

@@ -14,7 +14,7 @@ argument_specs:
       pve_ha_placement:
         type: list
         elements: dict
-        description: Where the guests run.
+        description: Placement rules that control on which nodes the HA guests run.
         options:
           name:
             type: str
@@ -29,10 +29,11 @@ argument_specs:
             type: str
             choices: [pin, prefer, exclude, avoid, together, apart]
             description: >-
-              Type of placement. V(pin) restricts the guests to the nodes, V(prefer) lets them run elsewhere if none of the
-              nodes is online. V(exclude) keeps them off the nodes, V(avoid) only as long as another node is online.
-              V(together) keeps them on one node, V(apart) on different nodes. V(together) and V(apart) require Proxmox VE 9,
-              V(exclude) and V(avoid) 9.2.6 on all nodes.
+              Type of placement. V(pin) restricts the guests to the listed nodes, whereas V(prefer) lets them run elsewhere if
+              none of these nodes is online. V(exclude) keeps the guests off the listed nodes, whereas V(avoid) only does so
+              as long as another node is online. V(together) keeps the guests on the same node, and V(apart) keeps them on
+              different nodes. V(together) and V(apart) require Proxmox VE 9. V(exclude) and V(avoid) require Proxmox VE 9.2.6
+              on all nodes.
           guests:
             type: list
             elements: str
@@ -41,8 +42,8 @@ argument_specs:
             type: list
             elements: str
             description: >-
-              Nodes for V(pin), V(prefer), V(exclude) and V(avoid). The first two also take C(NODE:PRIORITY), and prefer the
-              highest priority.
+              Nodes for V(pin), V(prefer), V(exclude) and V(avoid). With C(pin) and C(prefer), you can also write
+              C(NODE:PRIORITY), and HA prefers the nodes with the highest priority.
           comment:
             type: str
             description: Comment.
@@ -51,7 +52,7 @@ argument_specs:
         choices: [merged, overridden]
         default: merged
         description: >-
-          How the lists are applied. V(merged) adds and updates items, V(overridden) also removes HA resources, groups and
+          How the lists are applied. V(merged) adds and updates items, and V(overridden) also removes HA resources, groups and
           rules that are not listed. The guests themselves are kept.
       pve_ha_shutdown_policy:
         type: str
@@ -61,9 +62,10 @@ argument_specs:
         type: str
         description: >-
           Kernel module of the watchdog that resets a node without quorum, such as C(ipmi_watchdog). A change takes effect at
-          the next boot. Without one, a node keeps its watchdog, which is C(softdog) after the installation. Defaults to
-          C(pve_host_watchdog).
+          the next boot. If no module is set, a node keeps its current watchdog, which is C(softdog) on a new installation.
+          Defaults to C(pve_host_watchdog).
       pve_ha_watchdog_check:
         type: bool
         default: true
-        description: Fail if a node has no working watchdog. Disable the check for containers, which have none.
+        description: >-
+          Fail if a node has no working watchdog. Disable this check if the nodes are containers, which have no watchdog.

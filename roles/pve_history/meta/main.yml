@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: The baremetal.proxmox authors
-  description: Show who has changed a cluster
+  description: Show who changed what on a cluster
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -15,7 +15,9 @@ argument_specs:
         description: Domain for the FQDN in C(/etc/hosts). Defaults to the inventory name after the first dot.
       pve_host_address:
         type: str
-        description: IP address that the node name resolves to. The host must already have it. Defaults to C(ansible_host).
+        description: >-
+          IP address that the node name resolves to. The address must already be configured on the host. Defaults to
+          C(ansible_host).
       pve_host_cluster_name:
         type: str
         description: >-
@@ -48,8 +50,8 @@ argument_specs:
         choices: [fresh, always, never]
         default: fresh
         description: >-
-          When the role may reboot a node. V(fresh) reboots only nodes that have no guests and are not in a cluster, V(always)
-          also reboots cluster members, one at a time, V(never) leaves reboots to you.
+          When the role may reboot a node. V(fresh) reboots only nodes that have no guests and are not in a cluster. V(always)
+          also reboots cluster members, one at a time. V(never) leaves reboots to you.
       pve_host_reboot_timeout:
         type: int
         default: 900
@@ -58,8 +60,8 @@ argument_specs:
         type: bool
         default: true
         description: >-
-          Install CPU microcode, which enables Debian's component C(non-free-firmware). Skipped in VMs and containers, and if
-          C(pve_host_repository) is V(none).
+          Install CPU microcode, which also enables Debian's C(non-free-firmware) component. Skipped in VMs and containers,
+          and if C(pve_host_repository) is V(none).
       pve_host_subscription_key:
         type: str
         no_log: true
@@ -70,7 +72,7 @@ argument_specs:
       pve_host_ntp_servers:
         type: list
         elements: str
-        description: NTP servers for chrony, optionally followed by chrony options. They replace all configured servers.
+        description: NTP servers for chrony, optionally followed by chrony options. This list replaces all configured servers.
       pve_host_kernel:
         type: str
         version_added: 0.3.0
@@ -79,7 +81,9 @@ argument_specs:
       pve_host_cmdline:
         type: list
         elements: str
-        description: Kernel parameters to set, such as C(intel_iommu=on). They replace parameters with the same key.
+        description: >-
+          Kernel parameters to set, such as C(intel_iommu=on). Each parameter replaces any existing parameter with the same
+          key.
       pve_host_cmdline_absent:
         type: list
         elements: str
@@ -90,7 +94,7 @@ argument_specs:
         description: Kernel modules to load now and at every boot.
       pve_host_module_options:
         type: dict
-        description: Options by kernel module, each as one string.
+        description: Maps each kernel module to its options, written as a single string.
       pve_host_module_blacklist:
         type: list
         elements: str
@@ -104,7 +108,7 @@ argument_specs:
       pve_host_swap:
         type: str
         choices: [keep, 'off']
-        description: V(off) disables swap permanently, V(keep) leaves it alone.
+        description: V(off) disables swap permanently, and V(keep) leaves the swap configuration unchanged.
       pve_host_zfs_arc_max:
         type: str
         description: Maximum size of the ZFS ARC, in bytes or as C(8G).
@@ -121,16 +125,16 @@ argument_specs:
         choices: [absent, security]
         description: >-
           V(security) installs Debian security updates automatically. It never upgrades Proxmox packages and never reboots.
-          V(absent) removes the package C(unattended-upgrades).
+          V(absent) removes the C(unattended-upgrades) package.
       pve_host_iscsi_initiator:
         type: str
         description: >-
-          iSCSI initiator name, such as C(iqn.2026-01.org.example:pve1). Each node needs its own, and the SAN has to allow it.
-          Defaults to the name that Debian has generated.
+          iSCSI initiator name, such as C(iqn.2026-01.org.example:pve1). Each node needs a unique name, and the SAN must grant
+          access to that name. Defaults to the name that Debian has generated.
       pve_host_multipath_wwids:
         type: list
         elements: str
-        description: WWIDs of the LUNs of a SAN that the node reaches through several paths. Others are left alone.
+        description: WWIDs of the SAN LUNs to configure for multipath on this node. Other LUNs are left unchanged.
   python:
     short_description: Ensure Python is installed
     description:

@@ -18,7 +18,7 @@
 - name: Remove unattended-upgrades
   baremetal.proxmox.step: {name: host.unattended_upgrades}
 
-- name: Upgrade a fresh node before it gets Ceph
+- name: Upgrade a fresh node before installing Ceph
   baremetal.proxmox.step: {name: host.upgrade}
   register: __pve_host_upgraded
 

@@ -16,7 +16,8 @@ argument_specs:
       pve_install_bmc_boot_mode:
         type: str
         choices: [uefi, bios]
-        description: Firmware mode for the installer. By default, Redfish leaves it as it is, and IPMI asks for V(uefi).
+        description: >-
+          Firmware mode for the installer. By default, the mode is not changed with Redfish, and is set to V(uefi) with IPMI.
       pve_install_bmc_username:
         type: str
         description: User name for the BMC.
@@ -36,7 +37,7 @@ argument_specs:
         choices: [media, pxe, http, stick]
         description: >-
           How the machine gets the installer: from the virtual drive of its BMC, over the network by PXE or UEFI HTTP boot, or
-          from a USB stick. Only V(media) needs a BMC. The default is V(media), and V(pxe) with IPMI.
+          from a USB stick. Only V(media) needs a BMC. The default is V(media), or V(pxe) if the BMC uses IPMI.
       pve_install_serial:
         type: str
         description: Serial number or Dell service tag of the machine. Required unless C(pve_install_mac) is set.
@@ -54,14 +55,15 @@ argument_specs:
         type: str
         choices: [zfs, btrfs, ext4, xfs]
         default: zfs
-        description: Root file system. V(ext4) and V(xfs) are on LVM and take one disk.
+        description: Root file system. V(ext4) and V(xfs) are created on LVM, and only support a single disk.
       pve_install_dns:
         type: str
         description: IP address of the DNS server. Defaults to the gateway.
       pve_install_root_password:
         type: str
         no_log: true
-        description: Password of root, or its hash. By default it is random, so that root can only log in with an SSH key.
+        description: >-
+          The root password, or its hash. By default, the password is random, so that root can only log in with an SSH key.
       pve_install_ssh_keys:
         type: list
         elements: str
@@ -88,7 +90,8 @@ argument_specs:
       pve_allow_reinstall:
         type: bool
         description: >-
-          Allow this run to install machines with C(pve_install_reinstall) again. Set it with C(-e), never in the inventory.
+          Allow this run to reinstall the machines that have C(pve_install_reinstall) set. Set it with C(-e), never in the
+          inventory.
       pve_install_address:
         type: str
         description: Host name or IPv4 address at which the machines and their BMCs reach the controller. Detected by default.
@@ -104,11 +107,13 @@ argument_specs:
         type: str
         choices: [dnsmasq, isc, kea]
         default: dnsmasq
-        description: The DHCP server of the management network. The run shows the lines that it needs for network boots.
+        description: >-
+          The DHCP server of the management network. The run prints the configuration lines that this server needs for network
+          boots.
       pve_install_ipxe:
         type: path
         default: /usr/lib/ipxe/snponly.efi
-        description: File on the controller with the iPXE that UEFI HTTP boot loads.
+        description: Path on the controller of the iPXE binary for UEFI HTTP boot.
       pve_install_directory:
         type: path
         default: ~/.ansible/baremetal_proxmox_install
@@ -116,12 +121,12 @@ argument_specs:
       pve_install_known_hosts:
         type: path
         default: ~/.ssh/known_hosts
-        description: File on the controller that gets the SSH host keys of the installed machines.
+        description: File on the controller in which the SSH host keys of the installed machines are saved.
       pve_install_boot_timeout:
         type: int
         default: 1200
-        description: Seconds that a machine may take to boot, first the installer and then the installed system.
+        description: Boot timeout in seconds. It applies to booting the installer, and again to booting the installed system.
       pve_install_timeout:
         type: int
         default: 3600
-        description: Seconds that the installation may take, and that the run waits for the next machine started by hand.
+        description: Installation timeout in seconds. The run also waits this long for you to boot the next machine manually.

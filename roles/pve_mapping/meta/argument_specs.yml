@@ -15,5 +15,5 @@ argument_specs:
         choices: [merged, replaced, overridden, deleted]
         default: merged
         description: >-
-          How the list is applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
-          defaults, V(overridden) also removes items that are not listed, V(deleted) removes the listed items.
+          How the list is applied. V(merged) adds and updates items. V(replaced) also resets omitted options to their
+          defaults, and V(overridden) also removes unlisted items. V(deleted) removes the listed items.

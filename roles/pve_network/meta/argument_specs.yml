@@ -16,7 +16,7 @@ argument_specs:
         type: str
         choices: [merged, overridden]
         default: merged
-        description: V(merged) keeps interfaces that are not listed, V(overridden) removes them.
+        description: V(merged) keeps interfaces that are not listed, and V(overridden) removes them.
       pve_network_confirm_timeout:
         type: int
         default: 60

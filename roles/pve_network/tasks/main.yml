@@ -15,7 +15,7 @@
   ansible.builtin.include_tasks: install.yml
   when: lookup('baremetal.proxmox.due', 'network.packages')
 
-- name: Change the network while this run holds the cluster
+- name: Change the network under the cluster lock
   block:
     - name: Lock the cluster
       baremetal.proxmox.step: {name: network.lock}

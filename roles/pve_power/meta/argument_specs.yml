@@ -14,22 +14,23 @@ argument_specs:
         type: list
         elements: int
         default: []
-        description: VMIDs of guests that are turned off if they are paused or do not shut down in time. They lose unsaved data.
+        description: >-
+          VMIDs of guests that may be stopped forcibly if they are paused or do not shut down in time. They lose unsaved data.
       pve_power_skip:
         type: list
         elements: int
         default: []
-        description: VMIDs of guests that the startup leaves stopped, although they ran before.
+        description: VMIDs of guests to leave stopped at startup, even though they were running before the shutdown.
       pve_power_others:
         type: list
         elements: str
         default: []
-        description: Other hosts of the inventory to turn off after the nodes and on before them, such as backup servers.
+        description: Other inventory hosts, such as backup servers, to power off after the nodes and to power on before them.
       pve_power_offline:
         type: list
         elements: str
         default: []
-        description: Hosts that are off and stay off, such as a broken node.
+        description: Hosts that are already powered off and should stay off, such as a broken node.
       pve_power_bmc:
         type: dict
         description: BMC of the machine. By default, the BMC at C(pve_install_bmc_address), if any.
@@ -53,13 +54,13 @@ argument_specs:
             description: Password.
           validate_certs:
             type: bool
-            description: Whether to validate the certificate of the BMC. It is validated by default.
+            description: Whether to validate the certificate of the BMC. The certificate is validated by default.
           ca_path:
             type: path
             description: File on the controller with the CA certificates to trust, instead of the system's trust store.
           serial:
             type: str
-            description: Serial number or Dell service tag of the machine. Required if the BMC manages several.
+            description: Serial number or Dell service tag of the machine. Required if the BMC manages several machines.
       pve_power_ceph_accept:
         type: list
         elements: str

@@ -20,8 +20,8 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          Limits that differ from the defaults. The key C(levels) sets checks to V(fail), V(warn) or V(off). Groups of hosts
-          can have their own values.
+          Overrides for the default thresholds. The C(levels) key sets the level of each check to V(fail), V(warn) or V(off).
+          Groups of hosts can have their own values.
       pve_preflight_overrides:
         type: dict
         default: {}

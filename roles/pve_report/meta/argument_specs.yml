@@ -9,8 +9,8 @@ argument_specs:
         type: list
         elements: path
         description: >-
-          Files on the controller. The suffix selects the format, C(.html), C(.md) or C(.json). Defaults to C(report.html), or to
-          no report in C(site.yml).
+          Output files on the controller. The file extension selects the format, which is C(.html), C(.md) or C(.json).
+          Defaults to C(report.html), but none in C(site.yml).
       pve_report_archive:
         type: dict
         version_added: 0.4.0
@@ -25,4 +25,4 @@ argument_specs:
           path:
             type: path
             required: true
-            description: Directory on that host. Each run adds a subdirectory that is named after its time in UTC.
+            description: Directory on that host. Each run adds a subdirectory that is named after the UTC time of the run.

@@ -16,7 +16,7 @@ argument_specs:
         options:
           vmid:
             type: int
-            description: VMID that the guest had.
+            description: Original VMID of the guest.
           name:
             type: str
             description: Name of the guest.
@@ -28,7 +28,7 @@ argument_specs:
             description: Use the last backup before this time, instead of O(pve_restore_before).
           new_vmid:
             type: int
-            description: Restore it under this VMID.
+            description: Restore the guest under this VMID.
           node:
             type: str
             description: Node of the guest.
@@ -37,20 +37,21 @@ argument_specs:
             description: Start the guest.
           onboot:
             type: bool
-            description: Start it with its node.
+            description: Start the guest when its node boots.
           unique:
             type: bool
-            description: Give it new MAC addresses.
+            description: Give the guest new MAC addresses.
       pve_restore_confirm:
         type: str
         version_added: 0.4.0
         description: >-
-          Name of the cluster, or of a standalone node. If it is empty or does not match, a restore of the whole site is refused.
-          A new AWX template requires it, except in check mode.
+          Name of the cluster, or of a standalone node. If this variable is defined but is empty or does not match, the
+          playbook refuses to restore the whole site. A new AWX template requires it, except in check mode.
       pve_restore_site:
         type: bool
         description: >-
-          Restore all guests that are missing, and build the site. Set it to use O(pve_restore_guests) only for exceptions.
+          Rebuild the site and restore all missing guests, even if O(pve_restore_guests) is set. That variable then only lists
+          the guests that need special settings.
       pve_restore_exclude:
         type: list
         elements: int
@@ -60,15 +61,18 @@ argument_specs:
       pve_restore_before:
         type: str
         description: >-
-          Use the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). Without a zone, it is UTC.
+          Use the last backups before this time, such as V(2026-11-21) or V(2026-11-21T14:30+01:00). A time without an offset
+          is read as UTC.
       pve_restore_replace:
         type: list
         elements: str
         default: []
-        description: Existing guests that may be replaced, each by VMID and name, such as V(110 web). They lose their data.
+        description: >-
+          Existing guests that may be replaced, each by VMID and name, such as V(110 web). The current data of these guests is
+          lost.
       pve_restore_backup_storage:
         type: str
-        description: The only storage on which to look for backups.
+        description: Restrict the search for backups to this storage.
       pve_restore_storages:
         type: dict
         default: {}
@@ -76,11 +80,13 @@ argument_specs:
       pve_restore_check_space:
         type: bool
         default: true
-        description: Require that the storages have room. A storage with compression may need less space than estimated.
+        description: >-
+          Check that the target storages have enough free space. A storage with compression may need less space than
+          estimated.
       pve_restore_spare_vmid:
         type: int
         default: 9000000
-        description: First VMID for the trial restore that precedes a replacement.
+        description: Lowest VMID to use for the test restore that runs before a guest is replaced.
       pve_restore_parallel:
         type: int
         default: 4

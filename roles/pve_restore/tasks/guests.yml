@@ -3,7 +3,7 @@
   baremetal.proxmox.step: {name: restore.names}
   register: __pve_read
 
-- name: Clear up after interrupted runs
+- name: Clean up after interrupted runs
   baremetal.proxmox.step: {name: restore.leftovers}
   run_once: true
 

@@ -11,7 +11,7 @@
   baremetal.proxmox.step: {name: restore.choice}
   run_once: true
 
-- name: Ask the backup servers that the cluster does not know yet
+- name: Query the backup servers that are not connected to the cluster yet
   baremetal.proxmox.step: {name: restore.servers, item: "{{ item }}"}
   loop: "{{ query('baremetal.proxmox.decided', 'restore.servers') }}"
   delegate_to: "{{ item }}"

@@ -35,8 +35,8 @@ argument_specs:
       pve_security_tls_ciphers:
         type: str
         default: ECDHE+AESGCM:ECDHE+CHACHA20
-        description: Its ciphers for TLS 1.2.
+        description: Ciphers that pveproxy accepts for TLS 1.2 when hardening is enabled.
       pve_security_confirm_timeout:
         type: int
         default: 120
-        description: Seconds after which an unconfirmed change of SSH is rolled back.
+        description: Seconds after which an unconfirmed change to the SSH configuration is rolled back.

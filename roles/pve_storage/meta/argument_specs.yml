@@ -16,7 +16,8 @@ argument_specs:
         default: []
         description: >-
           ZFS pools, volume groups and file systems to create on empty disks of this node, as in C(config) of the module
-          M(baremetal.proxmox.node_storage). Each becomes a storage of the cluster, for the nodes that have it.
+          M(baremetal.proxmox.node_storage). Each entry becomes a cluster storage that is restricted to the nodes that define
+          it.
         options:
           name:
             type: str
@@ -26,7 +27,7 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Disks as C(/dev/disk/by-id/…). Only ZFS and Btrfs take more than one.
+            description: Disks as C(/dev/disk/by-id/…). Only ZFS and Btrfs support more than one disk.
           type:
             type: str
             required: true
@@ -39,7 +40,8 @@ argument_specs:
               RAID level of a ZFS pool or Btrfs file system. Btrfs only supports the first three choices. Defaults to V(single).
           vdevs:
             type: int
-            description: Number of mirror or RAIDZ vdevs. C(devices) is split into as many equal groups. Defaults to V(1).
+            description: >-
+              Number of mirror or RAIDZ vdevs. C(devices) is split into this many groups of equal size. Defaults to V(1).
           draid:
             type: dict
             description: Layout of a dRAID pool.
@@ -64,7 +66,7 @@ argument_specs:
           cache:
             type: list
             elements: str
-            description: Cache devices (L2ARC) of a ZFS pool. Remove failed ones with C(zpool remove).
+            description: Cache devices (L2ARC) of a ZFS pool. Remove failed cache devices with C(zpool remove).
           special:
             type: list
             elements: str
@@ -83,20 +85,21 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          ZFS pools to import even if another host or an earlier installation has not exported them. If a host still uses
-          the pool, this destroys it.
+          ZFS pools to import even if another host or an earlier installation has not exported them. A forced import destroys
+          the pool if another host is still using it.
       pve_storage_allow_extend:
         type: list
         elements: str
         default: []
-        description: ZFS pools that get the additional disks in O(pve_storage_local). Adding a vdev cannot be undone.
+        description: >-
+          ZFS pools that may be extended with the additional disks in O(pve_storage_local). Adding a vdev cannot be undone.
       pve_storage_shared:
         type: list
         elements: dict
         default: []
         description: >-
-          Volume groups on LUNs of a SAN, as in C(config) of the module M(baremetal.proxmox.storage_shared_lvm). Each becomes a
-          shared storage of all nodes.
+          Volume groups on LUNs of a SAN, as in C(config) of the module M(baremetal.proxmox.storage_shared_lvm). Each entry
+          becomes a shared storage on all nodes.
         options:
           name:
             type: str
@@ -105,7 +108,7 @@ argument_specs:
           wwid:
             type: str
             required: true
-            description: WWID of the LUN. It has to be empty, or to hold the volume group.
+            description: WWID of the LUN. The LUN must either be empty or already contain the volume group.
           vgname:
             type: str
             description: Name of the volume group. Defaults to C(name).
@@ -114,9 +117,9 @@ argument_specs:
         choices: [merged, replaced, overridden, deleted]
         default: merged
         description: >-
-          How the list is applied. V(merged) adds and updates items, V(replaced) also resets omitted options to their
-          defaults, V(overridden) also removes items that are not listed, V(deleted) removes the listed items. Storages that a
-          guest uses or that another variable defines are always kept.
+          How the list is applied. V(merged) adds and updates items. V(replaced) also resets omitted options to their
+          defaults, and V(overridden) also removes unlisted items. V(deleted) removes the listed items. Storages that a guest
+          uses or that another variable defines are always kept.
       pve_storage_multipath:
         type: list
         elements: dict

@@ -1,9 +1,9 @@
 ---
-- name: Use the disks of the node
+- name: Set up storage on the disks of the node
   ansible.builtin.include_tasks: disks.yml
   when: lookup('baremetal.proxmox.due', 'storage.survey')
 
-- name: Use the LUNs of the SAN
+- name: Set up storage on the SAN LUNs
   ansible.builtin.include_tasks: shared.yml
   when: lookup('baremetal.proxmox.due', 'storage.shared')
 

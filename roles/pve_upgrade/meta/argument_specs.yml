@@ -21,14 +21,15 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          What may happen to running guests, by VMID, name, tag, or C(*) for all others: V(migrate), V(interrupt) or V(keep), as
-          in O(baremetal.proxmox.node_maintenance#module:guests). A list of these entries keeps its order in AWX.
+          What may happen to running guests, by VMID, name, tag, or C(*) for all others: V(migrate), V(interrupt) or V(keep),
+          as in O(baremetal.proxmox.node_maintenance#module:guests). To preserve the order of the entries in AWX, write them
+          as a list.
       pve_upgrade_quorum:
         type: bool
         default: true
         description: >-
-          Refuse the upgrade if the other nodes have no quorum without the one that is upgraded. Two nodes without a QDevice
-          require V(false).
+          Refuse to upgrade a node if the remaining nodes would lose quorum without it. Two nodes without a QDevice require
+          V(false).
       pve_upgrade_reboot:
         type: str
         choices: [auto, never]

@@ -4,7 +4,7 @@
   ansible.builtin.include_tasks: look.yml
   when: __pve_upgrade_found is undefined
 
-- name: Look for guests that keep the node from a reboot
+- name: Look for guests that prevent a reboot of the node
   baremetal.proxmox.step: {name: upgrade.obstacles}
   check_mode: true
   register: __pve_upgrade_obstacles

@@ -23,7 +23,8 @@ argument_specs:
       pve_plan_approved:
         type: str
         description: >-
-          A file that C(plan.yml) has written. C(site.yml) stops before its first change if it would do anything else.
+          An approved plan file from C(plan.yml). C(site.yml) stops before its first change if it would do anything that is
+          not in this plan.
       pve_plan_fail:
         type: bool
         default: false
@@ -32,13 +33,15 @@ argument_specs:
         type: str
         version_added: 0.5.0
         description: >-
-          Tells this inventory from others that manage the same cluster, for the plan's notes on what it no longer declares.
-          Without a name, an inventory is recognized by its path or its content.
+          Name that distinguishes this inventory from others that manage the same cluster. The plan uses the name to track the
+          objects that this inventory no longer declares. Without a name, an inventory is recognized by its path or its
+          content.
       pve_untracked:
         type: list
         elements: str
         version_added: 0.5.0
-        description: Objects that the inventory no longer declares and that the plan should not name, such as C(user alice@pve).
+        description: >-
+          Objects that the inventory no longer declares and that the plan should stop listing, such as C(user alice@pve).
       pve_read_timeout:
         type: int
         default: 180
@@ -52,7 +55,7 @@ argument_specs:
           tasks:
             type: str
             required: true
-            description: File with a list of tasks. A relative path starts at the directory of the inventory.
+            description: File with a list of tasks. A relative path is resolved from the inventory directory.
           before:
             type: str
             choices: &phases
@@ -81,10 +84,11 @@ argument_specs:
           after:
             type: str
             choices: *phases
-            description: The phase after which the tasks run, in place of C(before).
+            description: The phase after which the tasks run. Set either this key or C(before).
       pve_networks:
         type: dict
         description: >-
           Networks by name. Each has a C(cidr) and optionally a C(gateway), C(mtu), C(vlan) and C(purposes), a list of
           C(management), C(cluster), C(storage), C(ceph_public), C(ceph_cluster), C(migration), C(backup) and C(guests). If
-          set, every host address must belong to one of them. With C(speed), C(accept.yml) expects that many Mbit/s of each link.
+          set, every host address must belong to one of them. If you set C(speed) in Mbit/s, C(accept.yml) expects each link
+          to run at that speed.

@@ -68,12 +68,12 @@ argument_specs:
       pve_verify_backup_max_age:
         type: str
         description: >-
-          Fail if a guest of a backup job has no intact backup younger than this, such as V(2d), or has a mount point without the
-          setting C(backup). C(site.yml) skips this check, because new guests have no backups yet.
+          Fail if a guest in a backup job has no intact backup younger than this, such as V(2d), or has a mount point on which
+          C(backup) is not set. C(site.yml) skips this check, because new guests have no backups yet.
       pve_verify_drill_max_age:
         type: str
         description: >-
-          Fail if a guest of a backup job has no successful drill younger than this, such as V(5w), or if its last drill has
+          Fail if a guest in a backup job has no successful drill younger than this, such as V(5w), or if its last drill has
           failed. C(site.yml) skips this check.
       pve_verify_notifications:
         type: bool

@@ -98,7 +98,7 @@ def first_of(names: Iterable[str], most: int) -> str:
 @ROWS.add(
     "no-job/{vmid}",
     Guests,
-    title="No backup job includes a guest",
+    title="A guest is not included in any backup job",
     advice="Add it to pve_backup_jobs",
     severity=Severity.WARNING,
     left_out={Consumer.WATCH: "This is a setting, not an event"},
@@ -112,7 +112,7 @@ def no_job(reading: Guests, _context: Context) -> Faults:
 @ROWS.add(
     "backup/{vmid}",
     Guests,
-    title="A guest of a backup job has no backup within `pve_alerts_backup_max_age` ({limit} days for the filter `report`)",
+    title="A guest in a backup job has no backup within `pve_alerts_backup_max_age` ({limit} days in the `report` filter)",
     advice="Check the log of the job",
     severity=Severity.WARNING,
     limit=7,
@@ -182,7 +182,7 @@ def future(reading: FutureBackups, context: Context) -> Faults:
 @ROWS.add(
     "intact-backup/{vmid}",
     Guests,
-    title="A guest of a backup job has no intact backup of its own within `pve_verify_backup_max_age`",
+    title="A guest in a backup job has no intact backup of its own within `pve_verify_backup_max_age`",
     advice="Make a new backup",
     explained_by=["backup/{vmid}"],
     left_out={Consumer.WATCH: "The check has to open a backup of each guest"},
@@ -199,7 +199,8 @@ def intact(reading: Guests, context: Context) -> Faults:
 @ROWS.add(
     "left-out/{vmid}",
     Gap,
-    title="Backups leave out a volume. With `pve_verify_backup_max_age`, a failure if nobody has excluded it",
+    title="A volume is not included in backups. With `pve_verify_backup_max_age`, this is a failure unless the volume is"
+    " explicitly excluded",
     advice="Set 'backup' on the volume",
     severity=Severity.WARNING,
     left_out={Consumer.WATCH: "This is a setting, not an event"},
@@ -215,7 +216,8 @@ def gap(reading: Gap, context: Context) -> Faults:
 @ROWS.add(
     "drill/{vmid}",
     Guests,
-    title="The last drill has failed, or none has passed within `pve_verify_drill_max_age`. Without that, a warning",
+    title="The last drill has failed, or none has passed within `pve_verify_drill_max_age`. Only a warning if that variable is"
+    " not set",
     advice="Run a drill, and read its error",
     left_out=NEEDS_INVENTORY,
 )

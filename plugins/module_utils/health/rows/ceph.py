@@ -179,7 +179,7 @@ def osd_down(reading: Osd, _context: Context) -> Faults:
 @ROWS.add(
     "osd-out/{number}",
     Osd,
-    title="An OSD is up and out",
+    title="An OSD is up, but marked out",
     advice="Remove it, or mark it in",
     left_out={Consumer.WATCH: "Such an OSD is being drained on purpose"},
 )
@@ -223,8 +223,8 @@ def cephfs(reading: CephFs, _context: Context) -> Faults:
 @ROWS.add(
     "ceph/{check}",
     HealthCheck,
-    title="A health check of Ceph. [Some](ceph.md#health-warnings) are only warnings. Errors and inaccessible data are"
-    " critical, and never explained or suppressed",
+    title="A Ceph health check is failing. [Some checks](ceph.md#health-warnings) are only warnings. Errors and inaccessible"
+    " data are critical, and are always reported",
     advice="Check 'ceph health detail'",
     quiet=Quiet.RUN,
     explained_by=["node", "osd", "mon"],

@@ -97,7 +97,7 @@ class Releases:
 @ROWS.add(
     "shutdown",
     Shutdown,
-    title="The cluster has not been started completely after `shutdown.yml`",
+    title="The cluster has not been fully started after `shutdown.yml`",
     advice=shutdown_record.REMEDY,
     left_out={Consumer.WATCH: "No alerts are sent during a shutdown"},
 )
@@ -189,7 +189,7 @@ def link(reading: Corosync, _context: Context) -> Faults:
 @ROWS.add(
     "qdevice",
     Corosync,
-    title="The QDevice does not vote",
+    title="The QDevice is not providing its vote",
     advice="Check its QNetd host (corosync-qdevice-tool -s)",
     quiet=Quiet.RUN,
 )

@@ -158,7 +158,7 @@ def thin_pool(reading: ThinPool, context: Context) -> Faults:
 @ROWS.add(
     "zfs/{node}/{pool}/{part}",
     ZfsPool,
-    title="A ZFS pool has a faulty disk, errors in its `data`, or a bad `state`. A warning for a hot spare",
+    title="A ZFS pool has a faulty disk, errors in its `data`, or a bad `state`. A failed hot spare is only a warning",
     advice="Check 'zpool status -v'",
     severity=Severity.CRITICAL,
     rounds=OFTEN,

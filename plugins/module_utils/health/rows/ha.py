@@ -72,7 +72,8 @@ def missing(reading: Ha, _context: Context) -> Faults:
 @ROWS.add(
     "ha/{sid}",
     Ha,
-    title="An HA resource is in the state `fence`, `freeze`, `error` or `recovery`. The last two are never suppressed",
+    title="An HA resource is in the state `fence`, `freeze`, `error` or `recovery`. Alerts for `error` and `recovery` are never"
+    " suppressed",
     advice="Check 'ha-manager status' and the guest's last task",
     severity=Severity.CRITICAL,
     quiet=Quiet.NODE,

@@ -127,7 +127,7 @@ def unread(reading: Unread, _context: Context) -> Faults:
 @ROWS.add(
     "watch/{node}",
     Watch,
-    title="The watch of a node that is online has missed {limit} rounds",
+    title="The health monitor of an online node has missed {limit} check intervals",
     advice="Check 'journalctl -u baremetal-proxmox-watch' on that node",
     limit=10,
     quiet=Quiet.NODE,
@@ -171,7 +171,7 @@ def api(reading: Api, _context: Context) -> Faults:
 @ROWS.add(
     "certificate/{node}/{file}",
     Certificate,
-    title="A certificate has expired. A warning in its last {limit} days",
+    title="A certificate has expired. Reported as a warning during its last {limit} days",
     advice="Renew it",
     limit=14,
     rounds=SELDOM,
@@ -195,7 +195,7 @@ def certificate(reading: Certificate, context: Context) -> Faults:
 @ROWS.add(
     "bond/{node}/{bond}",
     Bond,
-    title="A member of a Linux bond is down. A warning if it has left its LACP group or has vanished",
+    title="A member of a Linux bond is down. Only a warning if the member has left its LACP group or has disappeared",
     advice="Check its card, cable and switch port",
     quiet=Quiet.NODE,
 )

@@ -35,7 +35,7 @@ class Memory:
 @ROWS.add(
     "support/{release}",
     Support,
-    title="The support of a release, such as `ceph-squid`, ends within {limit} days",
+    title="Support for a release, such as `ceph-squid`, ends within {limit} days",
     advice="Plan the upgrade to the next release",
     severity=Severity.WARNING,
     limit=90,
@@ -51,7 +51,7 @@ def support(reading: Support, context: Context) -> Faults:
 @ROWS.add(
     "memory",
     Memory,
-    title="The guests do not fit if the largest node fails",
+    title="The remaining nodes would not have enough memory for all guests if the largest node failed",
     advice="Add memory or a node",
     severity=Severity.WARNING,
     left_out=_PLANNING,

@@ -69,7 +69,7 @@ def frr(reading: Router, _context: Context) -> Faults:
 @ROWS.add(
     "bgp/{node}/{peer}",
     BgpSession,
-    title="A BGP session is down. A warning if the peer is not known as a node and another session is up",
+    title="A BGP session is down. Only a warning if the peer is not a known node and another session is up",
     advice="Check FRR on the peer, and that the firewalls accept TCP port 179",
     rounds=OFTEN,
     quiet=Quiet.RUN,

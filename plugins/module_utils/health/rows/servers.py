@@ -112,7 +112,7 @@ def damage(reading: Datastore, _context: Context) -> Faults:
 @ROWS.add(
     "job/{node}/{job}",
     Job,
-    title="A job or garbage collection of a backup server has failed. A warning if it has no schedule",
+    title="A job or garbage collection of a backup server has failed. Only a warning if the job has no schedule",
     advice="Read the log of its task",
     left_out=SENT_BY_PROXMOX,
 )

@@ -70,7 +70,7 @@ def inactive(reading: Storage, _context: Context) -> Faults:
 @ROWS.add(
     "storage/{storage}/{node}",
     Capacity,
-    title="A storage is above `pve_alerts_full_percent`. The ID of a shared one has no node",
+    title="A storage is above `pve_alerts_full_percent`. For a shared storage, the ID does not include a node",
     advice="Free some space, or extend it",
     severity=Severity.WARNING,
 )

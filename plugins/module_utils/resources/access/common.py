@@ -27,7 +27,7 @@ ROOT = "root@pam"
 
 EXPIRE = Field(
     "expire",
-    "Expiration date in seconds since 1970 (Unix time). V(0) never expires.",
+    "Expiration date in seconds since 1970 (Unix time). V(0) means no expiration.",
     INT,
     default=0,
     limits=(0, 2**53),

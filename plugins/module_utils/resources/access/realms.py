@@ -153,8 +153,8 @@ class Realm(AccessResource):
         Field("default", "Preselect the realm in the login window.", BOOL, default=False),
         Field(
             "tfa",
-            "Second factor that is required for all users, as Proxmox writes it (V(type=oath,digits=6)). Never shown, because"
-            " it can contain a key.",
+            "Second factor that is required for all users, as a Proxmox property string (V(type=oath,digits=6)). Never shown,"
+            " because it can contain a key.",
             _TFA,
             secret=True,
             readable=True,
@@ -197,25 +197,25 @@ class Realm(AccessResource):
         ),
         Field(
             "sync-defaults-options",
-            "Default options for syncs, as a dict or as Proxmox writes it. See M(baremetal.proxmox.realm_sync_job) for their"
-            " values.",
+            "Default options for syncs, as a dictionary or a Proxmox property string. See M(baremetal.proxmox.realm_sync_job)"
+            " for their values.",
             _SYNC,
         ),
         Field("case-sensitive", "User names are case-sensitive.", BOOL, default=True),
         Field(
             "check-connection",
-            "Test the connection to the server before the realm is created or changed. If the test fails, so does the module.",
+            "Test the connection to the server before the realm is created or changed. If the test fails, the module fails.",
             BOOL,
             transient=True,
         ),
         Field(
             "sync",
             [
-                "When to synchronize users and groups at once: V(never), which is the default, V(always), or V(missing), which is"
-                " if the realm has no users and groups yet, or lacks one of O(needed). The role passes those that ACL entries"
-                " name.",
-                "The scope is that of O(config[].sync_defaults_options), or else V(both). This sync sets the members of groups,"
-                " but removes no user, group or ACL entry.",
+                "When to sync users and groups immediately: V(never) (the default), V(always) or V(missing). With V(missing),"
+                " the realm is synced if it has no users and groups yet, or lacks an entry of O(needed). The role sets that"
+                " option to the users and groups that ACL entries refer to.",
+                "The sync uses the scope in O(config[].sync_defaults_options), or V(both) by default. This sync sets the"
+                " members of groups, but removes no user, group or ACL entry.",
             ],
             once=True,
             choices=["never", "missing", "always"],
@@ -338,7 +338,7 @@ class RealmSyncJob(AccessResource):
         Field("scope", "What to synchronize.", choices=_SCOPES, required=True),
         Field(
             "remove-vanished",
-            "What to remove of users and groups that no longer exist in the directory: V(none), or V(acl), V(entry) and"
+            "What to remove when a user or group no longer exists in the directory: V(none), or V(acl), V(entry) and"
             " V(properties), separated by semicolons.",
             _REMOVED,
             default="none",

@@ -132,7 +132,7 @@ class Role(Emptied):
     fields = (
         Field(
             "privs",
-            "Privileges of the role. The role V(Administrator) has all privileges of a release.",
+            "Privileges of the role. The built-in V(Administrator) role has every privilege that the installed release supports.",
             SET,
             pattern=r"[A-Za-z]+(\.[A-Za-z]+)+",
             meaning="a privilege such as VM.Audit",
@@ -237,8 +237,8 @@ class User(Emptied):
         Field(
             "password",
             [
-                "Password, 8 to 64 characters. Only for the realms C(pam) and C(pve).",
-                "In the realm C(pam), it replaces the password of the Linux account on the node that answers.",
+                "Password, 8 to 64 characters. Only for the C(pam) and C(pve) realms.",
+                "In the C(pam) realm, this changes the password of the Linux account on the node that handles the API request.",
                 "An API token cannot change the password of an existing user.",
             ],
             secret=True,

@@ -77,22 +77,24 @@ class CephFs(CephResource):
     fields = (
         Field(
             "pg_num",
-            "Number of placement groups of the first data pool, V(128) by default. The metadata pool gets a quarter of it.",
+            "Number of placement groups of the first data pool, V(128) by default. The metadata pool gets a quarter of that"
+            " number.",
             INT,
             transient=True,
             limits=(8, 32768),
         ),
         Field(
             "data_pools",
-            "Additional data pools, which must exist. Directory layouts select them. They cannot be detached.",
+            "Additional data pools, which must exist. Use directory layouts to store files in them. A data pool cannot be"
+            " detached later.",
             SET,
             refers=CephPool,
             generated=True,
         ),
         Field(
             "add_storage",
-            "Create a storage definition with the name of the file system, unless it has one. V(false) does not remove an"
-            " existing definition.",
+            "Create a storage definition with the name of the file system, unless the file system already has a storage"
+            " definition. V(false) does not remove an existing definition.",
             BOOL,
             generated=True,
         ),

@@ -160,7 +160,7 @@ class CephPool(CephResource):
         Field(
             "size",
             [
-                "Number of replicas. With 1, a single failed disk loses data.",
+                "Number of replicas. With only one replica, a single disk failure causes data loss.",
                 "For an erasure-coded pool, this applies to the metadata.",
             ],
             INT,
@@ -204,29 +204,29 @@ class CephPool(CephResource):
         ),
         Field(
             "application",
-            "Application that uses the pool, V(rbd) by default. Ceph cannot change it.",
+            "Application that uses the pool, V(rbd) by default. The application cannot be changed later.",
             generated=True,
             choices=["rbd", "cephfs", "rgw"],
         ),
         Field(
             "crush_rule",
-            "CRUSH rule. For an erasure-coded pool, it applies to the metadata. The data has a rule that Ceph creates from the"
-            " profile.",
+            "CRUSH rule. For an erasure-coded pool, it applies to the metadata. The data pool uses a rule that Ceph creates"
+            " from the erasure code profile.",
             refers=CrushRule,
             generated=True,
         ),
         Field(
             "erasure-coding",
-            "Erasure coding with C(k) data chunks and C(m) coding chunks, as a dict or as Proxmox writes it (C(k=2,m=1))."
-            " C(profile) names an existing erasure code profile. Without it, Proxmox creates one, whose failure domain is"
-            " C(host) by default.",
+            "Erasure coding with C(k) data chunks and C(m) coding chunks, as a dictionary or a Proxmox property string"
+            " (C(k=2,m=1)). C(profile) names an existing erasure code profile. Otherwise, Proxmox creates a profile, whose"
+            " failure domain is C(host) by default.",
             CODING,
             fixed=True,
         ),
         Field(
             "add_storages",
-            "Create a storage definition with the name of the pool, unless the pool has one. V(true) by default for an"
-            " erasure-coded pool. V(false) does not remove an existing definition.",
+            "Create a storage definition with the name of the pool, unless the pool already has a storage definition. V(true)"
+            " by default for an erasure-coded pool. V(false) does not remove an existing definition.",
             BOOL,
             generated=True,
         ),

@@ -116,8 +116,8 @@ class S3User(_OfGateway):
         Field("quota", "Maximum size of all buckets of the user together, such as V(500G).", BYTES),
         Field(
             "secret_file",
-            "File for the keys, in the format of the AWS command line. Below C(/etc/pve/priv), it is available on all nodes, and"
-            " only to root.",
+            "File for the keys, in the credentials format of the AWS CLI. A file below C(/etc/pve/priv) is available on all"
+            " nodes, and only root can read it.",
             PATH,
             once=True,
             pattern=r"/etc/pve/priv/[^/]+",

@@ -89,11 +89,12 @@ class GuestFirewall(WithLists):
         Field("dhcp", "Accept DHCP.", BOOL, default=True),
         Field("ndp", "Accept NDP (IPv6 neighbor discovery).", BOOL, default=True),
         Field("radv", "Allow the guest to send IPv6 router advertisements.", BOOL, default=False),
-        Field("macfilter", "Drop packets from other MAC addresses than that of the interface.", BOOL, default=True),
+        Field("macfilter", "Drop packets whose source MAC address is not the interface's own.", BOOL, default=True),
         Field(
             "ipfilter",
             "Drop packets from addresses that are not in the IP set of their interface, such as V(ipfilter-net0). The fixed"
-            " addresses of a container always pass. An interface that has such an IP set is filtered in any case.",
+            " addresses of a container always pass. An interface that has such an IP set is always filtered, regardless of this"
+            " option.",
             BOOL,
             default=False,
         ),
@@ -101,11 +102,12 @@ class GuestFirewall(WithLists):
         Field("log_level_out", "Log level for outgoing traffic.", default="nolog", choices=LOG_LEVELS),
         Field("aliases", "Aliases of the guest.", guest_lists.ALIASES),
         Field("ipsets", "IP sets of the guest.", guest_lists.IPSETS),
-        Field("rules", "Rules in their order.", _RULES),
+        Field("rules", "Rules in the order of evaluation.", _RULES),
         Field(
             "addresses",
-            "Addresses of the guest. If their interface has an IP filter, those that it would drop are added to its IP set."
-            " That is the interface on which one of them is configured, or else the first one.",
+            "Addresses of the guest. If the interface has an IP filter, any of these addresses that the filter would drop are"
+            " added to its IP set. This applies to the interface on which one of the addresses is configured, or otherwise to"
+            " the first interface.",
             ADDRESSES,
             transient=True,
         ),

@@ -64,7 +64,7 @@ def _kind(name: str, read_one: Callable[[Mapping[str, Any]], Entry], spec: Mappi
     return Kind(name, read, lambda _entries: "", {"type": "list", "elements": "dict", "options": spec})
 
 
-_COMMENT = {"type": "str", "description": "Comment. An empty one removes it."}
+_COMMENT = {"type": "str", "description": "Comment. An empty string removes the comment."}
 ALIASES = _kind(
     "aliases",
     read_alias,

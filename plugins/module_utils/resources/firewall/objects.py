@@ -197,7 +197,7 @@ class Alias(_Named):
     reported = ("ipversion",)
     key = Field(
         "name",
-        "Name of the alias. Upper and lower case are the same.",
+        "Name of the alias. Names are case-insensitive.",
         Kind("name", lambda value: STR.read(value).strip().lower(), str),
         pattern=rf"(?=.{{2,64}}$){NAME}",
         meaning="a name of letters, digits, '-' and '_', starting with a letter",
@@ -355,7 +355,10 @@ class SecurityGroup(_Collection, WithLists):
         pattern=rf"(?=.{{2,18}}$){LOWER}",
         meaning=f"{LOWER_MEANING}, at most 18 characters",
     )
-    fields = (Field("comment", "Comment."), Field("rules", "All rules of the security group, in their order.", RULES))
+    fields = (
+        Field("comment", "Comment."),
+        Field("rules", "All rules of the security group, in the order of evaluation.", RULES),
+    )
 
     def __init__(self) -> None:
         self._answers: dict[str, Sequence[Mapping[str, Any]]] = {}

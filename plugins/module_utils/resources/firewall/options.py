@@ -72,9 +72,9 @@ class FirewallOptions(FirewallResource, Settings):
         Field(
             "trial",
             [
-                "Enable the firewall for 60 seconds. Proxmox disables it again unless the module runs once more without"
-                " O(config.trial) in that time.",
-                "This has no effect if the firewall is already enabled. It is refused if a node uses nftables.",
+                "Enable the firewall for 60 seconds. Proxmox then disables the firewall, unless the module has run again"
+                " without O(config.trial) in the meantime.",
+                "This has no effect if the firewall is already enabled. A trial is refused if a node uses nftables.",
             ],
             BOOL,
             default=False,
@@ -183,7 +183,7 @@ class FirewallNodeOptions(FirewallResource, Settings):
             default=60,
             limits=(30, 60),
         ),
-        Field("nftables", "Use the firewall based on nftables, a technology preview.", BOOL, default=False),
+        Field("nftables", "Use the nftables-based firewall, which is a technology preview.", BOOL, default=False),
         Field(
             "nosmurfs", "Drop packets that claim to come from a broadcast address (smurf attacks).", BOOL, default=True
         ),

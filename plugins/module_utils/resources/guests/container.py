@@ -243,7 +243,8 @@ class Container(ManagedGuest):
         ),
         Field(
             "networks",
-            "Network interfaces by slot, C(net0) to C(net31). C(name) is the interface in the container, C(tag) a VLAN.",
+            "Network interfaces by slot, C(net0) to C(net31). C(name) is the interface name inside the container, and C(tag) is"
+            " the VLAN tag.",
             slots("network interfaces", PARTS[2].slot, NETWORK),
             generated=True,
         ),
@@ -262,7 +263,7 @@ class Container(ManagedGuest):
         Field("ssh-public-keys", "SSH keys of root. Only used at creation.", KEYS, transient=True),
         Field(
             "unprivileged",
-            "Run as an unprivileged user. New containers do by default.",
+            "Run the container unprivileged, which is the default for new containers.",
             BOOL,
             fixed=True,
             generated=True,
@@ -273,10 +274,13 @@ class Container(ManagedGuest):
             keyed(FEATURES),
         ),
         Field(
-            "nameserver", "DNS servers. Those of the node if neither this nor O(config[].searchdomain) is set.", SERVERS
+            "nameserver",
+            "DNS servers. If neither this option nor O(config[].searchdomain) is set, the container uses the node's DNS"
+            " settings.",
+            SERVERS,
         ),
         Field("searchdomain", "DNS search domains.", SERVERS),
-        Field("timezone", "Time zone, such as V(Europe/Vienna). V(host) is that of the node."),
+        Field("timezone", "Time zone, such as V(Europe/Vienna). V(host) selects the node's time zone."),
         Field("ostype", "Operating system. Detected at creation.", generated=True),
         Field("arch", "Architecture. Detected at creation.", generated=True),
         Field("console", "Attach a console.", BOOL, default=True),
@@ -286,7 +290,8 @@ class Container(ManagedGuest):
         Field("debug", "Write debug messages to the log at start.", BOOL, default=False),
         Field(
             "env",
-            "Environment variables as C(NAME=value). Other variables stay, a name alone removes one, and null removes all.",
+            "Environment variables as C(NAME=value). Unlisted variables are kept. A name without a value removes that variable,"
+            " and C(null) removes all variables.",
             raw_lines.VARIABLES,
             pattern=r"\w+(=.*)?",
             meaning="a list of NAME=value",
@@ -296,8 +301,9 @@ class Container(ManagedGuest):
         ),
         Field(
             "lxc",
-            "Raw LXC settings, such as C(lxc.cap.drop = sys_time). They replace the lines with the same keys, a key alone removes"
-            " its lines, and null removes all. They take effect at the next start, and cannot be changed with O(api_host).",
+            "Raw LXC settings, such as C(lxc.cap.drop = sys_time). Each setting replaces the existing lines with the same key."
+            " A key without a value removes its lines, and C(null) removes all raw settings. The settings take effect at the"
+            " next start, and cannot be changed with O(api_host).",
             raw_lines.LINES,
             generated=True,
         ),

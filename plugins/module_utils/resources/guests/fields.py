@@ -39,22 +39,24 @@ ADDRESSING = {"ip": _read_ip, "gw": read_address, "ip6": _read_ip, "gw6": read_a
 CREATION = (
     Field(
         "node",
-        "Node to create the guest on. Defaults to the one that has promised the smallest part of its memory to guests, of all"
-        " that have the storages and images and are not in maintenance. For a clone, it defaults to the node of its source.",
+        "Node to create the guest on. By default, this is the node that has allocated the smallest share of its memory to"
+        " guests. Nodes are only considered if they have the required storages and images, and are not in maintenance. For a"
+        " clone, it defaults to the node of its source.",
         pattern=NODE.pattern,
         meaning="a node name without its domain",
         transient=True,
     ),
     Field(
         "overcommit",
-        "How much of a node's memory may be promised to guests when this one is created, in percent. Not limited by default.",
+        "Maximum percentage of a node's memory that may be allocated to guests when this guest is created. Not limited by"
+        " default.",
         INT,
         limits=(1, 10000),
         transient=True,
     ),
     Field(
         "apart_from",
-        "VMIDs of guests whose nodes a new guest avoids, unless there is no other node for it.",
+        "VMIDs of guests whose nodes a new guest avoids, unless no other node is suitable.",
         VMIDS,
         transient=True,
     ),
@@ -78,15 +80,15 @@ CREATION = (
     ),
     Field(
         "unique_name",
-        "Refuse to create the guest if another one of its kind has the same name and is not listed.",
+        "Refuse to create the guest if an unlisted guest of the same kind has the same name.",
         BOOL,
         transient=True,
     ),
     Field(
         "create_only",
-        "Options that only apply when the guest is created, such as V(memory) or V(networks.net0). No state changes or resets"
-        " them afterwards. A key of a device, such as V(networks.net0.bridge), applies when that device is added."
-        " The C(size) of a volume is also the minimum for one that a new guest copies.",
+        "Options that only apply when the guest is created, such as V(memory) or V(networks.net0). They are never changed or"
+        " reset afterwards, regardless of the state. A key of a device, such as V(networks.net0.bridge), applies when that"
+        " device is added. The C(size) of a volume is also the minimum size of a volume that is copied for a new guest.",
         SET,
         transient=True,
     ),
@@ -101,9 +103,10 @@ FIELDS = (
     ),
     Field(
         "adapt",
-        "Slots that stand for the first disk, CD drive or network interface of an existing guest, in whatever slot it is. Such"
-        " an interface loses a VLAN tag that is not given when its address leaves the subnet. With V(ipconfig) and V(sshkeys),"
-        " these options are skipped for a VM without a cloud-init drive.",
+        "Slots whose settings apply to the first disk, CD drive or network interface of an existing guest, regardless of that"
+        " device's actual slot. If the address of such an interface moves to another subnet, its VLAN tag is removed unless you"
+        " specify one. If the list contains V(ipconfig) or V(sshkeys), that option is skipped for a VM without a cloud-init"
+        " drive.",
         SET,
         pattern="(ide|sata|scsi|virtio|net)[0-9]+|ipconfig|sshkeys",
         meaning="the slot of a disk or network interface, ipconfig or sshkeys",
@@ -118,21 +121,21 @@ FIELDS = (
     ),
     Field(
         "running",
-        "Start or shut down the guest. It has the C(down) time of C(startup) to shut down, by default 60 seconds, and is"
-        " then stopped. No guest is started on a node in maintenance.",
+        "Start or shut down the guest. If the guest has not shut down within the C(down) timeout of C(startup) (60 seconds by"
+        " default), it is stopped forcibly. No guest is started on a node in maintenance.",
         BOOL,
         generated=True,
     ),
     Field(
         "restart",
-        "Restart a running guest if a change requires it, also a pending one of an earlier run.",
+        "Restart a running guest if a change requires a restart, including a change that is still pending from an earlier run.",
         BOOL,
         transient=True,
     ),
     Field(
         "move_volumes",
         "Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused disks. A container"
-        " has to be stopped, and so has a VM whose TPM state moves.",
+        " must be stopped for the move, and so must a VM whose TPM state is moved.",
         BOOL,
         transient=True,
     ),
@@ -142,7 +145,7 @@ FIELDS = (
         BOOL,
         transient=True,
     ),
-    Field("cpulimit", "Limit of CPU time, in cores. V(0) is no limit.", NUMBER, default=0, limits=(0, 8192)),
+    Field("cpulimit", "Limit of CPU time, in cores. V(0) means no limit.", NUMBER, default=0, limits=(0, 8192)),
     Field(
         "cpuunits",
         "CPU weight relative to other guests. Proxmox VE lowers values above V(10000) to V(10000).",

@@ -136,13 +136,18 @@ class GuestImage(Resource):
     reported = ("places",)
     key = Field(
         "name",
-        "Name of the file on the storage. The ending of a compression is dropped. To Proxmox, C(.img) is an ISO image: with"
-        " O(config[].type=import), or with an ending such as C(.img.gz), it is stored as the disk image C(NAME.img.qcow2).",
+        "Name of the file on the storage. A compression suffix is removed from the name. Proxmox treats C(.img) files as ISO"
+        " images, so with O(config[].type=import), or with an extension such as C(.img.gz), the file is stored as the disk image"
+        " C(NAME.img.qcow2).",
         pattern=rf"[A-Za-z0-9_.-]+\.(?:{'|'.join(one for endings in _ENDINGS.values() for one in endings)})",
         meaning="letters, digits, '-', '_' and '.', with an ending such as .qcow2, .iso or .tar.zst",
     )
     scope = (Field("storage", "Storage for the file.", refers=Storage),)
-    discriminator = Field("type", "Content type. Follows from the ending of the name.", choices=sorted(_ENDINGS))
+    discriminator = Field(
+        "type",
+        "Content type. By default, it is derived from the file extension.",
+        choices=sorted(_ENDINGS),
+    )
     variants = {
         "import": Variant(required="url", optional="checksum verify-certificates nodes compression"),
         "iso": Variant(required="url", optional="checksum verify-certificates nodes compression"),
@@ -151,7 +156,8 @@ class GuestImage(Resource):
     fields = (
         Field(
             "url",
-            "Where to download the file. Without it, a container template comes from Proxmox, which C(pveam available) lists.",
+            "URL to download the file from. Without a URL, a container template is downloaded from Proxmox's catalog, which"
+            " C(pveam available) lists.",
             pattern=r"https?://[^\s/@]+(?:/\S*)?",
             meaning="a URL that begins with https:// or http://, without credentials (Proxmox would log them)",
             transient=True,
@@ -182,16 +188,16 @@ class GuestImage(Resource):
         ),
         Field(
             "compression",
-            "Decompress the file after the download. Follows from the ending of the URL by default. The checksum"
-            " is that of the compressed file. Disk images and V(xz) cannot be unpacked with O(api_host).",
+            "Decompress the file after the download. By default, the format is derived from the file extension in the URL. The"
+            " checksum refers to the compressed file. Disk images and V(xz) cannot be unpacked with O(api_host).",
             choices=list(COMPRESSIONS),
             along="url",
             transient=True,
         ),
         Field(
             "nodes",
-            "Nodes that need the file, if the storage is not shared. All nodes with the storage if unset. Nodes that are offline"
-            " get it with the next run.",
+            "Nodes that need the file, if the storage is not shared. All nodes with the storage if unset. Offline nodes receive"
+            " the file in the next run.",
             SET,
             Node,
             generated=True,

@@ -72,7 +72,7 @@ class GuestSnippet(Resource):
     fields = (
         Field(
             "content",
-            "Text of the file. It is compared, but never shown.",
+            "Contents of the file. It is compared, but never shown.",
             TEXT,
             required=True,
             secret=True,

@@ -150,9 +150,9 @@ class HaResource(Resource):
     fields = (
         Field(
             "state",
-            "Requested state. V(stopped) still recovers the guest if its node fails, V(disabled) does not. HA does not"
-            " touch the guest with V(ignored). V(enabled) is an old name for V(started). V(absent) takes the guest out of"
-            " HA and keeps the guest itself. V(present) is the same as omitting this option.",
+            "Requested state. V(stopped) still recovers the guest if its node fails, whereas V(disabled) does not. With"
+            " V(ignored), HA does not manage the guest. V(enabled) is an old name for V(started). V(absent) takes the guest out"
+            " of HA and keeps the guest itself. V(present) is the same as omitting this option.",
             _STATE,
             default="started",
             choices=["started", "stopped", "enabled", "disabled", "ignored"],

@@ -62,7 +62,7 @@ class User(Held, BackupServerResource):
         Field("firstname", "First name.", **_PERSONAL),
         Field("lastname", "Last name.", **_PERSONAL),
         Field("email", "Email address for notifications.", **_PERSONAL),
-        Field("password", "Password, 8 to 64 characters. Only for the realm C(pbs).", secret=True),
+        Field("password", "Password, 8 to 64 characters. Only for users in the C(pbs) realm.", secret=True),
     )
     protected = frozenset({ROOT})
     fresh = ({"userid": ROOT, "comment": "Superuser"},)

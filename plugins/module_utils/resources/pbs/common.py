@@ -77,7 +77,7 @@ SCHEDULE = "Calendar event, such as V(daily), V(02:00), V(sun 03:00) or V(mon..f
 OPTIONAL_SCHEDULE = Field(
     "schedule", f"{SCHEDULE} Without a schedule, the job only runs manually.", CALENDAR, resend=True
 )
-MAX_DEPTH = Field("max-depth", "Levels of namespaces below the namespace to include.", INT, default=7, limits=(0, 7))
+MAX_DEPTH = Field("max-depth", "Number of nested namespace levels to include.", INT, default=7, limits=(0, 7))
 
 
 def too_new(api: Any, change: Any, name: str, since: Mapping[str, Version]) -> Iterator[Finding]:

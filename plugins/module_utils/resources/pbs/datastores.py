@@ -208,7 +208,7 @@ class Datastore(BackupServerResource):
         COMMENT,
         Field(
             "gc-schedule",
-            "Calendar event for garbage collection, such as V(02:00). Without it, no space is ever freed.",
+            "Calendar event for garbage collection, such as V(02:00). Without garbage collection, no space is ever freed.",
             CALENDAR,
         ),
         Field("verify-new", "Verify new backups immediately.", BOOL, default=False),
@@ -227,7 +227,7 @@ class Datastore(BackupServerResource):
         ),
         Field(
             "tuning",
-            "Tuning options, as a dict or as Proxmox writes it.",
+            "Tuning options, as a dictionary or a Proxmox property string.",
             _TUNING,
         ),
         Field(
@@ -369,7 +369,11 @@ class Namespace(BackupServerResource):
 
     path = "/admin/datastore"
     harmless = ("comment",)
-    key = Field("ns", "Namespace, such as V(site/rack). Its parent has to exist or to be in O(config).", **NAMESPACE)
+    key = Field(
+        "ns",
+        "Namespace, such as V(site/rack). The parent namespace must either exist or be listed in O(config).",
+        **NAMESPACE,
+    )
     scope = (Field("store", "Datastore that contains the namespace.", refers=Datastore),)
     recreatable = False
     # why a datastore is unavailable, by name

@@ -131,10 +131,15 @@ class VerifyJob(BackupServerResource):
         Field("store", "Datastore to verify.", refers=Datastore, required=True),
         _NAMESPACE,
         MAX_DEPTH,
-        Field("ignore-verified", "Skip backups with a verification that is not outdated.", BOOL, default=True),
+        Field(
+            "ignore-verified",
+            "Skip backups that have already been verified, unless their verification is outdated.",
+            BOOL,
+            default=True,
+        ),
         Field(
             "outdated-after",
-            "Number of days after which a verification is outdated. Never if unset.",
+            "Number of days after which a verification is outdated. If unset, verifications never expire.",
             INT,
             limits=(0, 2**31),
         ),
@@ -207,7 +212,7 @@ class SyncJob(BackupServerResource):
         Field(
             "remove-vanished",
             "Remove backups that no longer exist in the source. A pull job also removes each namespace below C(ns) that the"
-            " source lacks, with the backups of all owners, so give it a namespace of its own.",
+            " source lacks, including the backups of all owners, so give the job its own namespace.",
             BOOL,
             default=False,
         ),
@@ -226,7 +231,7 @@ class SyncJob(BackupServerResource):
         Field("verified-only", "Only copy verified backups.", BOOL, default=False, since=(3, 4)),
         Field(
             "resync-corrupt",
-            "Copy backups again that failed their last verification.",
+            "Copy a backup again if it failed its last verification.",
             BOOL,
             default=False,
             since=(3, 3),
@@ -244,8 +249,8 @@ class SyncJob(BackupServerResource):
         ),
         Field(
             "associated-key",
-            "Keys with which a pull job decrypts backups, and former keys of a push job, which the server adds by itself."
-            " The listed keys are added to those that the job has. V(null) removes them all.",
+            "For a pull job, the keys that decrypt the backups. For a push job, its former keys, which the server adds"
+            " automatically. The listed keys are added to the job's existing keys. V(null) removes them all.",
             TEXTS,
             EncryptionKey,
             generated=True,

@@ -60,7 +60,7 @@ class EncryptionKey(BackupServerResource):
     fields = (
         Field(
             "key",
-            "Text of the key file, without a passphrase.",
+            "Contents of the key file, without a passphrase.",
             Kind("key file", _read_key, str, JSON.option),
             required=True,
             secret=True,
@@ -68,7 +68,7 @@ class EncryptionKey(BackupServerResource):
             pattern=r"\{.*\}",
             meaning="the text of a key file from 'proxmox-backup-client key create --kdf none'",
         ),
-        Field("archived", "Use the key only to decrypt.", BOOL, default=False),
+        Field("archived", "Use the key only for decryption.", BOOL, default=False),
     )
     guarded = True
     recreatable = False

@@ -46,12 +46,12 @@ class ServerOptions(BackupServerResource, Settings):
     fields = (
         Field("acme", "ACME account of the certificate.", properties("ACME", {"account": STR.read}, short="account")),
         *(replace(NodeOptions.field(slot), doc="Domain of the certificate.") for slot in DOMAINS),
-        Field("ciphers-tls-1-2", "Ciphers for TLS 1.2, as OpenSSL lists them.", **_LIST),
+        Field("ciphers-tls-1-2", "Ciphers for TLS 1.2, in OpenSSL's cipher list format.", **_LIST),
         Field("ciphers-tls-1-3", "Cipher suites for TLS 1.3, separated by colons.", **_LIST),
         replace(DatacenterOptions.field("consent-text"), since=(3, 3)),
         Field("default-lang", "Default language of the web interface, such as V(de)."),
         Field("description", "Notes for the dashboard, in Markdown.", NOTES),
-        Field("email-from", "Sender address of mails."),
+        Field("email-from", "Sender address for email."),
         Field(
             "http-proxy",
             "Proxy for APT, subscriptions and webhooks. Never shown, because it can contain a password.",

@@ -76,7 +76,11 @@ class ServerRealm(BackupServerResource):
         realms.Realm.field("mode"),
         realms.Realm.field("verify"),
         Field("capath", "File or directory with CA certificates on the backup server.", PATH),
-        Field("base-dn", "Base DN for users. Active Directory tells it if it is unset.", generated=True),
+        Field(
+            "base-dn",
+            "Base DN for users. For Active Directory, it is detected automatically if unset.",
+            generated=True,
+        ),
         Field("user-attr", "Attribute with the user name."),
         Field("bind-dn", "DN that the backup server binds as. Anonymous if unset."),
         Field("password", "Password of O(config[].bind_dn).", secret=True),

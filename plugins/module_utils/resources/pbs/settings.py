@@ -95,9 +95,17 @@ class TrafficControl(BackupServerResource):
             pattern=r"[0-9A-Fa-f.:]+/\d{1,3}",
             meaning="a network such as 10.0.0.0/8",
         ),
-        Field("timeframe", "Times at which the rule applies, such as V(mon..fri 8:00-18:00). Always if unset.", TEXTS),
         Field(
-            "users", "Users to which the rule applies, not API tokens. All if unset.", TEXTS, since=(4, 0, 21), **USERID
+            "timeframe",
+            "Times at which the rule applies, such as V(mon..fri 8:00-18:00). If unset, the rule always applies.",
+            TEXTS,
+        ),
+        Field(
+            "users",
+            "Users to which the rule applies. API tokens are not allowed. If unset, the rule applies to all users.",
+            TEXTS,
+            since=(4, 0, 21),
+            **USERID,
         ),
         COMMENT,
         *RATES,

@@ -143,13 +143,18 @@ class FabricNode(FabricObject):
         Field(
             "interfaces",
             [
-                "Interfaces of the node in the fabric. C(ip) and C(ip6) have a prefix length, and are not for BGP.",
+                "Interfaces of the node in the fabric. C(ip) and C(ip6) include a prefix length, and cannot be used with BGP.",
                 "C(hello_multiplier) is for OpenFabric, C(network_type) for OSPF. WireGuard creates the interfaces, which"
                 " require a C(listen_port) and may have a link-local address (C(ip6_ll)).",
             ],
             values.INTERFACES,
         ),
-        Field("asn", "Autonomous system number. Only for BGP, which requires it.", INT, limits=(1, 4294967295)),
+        Field(
+            "asn",
+            "Autonomous system number. Required for BGP fabrics, and only used for them.",
+            INT,
+            limits=(1, 4294967295),
+        ),
         Field(
             "role",
             "V(external) for a WireGuard peer outside of the cluster.",
@@ -159,13 +164,14 @@ class FabricNode(FabricObject):
         ),
         Field(
             "endpoint",
-            "Address or host name at which WireGuard peers reach the node. An external peer requires it, with a port.",
+            "Address or host name at which WireGuard peers reach the node. Required for an external peer, in which case it must"
+            " include a port.",
             pattern=r"\S+",
             meaning="an address or a host name",
         ),
         Field(
             "public_key",
-            "Public key of an external WireGuard peer, which requires it.",
+            "Public key of an external WireGuard peer. Required for such a peer.",
             pattern=r"[A-Za-z0-9+/]{43}=",
             meaning="a WireGuard key in Base64",
         ),

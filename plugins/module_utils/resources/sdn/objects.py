@@ -143,7 +143,8 @@ class Zone(SdnObject):
     key = Field("zone", "Name of the zone, 2 to 8 letters and digits.", **_SHORT)
     discriminator = Field(
         "type",
-        "Type of the zone. V(simple) networks are local to each node, the others connect the nodes. Required to create a zone.",
+        "Type of the zone. V(simple) zones are local to each node, whereas the other types connect the nodes. Required to"
+        " create a zone.",
         choices=["simple", "vlan", "qinq", "vxlan", "evpn"],
     )
     variants = {
@@ -166,7 +167,7 @@ class Zone(SdnObject):
         Field("dns", "DNS plugin.", refers=DnsPlugin),
         Field("reversedns", "DNS plugin for reverse lookups.", refers=DnsPlugin),
         Field("dnszone", "DNS domain of the guests. Requires O(zones[].dns).", along="dns"),
-        Field("bridge", "Bridge of the nodes to use."),
+        Field("bridge", "Bridge on the nodes that the zone uses."),
         Field("bridge-disable-mac-learning", "Disable MAC address learning on the bridges.", BOOL, default=False),
         Field("tag", "Outer VLAN tag.", INT, limits=(1, 4094)),
         Field("vlan-protocol", "Protocol of the outer VLAN tag.", default="802.1q", choices=["802.1q", "802.1ad"]),

@@ -26,7 +26,7 @@ _BUILT_IN = "pve"
 _SECRET = Kind("secret", lambda value: STR.read(value).strip(), str)
 _FINGERPRINT = Field(
     "fingerprint",
-    "SHA-256 fingerprint of a certificate that the nodes do not trust otherwise. Proxmox compares it in upper case.",
+    "SHA-256 fingerprint of a certificate that the nodes would not otherwise trust. Proxmox compares it in upper case.",
     Kind("fingerprint", lambda value: STR.read(value).strip().upper(), str),
     pattern=r"([A-F0-9]{2}:){31}[A-F0-9]{2}",
     meaning="a SHA-256 fingerprint",

@@ -27,12 +27,12 @@ PURPOSES = ["management", "cluster", "storage", "ceph_public", "ceph_cluster", "
 ENTRY: dict[str, Any] = {
     "type": "dict",
     "options": {
-        "cidr": {"type": "str", "required": True, "description": "The network, such as 192.0.2.0/24"},
-        "gateway": {"type": "str", "description": "Address of its router."},
+        "cidr": {"type": "str", "required": True, "description": "Network in CIDR notation, such as 192.0.2.0/24."},
+        "gateway": {"type": "str", "description": "Address of the default gateway."},
         "mtu": {"type": "int", "description": "MTU in bytes."},
         "vlan": {"type": "int", "description": "VLAN ID."},
-        "speed": {"type": "int", "description": "Speed of each of its links in Mbit/s, which accept.yml expects."},
-        "purposes": {"type": "list", "elements": "str", "choices": PURPOSES, "description": "What it is used for."},
+        "speed": {"type": "int", "description": "Link speed in Mbit/s that accept.yml expects on this network."},
+        "purposes": {"type": "list", "elements": "str", "choices": PURPOSES, "description": "Purposes of the network."},
     },
 }
 
