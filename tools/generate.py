@@ -88,7 +88,9 @@ def suboptions(resource: Any) -> dict[str, Any]:
 
 
 COMMON = {
-    "state": ["V(absent) removes this item. Only the keys that identify it are required, and the others are ignored."],
+    "state": [
+        "V(absent) removes this item. Only the keys that identify the item are required, and all other keys are ignored."
+    ],
     "recreate": [
         "Delete and recreate the item if it differs in a setting that Proxmox cannot change in place. Otherwise, such a"
         " difference is an error. You have to provide the item's secrets again."

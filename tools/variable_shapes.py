@@ -159,7 +159,7 @@ def _guest(resources: Mapping[str, Shape]) -> Shape:
     for kind, valid in keys.VALID.items():
         guest.foreign[kind] = sorted(guest.keys.keys() - valid - {"name"})
         for name in guest.foreign[kind]:
-            guest.keys[name] = replace(guest.keys[name], text=f"{guest.keys[name].text} Not for the kind `{kind}`.")
+            guest.keys[name] = replace(guest.keys[name], text=f"{guest.keys[name].text} Not valid with `kind: {kind}`.")
     return guest
 
 

@@ -14,8 +14,8 @@ version_added: 0.1.0
 description:
   - Creates, changes and removes the containers of a Proxmox VE cluster.
   - A container is identified by its VMID, on whatever node it runs. A container that was moved stays where it is.
-  - Only the options that you set are managed. This also applies to each network interface, mount point and device, and
-    to the keys of O(config[].features) and O(config[].startup). No state resets the omitted options of a clone.
+  - Only the options that you set are managed. This also applies to each network interface, mount point and device,
+    and to the keys of O(config[].features) and O(config[].startup). No state resets the omitted options of a clone.
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 extends_documentation_fragment:
@@ -23,11 +23,11 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - Volumes only grow. Removing a mount point keeps its volume as an unused disk of the container.
-  - Settings that Proxmox cannot apply to a running container are pending until it restarts. The module returns them as
-    RV(pending), and restarts the container only with O(config[].restart).
+  - Settings that Proxmox cannot apply to a running container are pending until it restarts. The module returns
+    them as RV(pending), and restarts the container only with O(config[].restart).
   - Before the first change, the module checks node, template and storages of new containers.
-  - To remove a container, repeat its VMID and host name in O(allow_remove), such as V(120 dns). Its volumes are destroyed,
-    and it is removed from backup jobs, replication jobs and HA. A protected container is never removed.
+  - To remove a container, repeat its VMID and host name in O(allow_remove), such as V(120 dns). Its volumes are
+    destroyed, and it is removed from backup jobs, replication jobs and HA. A protected container is never removed.
 options:
   config:
     description: List of containers. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
@@ -42,43 +42,44 @@ options:
         description: Host name. Can also be written as C(name).
         type: str
       node:
-        description: Node to create the guest on. By default, this is the node that has allocated the smallest share of
-          its memory to guests. Nodes are only considered if they have the required storages and images, and are not in
-          maintenance. For a clone, it defaults to the node of its source.
+        description: Node to create the guest on. By default, this is the node that has allocated the smallest share
+          of its memory to guests. Nodes are only considered if they have the required storages and images, and
+          are not in maintenance. For a clone, it defaults to the node of its source.
         type: str
       overcommit:
-        description: Maximum percentage of a node's memory that may be allocated to guests when this guest is created. Not
-          limited by default.
+        description: Maximum percentage of a node's memory that may be allocated to guests when this guest is created.
+          Not limited by default.
         type: int
       apart_from:
         description: VMIDs of guests whose nodes a new guest avoids, unless no other node is suitable.
         type: list
         elements: int
       clone:
-        description: VMID of a template or guest to create this one from, or the name of a template. Only used at creation.
+        description: VMID of a template or guest to create this one from, or the name of a template. Only used at
+          creation.
         type: raw
       full:
-        description: Make a full clone of a template instead of a linked one. That is the default if the template is on
-          a local storage of another node, or on a storage without linked clones. Only used at creation.
+        description: Make a full clone of a template instead of a linked one. That is the default if the template
+          is on a local storage of another node, or on a storage without linked clones. Only used at creation.
         type: bool
       storage:
-        description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for linked
-          clones.
+        description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for
+          linked clones.
         type: str
       unique_name:
         description: Refuse to create the guest if an unlisted guest of the same kind has the same name.
         type: bool
       create_only:
-        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). They are
-          never changed or reset afterwards, regardless of the state. A key of a device, such as V(networks.net0.bridge),
-          applies when that device is added. The C(size) of a volume is also the minimum size of a volume that is copied
-          for a new guest.
+        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). These
+          options are never changed or reset afterwards, regardless of the state. If you list a setting of a device,
+          such as V(networks.net0.bridge), that setting only applies when the device is added. The C(size) of a
+          volume is also the minimum size of a volume that is copied for a new guest.
         type: list
         elements: str
       rebuild:
-        description: Destroy the guest and create it again if it was built before this time, such as V(2026-05-04 14:30)
-          in UTC. It also has to be in O(allow_rebuild). It keeps its node, MAC addresses, pool, permissions, firewall,
-          HA resource and jobs. Not available with O(api_host).
+        description: Destroy the guest and create it again if it was built before this time, such as V(2026-05-04
+          14:30) in UTC. It also has to be in O(allow_rebuild). It keeps its node, MAC addresses, pool, permissions,
+          firewall, HA resource and jobs. Not available with O(api_host).
         type: str
       ostemplate:
         description: Archive to create the container from, such as V(local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst).
@@ -86,25 +87,25 @@ options:
         type: str
       rootfs:
         description:
-          - Root file system. C(storage) is required for a new container that is not a clone, and ignored otherwise. C(size)
-            is V(8G) by default.
-          - Keys are C(volume), C(storage), C(source), C(mp), C(idmap), C(size), C(acl), C(quota), C(replicate), C(ro),
-            C(shared), C(backup), C(keepattrs) and C(mountoptions).
+          - Root file system. C(storage) is required for a new container that is not a clone, and ignored otherwise.
+            C(size) is V(8G) by default.
+          - Keys are C(volume), C(storage), C(source), C(mp), C(idmap), C(size), C(acl), C(quota), C(replicate),
+            C(ro), C(shared), C(backup), C(keepattrs) and C(mountoptions).
         type: dict
       mounts:
         description:
           - Mount points by slot, C(mp0) to C(mp255). C(mp) is the path in the container. New volumes require C(storage)
-            and have a C(size) of V(8G) and C(backup=true) by default. Directories and devices of the host require C(source),
-            and are never backed up.
-          - Keys are C(volume), C(storage), C(source), C(mp), C(idmap), C(size), C(acl), C(quota), C(replicate), C(ro),
-            C(shared), C(backup), C(keepattrs) and C(mountoptions).
+            and have a C(size) of V(8G) and C(backup=true) by default. Directories and devices of the host require
+            C(source), and are never backed up.
+          - Keys are C(volume), C(storage), C(source), C(mp), C(idmap), C(size), C(acl), C(quota), C(replicate),
+            C(ro), C(shared), C(backup), C(keepattrs) and C(mountoptions).
         type: dict
       networks:
         description:
-          - Network interfaces by slot, C(net0) to C(net31). C(name) is the interface name inside the container, and C(tag)
-            is the VLAN tag.
-          - Keys are C(name), C(bridge), C(ip), C(gw), C(ip6), C(gw6), C(hwaddr), C(tag), C(trunks), C(mtu), C(rate), C(firewall),
-            C(link_down), C(host_managed) and C(type).
+          - Network interfaces by slot, C(net0) to C(net31). C(name) is the interface name inside the container,
+            and C(tag) is the VLAN tag.
+          - Keys are C(name), C(bridge), C(ip), C(gw), C(ip6), C(gw6), C(hwaddr), C(tag), C(trunks), C(mtu), C(rate),
+            C(firewall), C(link_down), C(host_managed) and C(type).
         type: dict
       devices:
         description:
@@ -138,12 +139,12 @@ options:
         type: bool
       features:
         description:
-          - Features that containers lack by default. C(nesting) and C(keyctl) allow Docker.
+          - Optional container features. Docker needs C(nesting) and C(keyctl).
           - Keys are C(nesting), C(keyctl), C(fuse), C(mknod), C(force_rw_sys) and C(mount).
         type: dict
       nameserver:
-        description: DNS servers. If neither this option nor O(config[].searchdomain) is set, the container uses the node's
-          DNS settings.
+        description: DNS servers. If neither this option nor O(config[].searchdomain) is set, the container uses
+          the node's DNS settings.
         type: list
         elements: str
       searchdomain:
@@ -187,15 +188,15 @@ options:
         type: bool
       env:
         description:
-          - Environment variables as C(NAME=value). Unlisted variables are kept. A name without a value removes that variable,
-            and C(null) removes all variables.
+          - Environment variables as C(NAME=value). Unlisted variables are kept. A name without a value removes
+            that variable, and C(null) removes all variables.
           - Requires Proxmox VE 9.1 or later.
         type: list
         elements: str
       lxc:
-        description: Raw LXC settings, such as C(lxc.cap.drop = sys_time). Each setting replaces the existing lines with
-          the same key. A key without a value removes its lines, and C(null) removes all raw settings. The settings take
-          effect at the next start, and cannot be changed with O(api_host).
+        description: Raw LXC settings, such as C(lxc.cap.drop = sys_time). Each setting replaces the existing lines
+          with the same key. A key without a value removes its lines, and C(null) removes all raw settings. The
+          settings take effect at the next start, and cannot be changed with O(api_host).
         type: list
         elements: str
       state:
@@ -203,10 +204,10 @@ options:
         type: str
         choices: [present, absent]
       adapt:
-        description: Slots whose settings apply to the first disk, CD drive or network interface of an existing guest, regardless
-          of that device's actual slot. If the address of such an interface moves to another subnet, its VLAN tag is removed
-          unless you specify one. If the list contains V(ipconfig) or V(sshkeys), that option is skipped for a VM without
-          a cloud-init drive.
+        description: Slots whose settings apply to the first disk, CD drive or network interface of an existing
+          guest, regardless of that device's actual slot. If the address of such an interface moves to another subnet,
+          its VLAN tag is removed unless you specify one. If the list contains V(ipconfig) or V(sshkeys), that option
+          is skipped for a VM without a cloud-init drive.
         type: list
         elements: str
       template:
@@ -215,24 +216,24 @@ options:
           - Proxmox defaults to V(false).
         type: bool
       running:
-        description: Start or shut down the guest. If the guest has not shut down within the C(down) timeout of C(startup)
-          (60 seconds by default), it is stopped forcibly. No guest is started on a node in maintenance.
+        description: Start or shut down the guest. If the guest has not shut down within the C(down) timeout of
+          C(startup) (60 seconds by default), it is stopped forcibly. No guest is started on a node in maintenance.
         type: bool
       restart:
-        description: Restart a running guest if a change requires a restart, including a change that is still pending from
-          an earlier run.
+        description: Restart a running guest if a change requires a restart, including a change that is still pending
+          from an earlier run.
         type: bool
       move_volumes:
-        description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused
-          disks. A container must be stopped for the move, and so must a VM whose TPM state is moved.
+        description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as
+          unused disks. A container must be stopped for the move, and so must a VM whose TPM state is moved.
         type: bool
       rename:
-        description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to
-          another guest.'
+        description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong
+          to another guest.'
         type: bool
       cpulimit:
         description:
-          - Limit of CPU time, in cores. V(0) means no limit.
+          - CPU usage limit, in cores. V(0) means no limit.
           - Proxmox defaults to V(0).
         type: float
       cpuunits:
@@ -245,7 +246,7 @@ options:
         type: bool
       startup:
         description:
-          - Order and delays in seconds for starting and stopping with the node.
+          - Startup and shutdown order, and the delays in seconds, when the node boots or shuts down.
           - Keys are C(order), C(up) and C(down).
         type: dict
       protection:
@@ -274,8 +275,8 @@ options:
     type: int
     version_added: 0.5.0
   written_as:
-    description: 'For the warnings about options that have no effect: by VMID, the key that the user has written for the
-      path of an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it.'
+    description: 'For the warnings about options that have no effect: by VMID, the key that the user has written
+      for the path of an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it.'
     type: dict
     version_added: 0.5.0
   allow_rebuild:
@@ -300,13 +301,13 @@ options:
     choices: [create, skip]
     default: create
   protect_backups:
-    description: If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise, backups
-      of the empty guest push it out of the retention.
+    description: If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise,
+      backups of the empty guest push it out of the retention.
     type: bool
     default: false
   require_backup:
-    description: Only remove or rebuild a guest that has a backup of all its volumes that is younger than this, such as
-      V(12h).
+    description: Only remove or rebuild a guest that has a backup of all its volumes that is younger than this,
+      such as V(12h).
     type: str
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.

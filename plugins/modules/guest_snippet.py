@@ -36,7 +36,7 @@ options:
         type: str
         required: true
       storage:
-        description: Storage with the content type V(snippets).
+        description: Storage with the V(snippets) content type.
         type: str
         required: true
       content:
@@ -45,7 +45,8 @@ options:
           - Required to create the item.
         type: str
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
+          are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

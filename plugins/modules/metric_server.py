@@ -152,7 +152,8 @@ options:
         type: str
         choices: [none, gzip]
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
+          are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

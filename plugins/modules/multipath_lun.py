@@ -42,13 +42,14 @@ options:
         type: list
         elements: str
       no_path_retry:
-        description: 'What I/O does when all paths are down: V(queue), V(fail), or fail after this number of retries.'
+        description: 'How to handle I/O when all paths are down: V(queue), V(fail), or fail after this number of retries.'
         type: str
       paths_expected:
         description: Expected number of paths. With fewer paths, the LUN counts as degraded.
         type: int
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
+          are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

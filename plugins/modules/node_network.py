@@ -61,7 +61,7 @@ options:
       addresses:
         description:
           - IPv4 and IPv6 addresses with their prefix length.
-          - Proxmox VE supports one address of each family per interface. Additional ones are written as aliases
+          - Proxmox VE supports one address of each family per interface. Additional addresses are written as aliases
             (C(vmbr0:1)).
         type: list
         elements: str
@@ -168,19 +168,19 @@ options:
             description: Metric of the route.
             type: int
       pre_up:
-        description: Commands to run before the interface is up.
+        description: Commands to run before the interface is brought up.
         type: list
         elements: str
       post_up:
-        description: Commands to run after the interface is up.
+        description: Commands to run after the interface is brought up.
         type: list
         elements: str
       pre_down:
-        description: Commands to run before the interface is down.
+        description: Commands to run before the interface is taken down.
         type: list
         elements: str
       post_down:
-        description: Commands to run after the interface is down.
+        description: Commands to run after the interface is taken down.
         type: list
         elements: str
       match:

@@ -78,7 +78,7 @@ options:
         description: Sender address for email.
         type: str
       http_proxy:
-        description: Proxy for APT, subscriptions and webhooks. Never shown, because it can contain a password.
+        description: Proxy for APT, subscriptions and webhooks. The value is never shown, because it can contain a password.
         type: str
       location:
         description:

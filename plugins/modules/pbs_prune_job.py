@@ -82,7 +82,8 @@ options:
         description: Keep the newest backup of each of the last N years that have backups.
         type: int
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
+          are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

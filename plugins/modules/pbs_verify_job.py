@@ -70,7 +70,8 @@ options:
           - Proxmox defaults to V(4). Requires Proxmox Backup Server 4.0.20 or later.
         type: int
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
+          are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

@@ -53,10 +53,11 @@ options:
         type: list
         elements: str
       allow_move:
-        description: Take guests out of pools that are not in O(config).
+        description: Allow moving guests here from pools that are not listed in O(config).
         type: bool
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
+          are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

@@ -50,8 +50,8 @@ options:
         type: bool
       tfa:
         description:
-          - Second factor that is required for all users, as a Proxmox property string (V(type=oath,digits=6)). Never shown,
-            because it can contain a key.
+          - Second factor that is required for all users, as a Proxmox property string (V(type=oath,digits=6)). The value
+            is never shown, because it can contain a key.
           - Only for types V(ad), V(ldap), V(pam) and V(pve).
         type: str
       server1:
@@ -256,7 +256,8 @@ options:
           - Only for type V(openid). Proxmox defaults to V(true).
         type: bool
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
+          are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

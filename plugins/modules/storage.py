@@ -46,7 +46,8 @@ options:
       content:
         description: 'Content types that can be stored: V(images) (VM disks), V(rootdir) (container volumes), V(vztmpl)
           (container templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all. Proxmox VE 9.3
-          also has V(vm-vol) and V(vm-state), which are the parts of V(images), and V(ct-vol) for container volumes.'
+          also supports V(vm-vol) and V(vm-state), which together are equivalent to V(images), and V(ct-vol) for container
+          volumes.'
         type: list
         elements: str
         choices: [images, rootdir, vztmpl, iso, backup, snippets, import, none, vm-vol, vm-state, ct-vol]
@@ -56,13 +57,13 @@ options:
         elements: str
       disable:
         description:
-          - Define the storage without using it.
+          - Keep the storage definition, but disable the storage.
           - Proxmox defaults to V(false).
         type: bool
       shared:
         description:
-          - The same content is available on all nodes. This option does not share the storage. It only tells Proxmox that
-            the storage is already shared.
+          - Mark the storage as having the same content on all nodes. This option does not share the storage. It only tells
+            Proxmox that the storage is already shared.
           - Only for types V(btrfs), V(dir), V(esxi) and V(lvm). Proxmox defaults to V(false).
         type: bool
       path:
@@ -399,7 +400,8 @@ options:
           - Only for type V(btrfs). Proxmox defaults to V(false).
         type: bool
       state:
-        description: V(absent) removes this item. Only the keys that identify it are required, and the others are ignored.
+        description: V(absent) removes this item. Only the keys that identify the item are required, and all other keys
+          are ignored.
         type: str
         choices: [present, absent]
         version_added: 0.5.0

@@ -14,8 +14,8 @@ version_added: 0.1.0
 description:
   - Creates, changes and removes the virtual machines of a Proxmox VE cluster.
   - A VM is identified by its VMID, on whatever node it runs. A VM that was moved stays where it is.
-  - Only the options that you set are managed. This also applies to each disk, network interface and device, and to the
-    keys of O(config[].agent) and O(config[].startup).
+  - Only the options that you set are managed. This also applies to each disk, network interface and device, and
+    to the keys of O(config[].agent) and O(config[].startup).
   - No state resets the omitted options of a clone or an imported VM.
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
@@ -24,14 +24,14 @@ extends_documentation_fragment:
   - baremetal.proxmox.resource
 notes:
   - Disks only grow. Removing a disk keeps its volume as an unused disk of the VM.
-  - Settings that Proxmox cannot apply to a running VM are pending until it restarts. The module returns them as RV(pending),
-    and restarts the VM only with O(config[].restart).
-  - New VMs use VirtIO, the CPU type V(x86-64-v2-AES) and the OS type V(l26), unless you set others. On arm64, they get
-    the CPU type V(host) and the firmware V(ovmf).
+  - Settings that Proxmox cannot apply to a running VM are pending until it restarts. The module returns them as
+    RV(pending), and restarts the VM only with O(config[].restart).
+  - New VMs use VirtIO, the CPU type V(x86-64-v2-AES) and the OS type V(l26), unless you set others. On arm64, they
+    get the CPU type V(host) and the firmware V(ovmf).
   - New volumes are V(qcow2) on storages that need it for snapshots, unless the volume or the storage has a C(format).
   - The C(size) of an EFI disk or a TPM state is ignored, because Proxmox sets it.
-  - To remove a VM, repeat its VMID and name in O(allow_remove), such as V(110 web). Its disks are destroyed, and it is
-    removed from backup jobs, replication jobs and HA. A protected VM is never removed.
+  - To remove a VM, repeat its VMID and name in O(allow_remove), such as V(110 web). Its disks are destroyed, and
+    it is removed from backup jobs, replication jobs and HA. A protected VM is never removed.
 options:
   config:
     description: List of VMs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.
@@ -46,62 +46,63 @@ options:
         description: Name of the VM.
         type: str
       node:
-        description: Node to create the guest on. By default, this is the node that has allocated the smallest share of
-          its memory to guests. Nodes are only considered if they have the required storages and images, and are not in
-          maintenance. For a clone, it defaults to the node of its source.
+        description: Node to create the guest on. By default, this is the node that has allocated the smallest share
+          of its memory to guests. Nodes are only considered if they have the required storages and images, and
+          are not in maintenance. For a clone, it defaults to the node of its source.
         type: str
       overcommit:
-        description: Maximum percentage of a node's memory that may be allocated to guests when this guest is created. Not
-          limited by default.
+        description: Maximum percentage of a node's memory that may be allocated to guests when this guest is created.
+          Not limited by default.
         type: int
       apart_from:
         description: VMIDs of guests whose nodes a new guest avoids, unless no other node is suitable.
         type: list
         elements: int
       clone:
-        description: VMID of a template or guest to create this one from, or the name of a template. Only used at creation.
+        description: VMID of a template or guest to create this one from, or the name of a template. Only used at
+          creation.
         type: raw
       full:
-        description: Make a full clone of a template instead of a linked one. That is the default if the template is on
-          a local storage of another node, or on a storage without linked clones. Only used at creation.
+        description: Make a full clone of a template instead of a linked one. That is the default if the template
+          is on a local storage of another node, or on a storage without linked clones. Only used at creation.
         type: bool
       storage:
-        description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for linked
-          clones.
+        description: Storage for the volumes of a full clone. Defaults to the storages of its source. Ignored for
+          linked clones.
         type: str
       unique_name:
         description: Refuse to create the guest if an unlisted guest of the same kind has the same name.
         type: bool
       create_only:
-        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). They are
-          never changed or reset afterwards, regardless of the state. A key of a device, such as V(networks.net0.bridge),
-          applies when that device is added. The C(size) of a volume is also the minimum size of a volume that is copied
-          for a new guest.
+        description: Options that only apply when the guest is created, such as V(memory) or V(networks.net0). These
+          options are never changed or reset afterwards, regardless of the state. If you list a setting of a device,
+          such as V(networks.net0.bridge), that setting only applies when the device is added. The C(size) of a
+          volume is also the minimum size of a volume that is copied for a new guest.
         type: list
         elements: str
       rebuild:
-        description: Destroy the guest and create it again if it was built before this time, such as V(2026-05-04 14:30)
-          in UTC. It also has to be in O(allow_rebuild). It keeps its node, MAC addresses, pool, permissions, firewall,
-          HA resource and jobs. Not available with O(api_host).
+        description: Destroy the guest and create it again if it was built before this time, such as V(2026-05-04
+          14:30) in UTC. It also has to be in O(allow_rebuild). It keeps its node, MAC addresses, pool, permissions,
+          firewall, HA resource and jobs. Not available with O(api_host).
         type: str
       source:
         description:
-          - 'VM of another hypervisor to import: a C(volume) with an OVA or OVF file, or on a storage of type V(esxi). Its
-            disks are copied to C(storage), and its network interfaces connected to C(bridge), V(vmbr0) by default. An OVA
-            file is extracted on its own storage, or on C(working_storage). Only used at creation.'
+          - 'VM of another hypervisor to import: a C(volume) with an OVA or OVF file, or on a storage of type V(esxi).
+            Its disks are copied to C(storage), and its network interfaces connected to C(bridge), V(vmbr0) by default.
+            An OVA file is extracted on its own storage, or on C(working_storage). Only used at creation.'
           - Keys are C(volume), C(storage), C(bridge) and C(working_storage).
         type: dict
       disks:
         description:
-          - Disks by slot, such as C(scsi0). New ones require C(storage). C(size) is V(32G) by default, or that of the image
-            in C(import_from), a volume to copy. C(media) is V(cdrom) for an ISO image in C(file), or V(cloudinit) for the
-            cloud-init drive.
+          - Disks by slot, such as C(scsi0). New disks require C(storage). C(import_from) names a volume to copy.
+            C(size) defaults to the size of that volume, or otherwise to V(32G). C(media) is V(cdrom) for an ISO
+            image in C(file), or V(cloudinit) for the cloud-init drive.
           - Keys are C(storage), C(source), C(file), C(media), C(import_from), C(format), C(size), C(discard), C(iothread),
-            C(ssd), C(backup), C(replicate), C(ro), C(shared), C(snapshot), C(scsiblock), C(detect_zeroes), C(cache), C(aio),
-            C(serial), C(wwn), C(rerror), C(werror), C(vendor), C(product), C(model), C(queues), C(mbps), C(mbps_max), C(mbps_rd),
-            C(mbps_rd_max), C(mbps_wr), C(mbps_wr_max), C(iops), C(iops_max), C(iops_max_length), C(iops_rd), C(iops_rd_max),
-            C(iops_rd_max_length), C(iops_wr), C(iops_wr_max), C(iops_wr_max_length), C(bps_max_length), C(bps_rd_max_length)
-            and C(bps_wr_max_length).
+            C(ssd), C(backup), C(replicate), C(ro), C(shared), C(snapshot), C(scsiblock), C(detect_zeroes), C(cache),
+            C(aio), C(serial), C(wwn), C(rerror), C(werror), C(vendor), C(product), C(model), C(queues), C(mbps),
+            C(mbps_max), C(mbps_rd), C(mbps_rd_max), C(mbps_wr), C(mbps_wr_max), C(iops), C(iops_max), C(iops_max_length),
+            C(iops_rd), C(iops_rd_max), C(iops_rd_max_length), C(iops_wr), C(iops_wr_max), C(iops_wr_max_length),
+            C(bps_max_length), C(bps_rd_max_length) and C(bps_wr_max_length).
         type: dict
       efidisk:
         description:
@@ -115,8 +116,10 @@ options:
         type: dict
       networks:
         description:
-          - Network interfaces by slot, C(net0) to C(net31). C(model) is V(virtio) by default, and C(tag) is the VLAN tag.
-          - Keys are C(model), C(bridge), C(macaddr), C(tag), C(trunks), C(mtu), C(queues), C(rate), C(firewall) and C(link_down).
+          - Network interfaces by slot, C(net0) to C(net31). C(model) is V(virtio) by default, and C(tag) is the
+            VLAN tag.
+          - Keys are C(model), C(bridge), C(macaddr), C(tag), C(trunks), C(mtu), C(queues), C(rate), C(firewall)
+            and C(link_down).
         type: dict
       ipconfig:
         description:
@@ -174,8 +177,8 @@ options:
         type: str
         choices: [seabios, ovmf]
       machine:
-        description: Machine type, such as V(q35). Without a version, Windows VMs keep the machine version that they were
-          created with.
+        description: Machine type, such as V(q35). Without a version, Windows VMs keep the machine version that
+          they were created with.
         type: str
       scsihw:
         description: SCSI controller.
@@ -183,7 +186,8 @@ options:
       agent:
         description:
           - QEMU guest agent.
-          - Keys are C(enabled), C(fstrim_cloned_disks), C(freeze_fs), C(freeze_fs_on_backup), C(guest_fsfreeze) and C(type).
+          - Keys are C(enabled), C(fstrim_cloned_disks), C(freeze_fs), C(freeze_fs_on_backup), C(guest_fsfreeze)
+            and C(type).
         type: dict
       vga:
         description: Display, such as V(virtio) or V(serial0).
@@ -199,7 +203,7 @@ options:
         description: Devices that can be changed while the VM runs, such as V(disk,network,usb).
         type: str
       localtime:
-        description: Set the clock to local time, as Windows expects.
+        description: Set the real-time clock to local time, as Windows expects.
         type: bool
       affinity:
         description: Host CPUs that run the VM, such as V(0-3,8).
@@ -278,7 +282,7 @@ options:
         type: int
       shares:
         description:
-          - Weight of the VM for automatic ballooning.
+          - Relative weight of the VM for automatic memory ballooning.
           - Proxmox defaults to V(1000).
         type: int
       allow_ksm:
@@ -368,7 +372,7 @@ options:
         type: bool
       migrate_downtime:
         description:
-          - Longest pause during a live migration, in seconds.
+          - Maximum downtime during a live migration, in seconds.
           - Proxmox defaults to V(0.1).
         type: float
       migrate_speed:
@@ -384,10 +388,10 @@ options:
         type: str
         choices: [present, absent]
       adapt:
-        description: Slots whose settings apply to the first disk, CD drive or network interface of an existing guest, regardless
-          of that device's actual slot. If the address of such an interface moves to another subnet, its VLAN tag is removed
-          unless you specify one. If the list contains V(ipconfig) or V(sshkeys), that option is skipped for a VM without
-          a cloud-init drive.
+        description: Slots whose settings apply to the first disk, CD drive or network interface of an existing
+          guest, regardless of that device's actual slot. If the address of such an interface moves to another subnet,
+          its VLAN tag is removed unless you specify one. If the list contains V(ipconfig) or V(sshkeys), that option
+          is skipped for a VM without a cloud-init drive.
         type: list
         elements: str
       template:
@@ -396,24 +400,24 @@ options:
           - Proxmox defaults to V(false).
         type: bool
       running:
-        description: Start or shut down the guest. If the guest has not shut down within the C(down) timeout of C(startup)
-          (60 seconds by default), it is stopped forcibly. No guest is started on a node in maintenance.
+        description: Start or shut down the guest. If the guest has not shut down within the C(down) timeout of
+          C(startup) (60 seconds by default), it is stopped forcibly. No guest is started on a node in maintenance.
         type: bool
       restart:
-        description: Restart a running guest if a change requires a restart, including a change that is still pending from
-          an earlier run.
+        description: Restart a running guest if a change requires a restart, including a change that is still pending
+          from an earlier run.
         type: bool
       move_volumes:
-        description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as unused
-          disks. A container must be stopped for the move, and so must a VM whose TPM state is moved.
+        description: Move existing volumes to the C(storage) that is set for each of them. The originals stay as
+          unused disks. A container must be stopped for the move, and so must a VM whose TPM state is moved.
         type: bool
       rename:
-        description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong to
-          another guest.'
+        description: 'Rename an existing guest if its name differs. By default, this is an error: the VMID may belong
+          to another guest.'
         type: bool
       cpulimit:
         description:
-          - Limit of CPU time, in cores. V(0) means no limit.
+          - CPU usage limit, in cores. V(0) means no limit.
           - Proxmox defaults to V(0).
         type: float
       cpuunits:
@@ -426,7 +430,7 @@ options:
         type: bool
       startup:
         description:
-          - Order and delays in seconds for starting and stopping with the node.
+          - Startup and shutdown order, and the delays in seconds, when the node boots or shuts down.
           - Keys are C(order), C(up) and C(down).
         type: dict
       protection:
@@ -455,8 +459,8 @@ options:
     type: int
     version_added: 0.5.0
   written_as:
-    description: 'For the warnings about options that have no effect: by VMID, the key that the user has written for the
-      path of an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it.'
+    description: 'For the warnings about options that have no effect: by VMID, the key that the user has written
+      for the path of an option, such as C(address) for C(ipconfig.ipconfig0.ip). The role C(pve_guest) sets it.'
     type: dict
     version_added: 0.5.0
   allow_rebuild:
@@ -481,13 +485,13 @@ options:
     choices: [create, skip]
     default: create
   protect_backups:
-    description: If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise, backups
-      of the empty guest push it out of the retention.
+    description: If a new guest has the VMID and name of a backup, say so, and protect the latest one. Otherwise,
+      backups of the empty guest push it out of the retention.
     type: bool
     default: false
   require_backup:
-    description: Only remove or rebuild a guest that has a backup of all its volumes that is younger than this, such as
-      V(12h).
+    description: Only remove or rebuild a guest that has a backup of all its volumes that is younger than this,
+      such as V(12h).
     type: str
   allow_remove:
     description: Identifiers of items that may be removed. Removing them destroys their data.

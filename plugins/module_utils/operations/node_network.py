@@ -58,7 +58,9 @@ options:
       addresses:
         description:
           - IPv4 and IPv6 addresses with their prefix length.
-          - Proxmox VE supports one address of each family per interface. Additional ones are written as aliases (C(vmbr0:1)).
+          - >-
+            Proxmox VE supports one address of each family per interface. Additional addresses are written as aliases
+            (C(vmbr0:1)).
       gateway:
         description: IPv4 default gateway.
       gateway6:
@@ -132,13 +134,13 @@ options:
           metric:
             description: Metric of the route.
       pre_up:
-        description: Commands to run before the interface is up.
+        description: Commands to run before the interface is brought up.
       post_up:
-        description: Commands to run after the interface is up.
+        description: Commands to run after the interface is brought up.
       pre_down:
-        description: Commands to run before the interface is down.
+        description: Commands to run before the interface is taken down.
       post_down:
-        description: Commands to run after the interface is down.
+        description: Commands to run after the interface is taken down.
       match:
         description:
           - Selects the NIC by its permanent MAC address or PCI address.

@@ -57,7 +57,7 @@ class MultipathLun(Resource):
         Field("nodes", "Nodes that use the LUN. All nodes if unset.", SET, Node),
         Field(
             "no-path-retry",
-            "What I/O does when all paths are down: V(queue), V(fail), or fail after this number of retries.",
+            "How to handle I/O when all paths are down: V(queue), V(fail), or fail after this number of retries.",
             pattern=r"queue|fail|\d+",
             meaning="queue, fail or a number",
         ),

@@ -270,17 +270,17 @@ class Storage(Resource):
         Field(
             "content",
             "Content types that can be stored: V(images) (VM disks), V(rootdir) (container volumes), V(vztmpl) (container"
-            " templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all. Proxmox VE 9.3 also has"
-            " V(vm-vol) and V(vm-state), which are the parts of V(images), and V(ct-vol) for container volumes.",
+            " templates), V(iso), V(backup), V(snippets) and V(import). V(none) disables them all. Proxmox VE 9.3 also supports"
+            " V(vm-vol) and V(vm-state), which together are equivalent to V(images), and V(ct-vol) for container volumes.",
             SET,
             choices=[*_FILES, "none", *content_types.GENERIC],
         ),
         Field("nodes", "Nodes that can use the storage. All nodes if unset or empty.", SET, Node),
-        Field("disable", "Define the storage without using it.", BOOL, default=False),
+        Field("disable", "Keep the storage definition, but disable the storage.", BOOL, default=False),
         Field(
             "shared",
-            "The same content is available on all nodes. This option does not share the storage. It only tells Proxmox that the"
-            " storage is already shared.",
+            "Mark the storage as having the same content on all nodes. This option does not share the storage. It only tells"
+            " Proxmox that the storage is already shared.",
             BOOL,
             default=False,
         ),

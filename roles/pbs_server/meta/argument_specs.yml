@@ -149,7 +149,7 @@ argument_specs:
       pbs_server_upgrade:
         type: bool
         default: true
-        description: Upgrade Debian before installing Proxmox Backup Server. Never applies to Proxmox VE nodes.
+        description: Upgrade Debian before installing Proxmox Backup Server. This option never applies to Proxmox VE nodes.
       pbs_server_upgrade_to:
         type: int
         choices: [4]
@@ -198,7 +198,7 @@ argument_specs:
         default: []
         description: >-
           Disks to mount below C(/mnt/datastore). An empty disk is formatted, and a disk with a datastore is reused. Any other
-          disk is refused, never wiped. See the module M(baremetal.proxmox.pbs_disk).
+          disk is refused, never wiped. See the M(baremetal.proxmox.pbs_disk) module.
         options:
           name:
             type: str
@@ -236,7 +236,7 @@ argument_specs:
             type: str
             required: true
             description: >-
-              Source, such as 192.0.2.5:/export/backup. The exported directory must belong to the user C(backup) (UID 34).
+              Source, such as 192.0.2.5:/export/backup. The exported directory must belong to the C(backup) user (UID 34).
           fstype:
             type: str
             default: nfs

@@ -67,8 +67,8 @@ argument_specs:
           prune_backups:
             type: raw
             description: >-
-              Retention, if Proxmox VE prunes the backups instead of the backup server. See the module
-              M(baremetal.proxmox.storage).
+              Retention, if Proxmox VE prunes the backups instead of the backup server. See the M(baremetal.proxmox.storage)
+              module.
           max_protected_backups:
             type: int
             description: Maximum number of protected backups per guest. V(-1) means unlimited.
@@ -210,7 +210,7 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          Time window over which jobs without a start time are spread. See the filter C(baremetal.proxmox.backup_stagger).
+          Time window over which jobs without a start time are spread. See the C(baremetal.proxmox.backup_stagger) filter.
         options:
           start:
             type: str

@@ -67,23 +67,23 @@ argument_specs:
         type: str
         description: >-
           Public network of Ceph, such as C(192.0.2.0/24). It cannot be changed later. Defaults to the network with the
-          purpose C(ceph_public) in C(pve_networks).
+          C(ceph_public) purpose in C(pve_networks).
       pve_ceph_cluster_network:
         type: str
         description: >-
-          Network for replication between OSDs. Defaults to the network with the purpose C(ceph_cluster), or the public
+          Network for replication between OSDs. Defaults to the network with the C(ceph_cluster) purpose, or the public
           network.
       pve_ceph_size:
         type: int
-        description: Default number of replicas for new pools. Defaults to 3.
+        description: Number of replicas for new pools that do not set C(size). Defaults to 3.
       pve_ceph_min_size:
         type: int
-        description: Default C(min_size) for new pools, which is the minimum number of replicas required for I/O. Defaults to 2.
+        description: Minimum number of replicas required for I/O, for new pools that do not set C(min_size). Defaults to 2.
       pve_ceph_osds:
         type: list
         elements: dict
         default: []
-        description: Disks of this host to use as OSDs. See the module M(baremetal.proxmox.ceph_osd).
+        description: Disks of this host to use as OSDs. See the M(baremetal.proxmox.ceph_osd) module.
         options:
           device:
             type: str
@@ -225,7 +225,7 @@ argument_specs:
       pve_ceph_mgr_modules:
         type: list
         elements: dict
-        description: Manager modules. See the module M(baremetal.proxmox.ceph_mgr_module).
+        description: Manager modules. See the M(baremetal.proxmox.ceph_mgr_module) module.
       pve_ceph_health_accept: &accept
         type: list
         elements: str

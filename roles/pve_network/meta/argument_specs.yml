@@ -11,7 +11,7 @@ argument_specs:
         elements: dict
         default: []
         description: >-
-          Network interfaces. An empty list leaves the network alone. See the module M(baremetal.proxmox.node_network).
+          Network interfaces. An empty list leaves the network alone. See the M(baremetal.proxmox.node_network) module.
       pve_network_state:
         type: str
         choices: [merged, overridden]

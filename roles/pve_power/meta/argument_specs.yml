@@ -54,7 +54,7 @@ argument_specs:
             description: Password.
           validate_certs:
             type: bool
-            description: Whether to validate the certificate of the BMC. The certificate is validated by default.
+            description: Whether to validate the certificate of the BMC. Validation is enabled by default.
           ca_path:
             type: path
             description: File on the controller with the CA certificates to trust, instead of the system's trust store.

@@ -15,9 +15,9 @@ argument_specs:
         elements: dict
         default: []
         description: >-
-          ZFS pools, volume groups and file systems to create on empty disks of this node, as in C(config) of the module
-          M(baremetal.proxmox.node_storage). Each entry becomes a cluster storage that is restricted to the nodes that define
-          it.
+          ZFS pools, volume groups and file systems to create on empty disks of this node, in the same format as the C(config)
+          option of the M(baremetal.proxmox.node_storage) module. Each entry becomes a cluster storage that is restricted to
+          the nodes that define it.
         options:
           name:
             type: str
@@ -98,8 +98,8 @@ argument_specs:
         elements: dict
         default: []
         description: >-
-          Volume groups on LUNs of a SAN, as in C(config) of the module M(baremetal.proxmox.storage_shared_lvm). Each entry
-          becomes a shared storage on all nodes.
+          Volume groups on LUNs of a SAN, in the same format as the C(config) option of the
+          M(baremetal.proxmox.storage_shared_lvm) module. Each entry becomes a shared storage on all nodes.
         options:
           name:
             type: str

@@ -48,7 +48,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Your own checks, as JMESPath queries on the JSON report of the role C(pve_report).
+        description: Your own checks, as JMESPath queries on the JSON report from the C(pve_report) role.
         options:
           name:
             type: str

@@ -75,7 +75,12 @@ class Pool(Emptied):
             meaning="vnet/ZONE/VNET, optionally followed by /TAG or /*",
             since=_VNETS,
         ),
-        Field("allow-move", "Take guests out of pools that are not in O(config).", BOOL, transient=True),
+        Field(
+            "allow-move",
+            "Allow moving guests here from pools that are not listed in O(config).",
+            BOOL,
+            transient=True,
+        ),
     )
 
     @classmethod

@@ -153,8 +153,8 @@ class Realm(AccessResource):
         Field("default", "Preselect the realm in the login window.", BOOL, default=False),
         Field(
             "tfa",
-            "Second factor that is required for all users, as a Proxmox property string (V(type=oath,digits=6)). Never shown,"
-            " because it can contain a key.",
+            "Second factor that is required for all users, as a Proxmox property string (V(type=oath,digits=6)). The value is"
+            " never shown, because it can contain a key.",
             _TFA,
             secret=True,
             readable=True,

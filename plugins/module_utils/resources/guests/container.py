@@ -270,7 +270,7 @@ class Container(ManagedGuest):
         ),
         Field(
             "features",
-            "Features that containers lack by default. C(nesting) and C(keyctl) allow Docker.",
+            "Optional container features. Docker needs C(nesting) and C(keyctl).",
             keyed(FEATURES),
         ),
         Field(

@@ -86,9 +86,10 @@ CREATION = (
     ),
     Field(
         "create_only",
-        "Options that only apply when the guest is created, such as V(memory) or V(networks.net0). They are never changed or"
-        " reset afterwards, regardless of the state. A key of a device, such as V(networks.net0.bridge), applies when that"
-        " device is added. The C(size) of a volume is also the minimum size of a volume that is copied for a new guest.",
+        "Options that only apply when the guest is created, such as V(memory) or V(networks.net0). These options are never"
+        " changed or reset afterwards, regardless of the state. If you list a setting of a device, such as"
+        " V(networks.net0.bridge), that setting only applies when the device is added. The C(size) of a volume is also the"
+        " minimum size of a volume that is copied for a new guest.",
         SET,
         transient=True,
     ),
@@ -145,7 +146,7 @@ FIELDS = (
         BOOL,
         transient=True,
     ),
-    Field("cpulimit", "Limit of CPU time, in cores. V(0) means no limit.", NUMBER, default=0, limits=(0, 8192)),
+    Field("cpulimit", "CPU usage limit, in cores. V(0) means no limit.", NUMBER, default=0, limits=(0, 8192)),
     Field(
         "cpuunits",
         "CPU weight relative to other guests. Proxmox VE lowers values above V(10000) to V(10000).",
@@ -154,7 +155,11 @@ FIELDS = (
         limits=(1, 500000),
     ),
     Field("onboot", "Start the guest when its node boots.", BOOL, default=False),
-    Field("startup", "Order and delays in seconds for starting and stopping with the node.", STARTUP),
+    Field(
+        "startup",
+        "Startup and shutdown order, and the delays in seconds, when the node boots or shuts down.",
+        STARTUP,
+    ),
     Field(
         "protection",
         "Protect the guest and its volumes from removal. Never reset if omitted.",

@@ -68,7 +68,7 @@ class GuestSnippet(Resource):
     path = "/nodes/{node}/storage/{storage}/content"
     reported = ("copies",)
     key = Field("name", "Name of the file.", pattern=_NAME, meaning="letters, digits, '-', '_' and '.'")
-    scope = (Field("storage", "Storage with the content type V(snippets).", refers=Storage),)
+    scope = (Field("storage", "Storage with the V(snippets) content type.", refers=Storage),)
     fields = (
         Field(
             "content",

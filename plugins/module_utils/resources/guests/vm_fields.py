@@ -56,7 +56,7 @@ _FIELDS = (
     Field("args", "Additional command-line arguments for QEMU. Only C(root@pam) may set them."),
     Field("arch", "Architecture. Defaults to the node's architecture.", choices=["x86_64", "aarch64"]),
     Field("vcpus", "Number of hot-plugged vCPUs. If unset, all vCPUs are active.", INT, limits=(1, 2**24)),
-    Field("shares", "Weight of the VM for automatic ballooning.", INT, default=1000, limits=(0, 50000)),
+    Field("shares", "Relative weight of the VM for automatic memory ballooning.", INT, default=1000, limits=(0, 50000)),
     Field("allow-ksm", "Let the node merge identical memory pages.", BOOL, default=True, since=(9, 0)),
     Field("keephugepages", "Keep the hugepages reserved while the VM is off.", BOOL, default=False),
     Field("amd-sev", "Memory encryption with AMD SEV, such as V(type=snp)."),
@@ -88,7 +88,7 @@ _FIELDS = (
         default="now",
     ),
     Field("tdf", "Compensate for clock drift.", BOOL),
-    Field("migrate_downtime", "Longest pause during a live migration, in seconds.", NUMBER, default=0.1),
+    Field("migrate_downtime", "Maximum downtime during a live migration, in seconds.", NUMBER, default=0.1),
     Field(
         "migrate_speed",
         "Bandwidth limit for migrations in MB/s. V(0) means no limit.",

@@ -67,9 +67,9 @@ OPTIONS = (
     ),
     Field(
         "disks",
-        "Disks by slot, such as C(scsi0). New ones require C(storage). C(size) is V(32G) by default, or that of the image in"
-        " C(import_from), a volume to copy. C(media) is V(cdrom) for an ISO image in C(file), or V(cloudinit) for the"
-        " cloud-init drive.",
+        "Disks by slot, such as C(scsi0). New disks require C(storage). C(import_from) names a volume to copy. C(size) defaults"
+        " to the size of that volume, or otherwise to V(32G). C(media) is V(cdrom) for an ISO image in C(file), or V(cloudinit)"
+        " for the cloud-init drive.",
         slots("disks", _SLOTS["disks"], DRIVE),
         generated=True,
     ),
@@ -129,7 +129,7 @@ OPTIONS = (
     Field("serial0", "First serial port, such as V(socket)."),
     Field("boot", "Boot devices, in boot order.", BOOT, generated=True),
     Field("hotplug", "Devices that can be changed while the VM runs, such as V(disk,network,usb)."),
-    Field("localtime", "Set the clock to local time, as Windows expects.", BOOL, generated=True),
+    Field("localtime", "Set the real-time clock to local time, as Windows expects.", BOOL, generated=True),
     Field("affinity", "Host CPUs that run the VM, such as V(0-3,8)."),
     Field("tablet", "USB tablet as pointing device.", BOOL, default=True),
     Field("kvm", "Use hardware virtualization.", BOOL, default=True),

@@ -54,7 +54,7 @@ class ServerOptions(BackupServerResource, Settings):
         Field("email-from", "Sender address for email."),
         Field(
             "http-proxy",
-            "Proxy for APT, subscriptions and webhooks. Never shown, because it can contain a password.",
+            "Proxy for APT, subscriptions and webhooks. The value is never shown, because it can contain a password.",
             secret=True,
             readable=True,
         ),
