@@ -11,15 +11,27 @@ from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
 import yaml
+from yaml.composer import Composer
+from yaml.resolver import Resolver
 
 from ...module_utils.core.kinds import option_name
+from ..common.findings import looks_secret
 
 TEMPLATE = re.compile(r"{[{%#]|^#jinja2:")
 _ALIAS = "alias"
+# The one that Ansible uses. The parser in Python refuses tabs, and question marks in flow style.
+_PARSER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+_BOM = "\ufeff"
+# Line breaks for YAML, but not for Git
+_FOREIGN_BREAK = re.compile("\r(?!\n)|[\x85\u2028\u2029]")
+# Its variable, ssh_keys, looks like that of a secret
+_PUBLIC_KEY = re.compile(r"(ssh|ecdsa|sk)-\S+ AAAA")
+_NO_TEXT = ("tag:yaml.org,2002:bool", "tag:yaml.org,2002:null", _ALIAS)
 
 
 class Kept(Exception):
@@ -30,18 +42,15 @@ class Kept(Exception):
         self.where = where
 
 
-class _Loader(yaml.SafeLoader):
-    """Keeps what composing forgets: the positions of punctuation and aliases, and which nodes have anchors."""
+class _Composer(Composer, Resolver):
+    """Keeps what composing forgets: the positions of aliases, and which nodes have anchors."""
 
     def __init__(self, text: str) -> None:
-        super().__init__(text)
-        self.signs: dict[str, list[int]] = defaultdict(list)
+        Composer.__init__(self)
+        Resolver.__init__(self)
+        parser = _PARSER(text)
+        self.check_event, self.peek_event, self.get_event = parser.check_event, parser.peek_event, parser.get_event
         self.shared: set[yaml.Node] = set()
-
-    def get_token(self) -> Any:
-        token: Any = super().get_token()
-        self.signs[token.id].append(token.start_mark.index)
-        return token
 
     def compose_node(self, parent: Any, index: Any) -> Any:
         event: Any = self.peek_event()
@@ -58,9 +67,17 @@ class Document:
     def __init__(self, path: Path, text: str, *, encrypted: bool = False) -> None:
         self.path, self.text, self.encrypted = path, text, encrypted
         self.newline = "\r\n" if "\r\n" in text else "\n"
-        loader = _Loader(text)
-        self.root = loader.get_single_node()
-        self.shared, self._signs = loader.shared, loader.signs
+        self.obstacle = _obstacle(path, text)
+        # libyaml does not count a byte order mark. A line break takes its place, because a space would indent the line.
+        source = text.replace(_BOM, "\r", 1) if text.startswith(_BOM) else text
+        composer = _Composer(source)
+        self.root = composer.get_single_node()
+        self.shared = composer.shared
+        self._signs = _signs(source)
+
+    @property
+    def is_editable(self) -> bool:
+        return not (self.encrypted or self.obstacle)
 
     def sign_before(self, sign: str, index: int) -> int:
         """Return the position of the last dash, colon or comma of the syntax, or -1."""
@@ -72,19 +89,36 @@ class Document:
         if is_block(node):
             return self.end(children(node)[-1])
         start = node.start_mark.index
-        return int(start + len(self.text[start : node.end_mark.index].rstrip(" \r\n")))
+        return int(start + len(self.text[start : node.end_mark.index].rstrip(" \t\r\n")))
 
     def line_start(self, index: int) -> int:
-        return self.text.rfind("\n", 0, index) + 1 or int(self.text.startswith("\ufeff"))
+        return self.text.rfind("\n", 0, index) + 1 or int(self.text.startswith(_BOM))
 
     def next_line(self, index: int) -> int:
         return self.text.find("\n", index) + 1 or len(self.text)
 
+    def line_number(self, index: int) -> int:
+        return bisect_left(self._breaks, index) + 1
+
+    @cached_property
+    def _breaks(self) -> list[int]:
+        return [found.start() for found in re.finditer("\n", self.text)]
+
+    def newline_at(self, index: int) -> str:
+        """Return the line ending that is used there. A file may have both kinds."""
+        end = self.text.find("\n", index)
+        if end < 0:
+            return self.newline
+        return "\r\n" if self.text.endswith("\r", 0, end) else "\n"
+
     def secret_spans(self, secrets: Collection[str]) -> list[tuple[int, int]]:
         """Return the starts and ends of the lines that have a secret in plain text."""
-        scalars = [node for node in walk(self.root) if isinstance(node, yaml.ScalarNode)] if self.root else []
-        found = [node for node in scalars if node.value in secrets and not is_template(node)]
-        return [(self.line_start(node.start_mark.index), self.next_line(self.end(node))) for node in found]
+        if self.root is None:
+            return []
+        spans = []
+        for node in _plain_secrets(self.root, secrets):
+            spans.append((self.line_start(node.start_mark.index), self.next_line(self.end(node))))
+        return spans
 
 
 @dataclass(frozen=True)
@@ -98,7 +132,7 @@ class Spot:
     def __str__(self) -> str:
         path = self.document.path
         shown = path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path
-        return f"{shown}:{self.node.start_mark.line + 1}"
+        return f"{shown}:{self.document.line_number(self.node.start_mark.index)}"
 
     @property
     def members(self) -> dict[str, Spot]:
@@ -121,6 +155,8 @@ class Spot:
         """Raises C(Kept) unless the node stands for itself alone."""
         if self.document.encrypted or self.node.tag.startswith("!vault"):
             raise Kept(str(self), "it is in the vault")
+        if self.document.obstacle:
+            raise Kept(str(self), self.document.obstacle)
         if self.node in self.document.shared:
             raise Kept(str(self), "it comes from an anchor")
         if is_template(self.node):
@@ -136,6 +172,41 @@ class Spot:
         for node in walk(self.node):
             if node in self.document.shared and node.tag != _ALIAS:
                 raise Kept(str(Spot(self.document, node)), "it defines an anchor")
+
+
+def _signs(text: str) -> dict[str, list[int]]:
+    """Return the positions of the tokens by their kind, such as V(-) or V(:)."""
+    found: dict[str, list[int]] = defaultdict(list)
+    token: Any
+    for token in yaml.scan(text, _PARSER):
+        found[token.id].append(token.start_mark.index)
+    return found
+
+
+def _obstacle(path: Path, text: str) -> str:
+    """Return why nothing in this file can be rewritten, or an empty text."""
+    if path.suffix == ".json":
+        return "it is in a JSON file"
+    if _FOREIGN_BREAK.search(text):
+        return "the file has line breaks other than LF and CRLF"
+    return ""
+
+
+def _plain_secrets(root: yaml.Node, secrets: Collection[str]) -> Iterator[yaml.Node]:
+    """The name counts as well: a value may be overridden, belong to another host, or be spelled as a number."""
+    for node in walk(root):
+        if _may_be_secret(node) and node.value in secrets:
+            yield node
+        elif isinstance(node, yaml.MappingNode):
+            for key, value in node.value:
+                if looks_secret(str(key.value)) and _may_be_secret(value):
+                    yield value
+
+
+def _may_be_secret(node: yaml.Node) -> bool:
+    if not isinstance(node, yaml.ScalarNode) or node.tag in _NO_TEXT or node.tag.startswith("!vault"):
+        return False
+    return bool(node.value) and not is_template(node) and not _PUBLIC_KEY.match(node.value)
 
 
 def is_template(node: yaml.Node) -> bool:

@@ -69,10 +69,8 @@ class Draft:
         return unified.root([document.path for document in self._editors])
 
     def text(self) -> str:
+        """Raises C(Kept) if it would show a secret."""
         return "".join(unified.diff(editor, self.root) for editor in self._editors.values())
-
-    def shows_secret(self, text: str) -> bool:
-        return any(unified.shows_secret(editor, text) for editor in self._editors.values())
 
     def _editor(self, spot: Spot) -> Editor:
         if spot.document not in self._editors:

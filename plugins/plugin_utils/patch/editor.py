@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
@@ -46,6 +47,10 @@ class Editor:
         start, end = spot.node.start_mark.index, self.document.end(spot.node)
         self._require_no_secret(spot, start, end)
         text = spelling.like(spot.node, value)
+        if start == end and not self.document.text[:start].rstrip().endswith((":", "-")):
+            raise Kept(str(spot), "its key has no colon")
+        if getattr(spot.node, "style", None) in ("|", ">"):
+            text += self._comment_in_header(start)
         if is_block(spot.node) or start == end:
             start, text = self._after_sign(spot.node), f" {text}"
         self._replaced[spot.node] = Splice(start, end, text)
@@ -56,18 +61,22 @@ class Editor:
         for parent, spot in members:
             parent.require_literal()
             spot.require_no_anchor()
-            self._require_no_secret(spot, spot.node.start_mark.index, self.document.end(spot.node))
+            start, end = spot.node.start_mark.index, self.document.end(spot.node)
+            if self.document.text.find("\n", end) < 0:
+                # the line before it becomes the last one, and loses its line break
+                start = self._break_before(start)
+            self._require_no_secret(spot, start, end)
         for parent, spot in members:
             self._members[parent.node].removed.add(children(parent.node).index(spot.node))
 
     def insert(self, spot: Spot, position: int, values: Sequence[object]) -> None:
-        elements = self._growing(spot).elements[position]
+        elements = self._growing(spot, position).elements[position]
         # hosts that share a list each ask for it
         elements += [value for value in values if value not in elements]
 
     def new_keys(self, spot: Spot) -> dict[str, Any]:
         """Return the keys that a mapping gains, for the caller to fill."""
-        return self._growing(spot).keys
+        return self._growing(spot, len(spot.node.value)).keys
 
     def result(self) -> str:
         text = self.document.text
@@ -81,16 +90,34 @@ class Editor:
             done = max(done, splice.end)
         return "".join([*pieces, text[done:]])
 
-    def _growing(self, spot: Spot) -> Members:
+    def _growing(self, spot: Spot, position: int) -> Members:
         spot.require_literal()
-        end = self.document.end(spot.node)
+        document, start = self.document, spot.node.start_mark.index
         if not is_block(spot.node):
-            self._require_no_secret(spot, spot.node.start_mark.index, end)
+            self._require_no_secret(spot, start, document.end(spot.node))
+            return self._members[spot.node]
+        if position:
+            start = document.next_line(document.end(children(spot.node)[position - 1]))
+        if start == len(document.text) and not document.text.endswith("\n"):
+            # the last line gains a line break
+            start -= 1
+        self._require_harmless(spot, start, start)
         return self._members[spot.node]
 
     def _require_no_secret(self, spot: Spot, start: int, end: int) -> None:
-        if any(first <= end and start < last for first, last in self.secret_spans):
-            raise Kept(str(spot), "the patch would show a secret in the same line")
+        """Git needs the line after a change as context."""
+        self._require_harmless(spot, start, self.document.next_line(end))
+
+    def _require_harmless(self, spot: Spot, start: int, end: int) -> None:
+        for first, last in self.secret_spans:
+            if first <= end and start < last:
+                line = self.document.line_number(first)
+                raise Kept(str(spot), f"the patch would show the unencrypted secret in line {line}")
+
+    def _comment_in_header(self, start: int) -> str:
+        """Return the comment after the C(|) or C(>) of a text, with the space before it."""
+        found = re.search(r"\s+#.*", self.document.text[start : self._line_end(start)])
+        return found[0] if found else ""
 
     def _after_sign(self, node: yaml.Node) -> int:
         return max(self.document.sign_before(sign, node.start_mark.index) for sign in ":-") + 1
@@ -112,7 +139,7 @@ class Editor:
     def _in_block(self, node: yaml.Node) -> Iterator[Splice]:
         """A line comes and goes with the line break before it, because the last line may have none after it."""
         document, members, spans = self.document, self._members[node], self._spans(node)
-        new_line = document.newline + " " * (spans[0].start - document.line_start(spans[0].start))
+        indent = " " * (spans[0].start - document.line_start(spans[0].start))
         for start, end, _text in (spans[position] for position in members.removed):
             if document.text[document.line_start(start) : start].strip():
                 # the first key of an item, after its dash
@@ -127,6 +154,7 @@ class Editor:
             )
         for position, lines in added.items():
             index = self._line_end(spans[position - 1].end) if position else self._break_before(spans[0].start)
+            new_line = document.newline_at(index) + indent
             yield Splice(index, index, "".join(new_line + line for line in lines))
         if len(members.removed) == len(spans) and not added:
             index = self._after_sign(node)

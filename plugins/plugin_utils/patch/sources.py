@@ -51,7 +51,7 @@ class Sources:
             return sum(any(name.startswith(prefix) for name in spot.members) for prefix in prefixes)
 
         layers = list(self._of_groups(host) if of_cluster else self._of_host(host))
-        usable = [one for one in reversed(layers) if one.members and not one.document.encrypted]
+        usable = [one for one in reversed(layers) if one.members and one.document.is_editable]
         if not usable:
             raise Kept("inventory", f"no YAML file can take it. Add `{variable}: []` to one")
         return max(usable, key=similarity)

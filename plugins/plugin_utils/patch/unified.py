@@ -10,9 +10,10 @@ import difflib
 import json
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from .document import Kept
 from .editor import Editor
 
 START = "diff --git "
@@ -28,18 +29,47 @@ def root(files: Sequence[Path]) -> Path:
 
 
 def diff(editor: Editor, top: Path) -> str:
-    name = editor.document.path.relative_to(top)
-    old, new = _quoted(f"a/{name}"), _quoted(f"b/{name}")
-    # Git needs one line of context
-    context = 1 if editor.secret_spans else 3
-    lines = difflib.unified_diff(_lines(editor.document.text), _lines(editor.result()), old, new, n=context)
+    """Raises C(Kept) if the patch would show a secret, although the editor has refused the edits next to one."""
+    document = editor.document
+    name = document.path.relative_to(top)
+    old_name, new_name = _quoted(f"a/{name}"), _quoted(f"b/{name}")
+    old, new = _lines(document.text), _lines(editor.result())
+    if old == new:
+        return ""
+    if editor.secret_spans:
+        lines = [f"--- {old_name}\n", f"+++ {new_name}\n", *_narrow_hunks(editor, old, new)]
+    else:
+        lines = list(difflib.unified_diff(old, new, old_name, new_name))
     body = "".join(line if line.endswith("\n") else f"{line}\n\\ No newline at end of file\n" for line in lines)
-    return f"{START}{old} {new}\n{body}" if body else ""
+    return f"{START}{old_name} {new_name}\n{body}"
 
 
-def shows_secret(editor: Editor, patch: str) -> bool:
-    secret = {line for start, end in editor.secret_spans for line in _lines(editor.document.text[start:end])}
-    return any(line.strip() in patch for line in secret if line.strip())
+def _narrow_hunks(editor: Editor, old: Sequence[str], new: Sequence[str]) -> Iterator[str]:
+    """Git needs one line of context after a change, but none before it (apply_one_fragment in apply.c)."""
+    secret = _secret_lines(editor)
+    shown_until = 0
+    for action, start, end, new_start, new_end in difflib.SequenceMatcher(None, old, new).get_opcodes():
+        if action == "equal":
+            continue
+        before = old[start - 1 : start] if start > shown_until and start - 1 not in secret else []
+        after = old[end : end + 1]
+        shown_until = end + len(after)
+        if not secret.isdisjoint(range(start, shown_until)):
+            raise Kept(f"{editor.document.path}:{start + 1}", "the patch would show an unencrypted secret")
+        context = len(before) + len(after)
+        old_range = f"{start - len(before) + 1},{end - start + context}"
+        new_range = f"{new_start - len(before) + 1},{new_end - new_start + context}"
+        yield f"@@ -{old_range} +{new_range} @@\n"
+        for sign, lines in ((" ", before), ("-", old[start:end]), ("+", new[new_start:new_end]), (" ", after)):
+            yield from (sign + line for line in lines)
+
+
+def _secret_lines(editor: Editor) -> set[int]:
+    """Return their positions in the list of lines."""
+    found: set[int] = set()
+    for start, end in editor.secret_spans:
+        found.update(range(editor.document.line_number(start) - 1, editor.document.line_number(end - 1)))
+    return found
 
 
 def _lines(text: str) -> list[str]:

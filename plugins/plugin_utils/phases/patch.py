@@ -17,6 +17,7 @@ from ...module_utils.gather.differences import Difference
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
 from ..patch import unified
+from ..patch.document import Kept
 from ..patch.draft import Draft
 from ..patch.sources import Sources
 from . import alerts, guest, removals, resources, selection, storage
@@ -157,9 +158,11 @@ def write(host: Host) -> Work:
     for title, entries in sections.items():
         if entries:
             lines += [title, *(f"  {entry}" for entry in entries)]
-    text = draft.text()
-    if draft.shows_secret(text):
-        lines.append("Do not share the patch: a line next to a change has a secret that is not in the vault.")
+    try:
+        text = draft.text()
+    except Kept as kept:
+        yield Problem(f"{kept.where}: {kept}, so it was not written. Move the secret into the vault.")
+        return
     if not text:
         lines.append("The patch is empty.")
     elif host.run.check_mode:
