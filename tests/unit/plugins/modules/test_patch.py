@@ -84,6 +84,13 @@ class Team(Site):
     def patch(self, *adopt):
         return apply_patch(self, self.inventory, self.file, adopt, MODULES)
 
+    def names_of(self, key):
+        """The output calls an entry of pve_guests by its name."""
+        if key not in pvefiles.guests():
+            return [key]
+        config = self.config(key)
+        return [key, config.get("name") or config["hostname"]]
+
     def change_guest(self, vmid):
         choose, config = self.random.choice, self.config(vmid)
         values = {"memory": choose([768, 3072]), "cores": choose([1, 3]), "description": choose(TEXTS), "tags": "a;b"}
@@ -129,11 +136,14 @@ def test_plan_is_empty_after_the_patch(example, seed, tmp_path, monkeypatch):
 
     team.change_by_hand()
     named = team.patch("all").partition("Not in the patch:")[2]
+    for reason in re.findall(r", but (.*)", named):
+        assert re.search("template|anchor|vault|pve_guest_defaults", reason), named
     for change in team.plan():
         assert change["action"] == "update"
         assert change["item"] != "555"
+        item = "|".join(map(re.escape, team.names_of(change["item"])))
         for option in (*change.get("set", ()), *change.get("unset", ())):
-            assert re.search(rf"\.yml:\d+: \S+\.{option.replace('networks', 'vlan')}: ", named), change
+            assert re.search(rf"\.yml:\d+: \w+\[({item})\]\.{option.replace('networks', 'vlan')}: ", named), change
     assert trial._errors(inventory, {}, DataLoader()) == set()
     assert comments(inventory) == before
     assert host_of(inventory).values["pve_guests"][-1]["disk"] == "1G"
