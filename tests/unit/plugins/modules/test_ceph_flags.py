@@ -50,6 +50,8 @@ STATES: list[Any] = [
     ("overridden", [], ["noup"], {"noup": "0"}, None),
     ("overridden", [], [], None, None),
     ("deleted", [{"name": "noup"}, {"name": "noout"}], ["noup"], {"noup": "0"}, None),
+    ("merged", [{"name": "noup", "state": "absent"}], ["noup", "noout"], {"noup": "0"}, None),
+    ("merged", [{"name": "noup", "state": "absent"}], [], None, None),
 ]
 
 

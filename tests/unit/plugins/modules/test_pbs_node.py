@@ -101,6 +101,23 @@ def test_an_account_whose_terms_are_not_accepted_is_not_registered(monkeypatch):
     assert result["failed"] and "https://ca.example.org/terms" in result["msg"]
 
 
+@pytest.mark.usefixtures("both_removals")
+def test_account_is_deactivated(monkeypatch):
+    path, account = "/config/acme/account", {"account": {"status": "valid"}, "directory": "https://ca.example.org/dir"}
+    result = scripted(
+        monkeypatch,
+        lambda connect: BackupServerModule(ServerAccount, connect).run(),
+        {"config": [{"name": "old"}], "state": "deleted", "allow_remove": ["old"]},
+        ("GET", path, {}, [{"name": "old"}]),
+        ("GET", f"{path}/old", {}, account),
+        ("GET", f"{NODE}/config", {}, {}),
+        ("DELETE", f"{path}/old", {}, None),
+        ("GET", path, {}, []),
+    )
+    assert (result["failed"], result["changed"]) == (False, True)
+
+
+@pytest.mark.usefixtures("both_removals")
 def test_a_plugin_in_use_stays(monkeypatch):
     result = scripted(
         monkeypatch,
