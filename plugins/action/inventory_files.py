@@ -45,73 +45,58 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _result, given = self.validate_argument_spec(SPEC)
         arguments = _data(given)
-        hostvars = (task_vars or {})["hostvars"]
-        if not arguments["directory"]:
-            raise AnsibleActionFail("pve_gather_directory: empty. Name the directory for the inventory.")
-        directory = Path(arguments["directory"])
-        if installed.refusal(directory):
-            raise AnsibleActionFail(
-                f"pve_gather_directory: {directory} is {installed.INSIDE}. Choose another directory."
-            )
-        lost = _lost(task_vars or {})
+        variables = task_vars or {}
+        directory = _directory(arguments["directory"])
+        lost = _lost(variables)
         around = _project(arguments)
         cautions: list[str] = []
         if arguments["new"]:
-            groups, refused = {}, []
-            made, cautions = self._new(hostvars, arguments)
+            made, cautions = self._new(variables["hostvars"], arguments)
+            notes, pattern = list(_notes({}, lost)), "**/*"
         else:
-            groups = {
-                str(group): [_machine(str(name), hostvars[name], arguments) for name in names if name not in lost]
-                for group, names in arguments["groups"].items()
-            }
-            draft = inventory.Draft(groups)
-            refused = gathered.make_valid(draft, self._loader, (task_vars or {}).get("omit"))
-            made = draft.files(project=bool(around))
-        if outside := [name for name in made if has_dot_segment(name)]:
+            made, notes = self._gathered(variables, arguments, lost, in_project=bool(around))
+            pattern = "*_vars/**/*"
+        if outside := list(filter(has_dot_segment, made)):
             raise AnsibleActionFail(f"The name of a host or group is not usable in a path: {', '.join(outside)}.")
-        pattern = "**/*" if arguments["new"] else "*_vars/**/*"
         result["warnings"] = [*cautions, *_warnings(directory, around)]
+        prefix = ""
         if around:
-            result["warnings"] += _ssh_files(hostvars, arguments)
-            made, pattern = project.placed(made), f"{project.INVENTORY}/{pattern}"
+            result["warnings"] += _ssh_files(variables["hostvars"], arguments)
+            made, prefix = project.placed(made), f"{project.INVENTORY}/"
         made |= project.missing(directory, around)
-        present = {name: _read(directory / name) for name in made}
-        changed = [name for name, text in made.items() if present[name] != text]
-        # a new inventory does not mix with another one
-        others = _others(directory, {*made, *around}, pattern)
-        existing = [name for name in changed if present[name] is not None] + (others if arguments["new"] else [])
-        if existing and (arguments["new"] or not arguments["overwrite"]):
-            raise AnsibleActionFail(
-                f"pve_gather_directory: {directory} already has another inventory ({', '.join(existing)}). Nothing was written."
-                f" Choose another directory{'' if arguments['new'] else ', or set pve_gather_overwrite'}."
-            )
-        if existing and lost:
-            raise AnsibleActionFail(
-                f"pve_gather_directory: the inventory in {directory} would lose {', '.join(lost)}, which cannot be read."
-                " Nothing was written. Choose another directory."
-            )
+        changed = _changed(directory, made)
+        others = _others(directory, {*made, *around}, prefix + pattern)
+        existing = [name for name, before in changed.items() if before is not None]
+        if arguments["new"]:
+            # a new inventory does not mix with another one
+            existing += others
+        if existing:
+            _require_overwritable(directory, existing, arguments, lost)
         if changed and (existing or others):
-            self._require_no_damage(directory, made, f"{project.INVENTORY}/" if around else "")
+            self._require_no_damage(directory, made, prefix)
         if not self._task.check_mode:
             for name in changed:
                 _write(directory / name, made[name])
         result |= {
             "changed": bool(changed),
-            "files": changed,
+            "files": list(changed),
             "done": [f"change {name}" for name in changed],
             "others": others,
-            "notes": [*_notes(groups, lost), *refused],
-            "diff": [
-                {
-                    "before_header": str(directory / name),
-                    "after_header": str(directory / name),
-                    "before": present[name] or "",
-                    "after": made[name],
-                }
-                for name in changed
-            ],
+            "notes": notes,
+            "diff": [_diff(directory / name, before, made[name]) for name, before in changed.items()],
         }
         return result
+
+    def _gathered(
+        self, variables: dict[str, Any], arguments: dict[str, Any], lost: list[str], *, in_project: bool
+    ) -> tuple[dict[str, str], list[str]]:
+        """Return the files for a running cluster, and notes on what they leave out."""
+        hostvars, groups = variables["hostvars"], {}
+        for group, names in arguments["groups"].items():
+            groups[str(group)] = [_machine(str(name), hostvars[name], arguments) for name in names if name not in lost]
+        draft = inventory.Draft(groups)
+        refused = gathered.make_valid(draft, self._loader, variables.get("omit"))
+        return draft.files(project=in_project), [*_notes(groups, lost), *refused]
 
     def _require_no_damage(self, directory: Path, made: dict[str, str], prefix: str) -> None:
         files = {name.removeprefix(prefix): text for name, text in made.items() if name.startswith(prefix)}
@@ -136,6 +121,44 @@ class ActionModule(ActionBase):
         except new_inventory.Unusable as error:
             raise AnsibleActionFail(str(error)) from error
         return files, new_inventory.warnings(machines)
+
+
+def _directory(given: str) -> Path:
+    if not given:
+        raise AnsibleActionFail("pve_gather_directory: empty. Name the directory for the inventory.")
+    directory = Path(given)
+    if installed.refusal(directory):
+        raise AnsibleActionFail(f"pve_gather_directory: {directory} is {installed.INSIDE}. Choose another directory.")
+    return directory
+
+
+def _changed(directory: Path, made: dict[str, str]) -> dict[str, str | None]:
+    """Return the present text of each file that would change, or None for a new file."""
+    found = {}
+    for name, text in made.items():
+        present = _read(directory / name)
+        if present != text:
+            found[name] = present
+    return found
+
+
+def _require_overwritable(directory: Path, existing: list[str], arguments: dict[str, Any], lost: list[str]) -> None:
+    problem = f"pve_gather_directory: {directory} already has another inventory ({', '.join(existing)})."
+    if arguments["new"]:
+        raise AnsibleActionFail(f"{problem} Nothing was written. Choose another directory.")
+    if not arguments["overwrite"]:
+        raise AnsibleActionFail(
+            f"{problem} Nothing was written. Choose another directory, or set pve_gather_overwrite."
+        )
+    if lost:
+        raise AnsibleActionFail(
+            f"pve_gather_directory: the inventory in {directory} would lose {', '.join(lost)}, which cannot be read."
+            " Nothing was written. Choose another directory."
+        )
+
+
+def _diff(file: Path, before: str | None, after: str) -> dict[str, str]:
+    return {"before_header": str(file), "after_header": str(file), "before": before or "", "after": after}
 
 
 def _project(arguments: dict[str, Any]) -> dict[str, str]:

@@ -225,33 +225,17 @@ class Run:
         """C(unlisted): only remove what is absent or unlisted, or do all but that. C(left) in the result: how many."""
         if not self.api.installed and not self.module.check_mode:
             raise not_installed(self.api)
-        if (refusal := self._not_in_this_version()) and state != "gathered":
-            raise InputError(refusal)
-        selective = state != "overridden" and (wanted or state != "gathered")
-        wanted = self._without_postponed(wanted) if self.api.installed and not refusal else wanted
-        if selective:
-            self.named = [item.key for item in wanted]
-        present = {} if refusal else self._read()
-        if self.api.installed and state != "deleted" and not refusal:
-            wanted = self._settled(wanted)
-        self._hide(wanted, present)
-        if state in ("gathered", "overridden"):
-            self.warn_of_unknown(present)
+        if refusal := self._not_in_this_version():
+            if state != "gathered":
+                raise InputError(refusal)
+            return self._gathered_result(wanted, {})
+        wanted, present = self._wanted_and_present(state, wanted)
         if state == "gathered":
-            keys = {item.key for item in wanted} or {one.key for one in self._own(present)}
-            found = self.gathered(one for one in present.values() if one.key in keys)
-            return {"changed": False, "gathered": self._shown(found)}
-        params = self.module.params
-        keep = [*(params.get("keep") or ()), *self.later]
-        self.planner = Planner(self.resource, state, self.version, params.get("allow_remove") or (), keep)
-        changes = self.planner.plan(wanted, present)
-        judge(self.module, self.planner.warnings)
-        left: list[Change] = []
-        if unlisted is not None:
-            left = [one for one in changes if _may_wait(one) is not unlisted]
+            return self._gathered_result(wanted, present)
+        changes, left = _divided(self._plan_changes(state, wanted, present), unlisted)
         if unlisted is False:
-            wanted = [item for item in wanted if not item.absent]
-        changes = self._without_used([one for one in changes if one not in left])
+            wanted = _staying(wanted)
+        changes = self._without_used(changes)
         if changes:
             judge(self.module, self.problems(changes))
         after = self.predict(changes, present)
@@ -261,20 +245,49 @@ class Run:
             self._hide(wanted, after)
             self.compare(wanted, after)
         if self.api.forecast:
-            staying = [item for item in wanted if not item.absent]
-            self.api.forecast.record(self.resource, self.api, staying, self._left_behind(changes, after))
-        return {
+            self.api.forecast.record(self.resource, self.api, _staying(wanted), self._left_behind(changes, after))
+        result = {
             "changed": bool(changes),
             "before": self._shown(self.listing(self._own(present))),
             "after": self._shown(self.listing(self._own(after))),
             "changes": [declared(self.resource, change) for change in changes],
             "diff": self.diff(changes),
             **self.api.results,
-            **({"left": len(left)} if unlisted is not None else {}),
         }
+        if unlisted is not None:
+            result["left"] = len(left)
+        return result
+
+    def _wanted_and_present(self, state: str, wanted: Sequence[Wanted]) -> tuple[Sequence[Wanted], dict[str, Present]]:
+        """Return the items that can be compared now, and what exists."""
+        reads_all = state == "overridden" or (state == "gathered" and not wanted)
+        if self.api.installed:
+            wanted = self._without_postponed(wanted)
+        if not reads_all:
+            self.named = [item.key for item in wanted]
+        present = self._read()
+        if self.api.installed and state != "deleted":
+            wanted = self._settled(wanted)
+        self._hide(wanted, present)
+        if state in ("gathered", "overridden"):
+            self.warn_of_unknown(present)
+        return wanted, present
+
+    def _gathered_result(self, wanted: Sequence[Wanted], present: Mapping[str, Present]) -> dict[str, Any]:
+        keys = {item.key for item in wanted} or {one.key for one in self._own(present)}
+        found = self.gathered(one for one in present.values() if one.key in keys)
+        return {"changed": False, "gathered": self._shown(found)}
+
+    def _plan_changes(self, state: str, wanted: Sequence[Wanted], present: Mapping[str, Present]) -> list[Change]:
+        params = self.module.params
+        keep = [*(params.get("keep") or ()), *self.later]
+        self.planner = Planner(self.resource, state, self.version, params.get("allow_remove") or (), keep)
+        changes = self.planner.plan(wanted, present)
+        judge(self.module, self.planner.warnings)
+        return changes
 
     def _settled(self, wanted: Sequence[Wanted]) -> list[Wanted]:
-        staying = [item for item in wanted if not item.absent]
+        staying = _staying(wanted)
         judge(self.module, self.resource.ignored(self.api, staying))
         return [*self.resource.settle(self.api, staying), *(item for item in wanted if item.absent)]
 
@@ -538,6 +551,23 @@ class Run:
             for item in wanted:
                 if rest := self.planner.leftover(item, present.get(item.key)):
                     warn(item.finding("", f"still differs after the change: {rest}"))
+
+
+def _staying(wanted: Sequence[Wanted]) -> list[Wanted]:
+    return [item for item in wanted if not item.absent]
+
+
+def _divided(changes: list[Change], unlisted: bool | None) -> tuple[list[Change], list[Change]]:
+    """Return the changes to make now, and those that are left to the other pass of a batch."""
+    if unlisted is None:
+        return changes, []
+    now, left = [], []
+    for change in changes:
+        if _may_wait(change) is unlisted:
+            now.append(change)
+        else:
+            left.append(change)
+    return now, left
 
 
 def _may_wait(change: Change) -> bool:
