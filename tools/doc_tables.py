@@ -108,7 +108,7 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 def markdown(text: str) -> str:
     """Ansible's markup as Markdown."""
     text = re.sub(r"\bO\(([\w.]+)#module:(\w+)\)", r"the `\2` option of `\1`", text)
-    text = re.sub(r"\b[OVC]\((?:\w+\[\]\.|config\.)?([^()]*(?:\([^()]*\))?[^()]*)\)", r"`\1`", text)
+    text = re.sub(r"\b[OVCE]\((?:\w+\[\]\.|config\.)?([^()]*(?:\([^()]*\))?[^()]*)\)", r"`\1`", text)
     text = re.sub(r"\bM\(([\w.]+)\)", r"`\1`", text)
     return re.sub(r"\bU\(([^)]*)\)", r"<\1>", text)
 

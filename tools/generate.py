@@ -382,7 +382,7 @@ def argument_specs(resources: Sequence[Any]) -> dict[str, str]:
         new = {
             **shape,
             **{key: value for key, value in old.items() if key not in ("type", "elements", "description")},
-            "description": f"{plural}, in the format of {option} of the module {module}.",
+            "description": f"{plural}, in the same format as the {option} option of the {module} module.",
         }
         lines = dump({one.variable: new}, 118 - len(indent)).splitlines()
         texts[path] = text.replace(found[0], "".join(f"{indent}{line}\n" for line in lines))

@@ -195,7 +195,11 @@ def _guest_texts() -> Iterator[tuple[str, str]]:
 
 def _preflight() -> dict[str, Shape]:
     limits = plugin("plugin_utils.preflight.limits")
-    requirements = {name: _of_option({"default": value}) for name, value in limits.LIMITS.items()}
+    requirements = {}
+    for name, value in limits.LIMITS.items():
+        requirements[name] = _of_option(
+            {"type": "float", "description": "Threshold of a preflight check.", "default": value}
+        )
     requirements |= {name: _of_option({"type": "list", "default": value}) for name, value in limits.LISTS.items()}
     levels = {name: _of_option({"choices": limits.LEVELS, "default": level}) for name, level in limits.FINDINGS.items()}
     requirements["levels"] = Shape("dict", "The level of each check.", keys=levels, also=("array",))

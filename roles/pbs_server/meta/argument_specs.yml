@@ -275,81 +275,90 @@ argument_specs:
       pbs_server_s3_endpoints:
         type: list
         elements: dict
-        description: S3 endpoints, in the format of C(config) of the module M(baremetal.proxmox.pbs_s3_endpoint).
+        description: S3 endpoints, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_s3_endpoint)
+          module.
       pbs_server_datastores:
         type: list
         elements: dict
-        description: Datastores, in the format of C(config) of the module M(baremetal.proxmox.pbs_datastore).
+        description: Datastores, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_datastore) module.
       pbs_server_namespaces:
         type: list
         elements: dict
-        description: Namespaces, in the format of C(config) of the module M(baremetal.proxmox.pbs_namespace).
+        description: Namespaces, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_namespace) module.
       pbs_server_prune_jobs:
         type: list
         elements: dict
-        description: Prune jobs, in the format of C(config) of the module M(baremetal.proxmox.pbs_prune_job).
+        description: Prune jobs, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_prune_job) module.
       pbs_server_verify_jobs:
         type: list
         elements: dict
-        description: Verification jobs, in the format of C(config) of the module M(baremetal.proxmox.pbs_verify_job).
+        description: Verification jobs, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_verify_job)
+          module.
       pbs_server_remotes:
         type: list
         elements: dict
-        description: Remotes, in the format of C(config) of the module M(baremetal.proxmox.pbs_remote).
+        description: Remotes, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_remote) module.
       pbs_server_sync_jobs:
         type: list
         elements: dict
-        description: Sync jobs, in the format of C(config) of the module M(baremetal.proxmox.pbs_sync_job).
+        description: Sync jobs, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_sync_job) module.
       pbs_server_traffic_controls:
         type: list
         elements: dict
-        description: Traffic control rules, in the format of C(config) of the module M(baremetal.proxmox.pbs_traffic_control).
+        description: Traffic control rules, in the same format as the C(config) option of
+          the M(baremetal.proxmox.pbs_traffic_control) module.
       pbs_server_users:
         type: list
         elements: dict
-        description: Users, in the format of C(config) of the module M(baremetal.proxmox.pbs_user).
+        description: Users, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_user) module.
       pbs_server_tokens:
         type: list
         elements: dict
         no_log: false
-        description: API tokens, in the format of C(config) of the module M(baremetal.proxmox.pbs_token).
+        description: API tokens, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_token) module.
       pbs_server_acls:
         type: list
         elements: dict
-        description: ACL entries, in the format of C(config) of the module M(baremetal.proxmox.pbs_acl).
+        description: ACL entries, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_acl) module.
       pbs_server_notification_targets:
         type: list
         elements: dict
-        description: Notification targets, in the format of C(config) of the module M(baremetal.proxmox.pbs_notification_target).
+        description: Notification targets, in the same format as the C(config) option of
+          the M(baremetal.proxmox.pbs_notification_target) module.
       pbs_server_acme_accounts:
         type: list
         elements: dict
-        description: ACME accounts, in the format of C(config) of the module M(baremetal.proxmox.pbs_acme_account).
+        description: ACME accounts, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_acme_account)
+          module.
       pbs_server_acme_plugins:
         type: list
         elements: dict
-        description: ACME plugins, in the format of C(config) of the module M(baremetal.proxmox.pbs_acme_plugin).
+        description: ACME plugins, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_acme_plugin)
+          module.
       pbs_server_dns:
         type: dict
-        description: DNS resolvers, in the format of C(config) of the module M(baremetal.proxmox.pbs_dns).
+        description: DNS resolvers, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_dns) module.
       pbs_server_encryption_keys:
         type: list
         elements: dict
-        description: Encryption keys of sync jobs, in the format of C(config) of the module
-          M(baremetal.proxmox.pbs_encryption_key).
+        description: Encryption keys of sync jobs, in the same format as the C(config) option of
+          the M(baremetal.proxmox.pbs_encryption_key) module.
       pbs_server_metric_servers:
         type: list
         elements: dict
-        description: Metric servers, in the format of C(config) of the module M(baremetal.proxmox.pbs_metric_server).
+        description: Metric servers, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_metric_server)
+          module.
       pbs_server_options:
         type: dict
-        description: Node options, in the format of C(config) of the module M(baremetal.proxmox.pbs_node_options).
+        description: Node options, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_node_options)
+          module.
       pbs_server_notification_matchers:
         type: list
         elements: dict
-        description: Notification matchers, in the format of C(config) of the module
-          M(baremetal.proxmox.pbs_notification_matcher).
+        description: Notification matchers, in the same format as the C(config) option of
+          the M(baremetal.proxmox.pbs_notification_matcher) module.
       pbs_server_realms:
         type: list
         elements: dict
-        description: Authentication realms, in the format of C(config) of the module M(baremetal.proxmox.pbs_realm).
+        description: Authentication realms, in the same format as the C(config) option of the M(baremetal.proxmox.pbs_realm)
+          module.

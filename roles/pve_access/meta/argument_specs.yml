@@ -23,33 +23,35 @@ argument_specs:
       pve_access_realms:
         type: list
         elements: dict
-        description: Authentication realms, in the format of C(config) of the module M(baremetal.proxmox.realm).
+        description: Authentication realms, in the same format as the C(config) option of the M(baremetal.proxmox.realm)
+          module.
       pve_access_realm_sync_jobs:
         type: list
         elements: dict
-        description: Realm sync jobs, in the format of C(config) of the module M(baremetal.proxmox.realm_sync_job).
+        description: Realm sync jobs, in the same format as the C(config) option of the M(baremetal.proxmox.realm_sync_job)
+          module.
       pve_access_roles:
         type: list
         elements: dict
-        description: Roles, in the format of C(config) of the module M(baremetal.proxmox.role).
+        description: Roles, in the same format as the C(config) option of the M(baremetal.proxmox.role) module.
       pve_access_groups:
         type: list
         elements: dict
-        description: User groups, in the format of C(config) of the module M(baremetal.proxmox.group).
+        description: User groups, in the same format as the C(config) option of the M(baremetal.proxmox.group) module.
       pve_access_users:
         type: list
         elements: dict
-        description: Users, in the format of C(config) of the module M(baremetal.proxmox.user).
+        description: Users, in the same format as the C(config) option of the M(baremetal.proxmox.user) module.
       pve_access_tokens:
         type: list
         elements: dict
         no_log: false
-        description: API tokens, in the format of C(config) of the module M(baremetal.proxmox.token).
+        description: API tokens, in the same format as the C(config) option of the M(baremetal.proxmox.token) module.
       pve_access_pools:
         type: list
         elements: dict
-        description: Resource pools, in the format of C(config) of the module M(baremetal.proxmox.pool).
+        description: Resource pools, in the same format as the C(config) option of the M(baremetal.proxmox.pool) module.
       pve_access_acls:
         type: list
         elements: dict
-        description: ACL entries, in the format of C(config) of the module M(baremetal.proxmox.acl).
+        description: ACL entries, in the same format as the C(config) option of the M(baremetal.proxmox.acl) module.

@@ -90,7 +90,7 @@ argument_specs:
       pve_backup_jobs:
         type: list
         elements: dict
-        description: Backup jobs, in the format of C(config) of the module M(baremetal.proxmox.backup_job).
+        description: Backup jobs, in the same format as the C(config) option of the M(baremetal.proxmox.backup_job) module.
       pve_backup_jobs_state:
         type: str
         choices: [merged, replaced, overridden]

@@ -144,12 +144,13 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: CRUSH rules, in the format of C(config) of the module M(baremetal.proxmox.ceph_crush_rule).
+        description: CRUSH rules, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_crush_rule)
+          module.
       pve_ceph_pools:
         type: list
         elements: dict
         default: []
-        description: Ceph pools, in the format of C(config) of the module M(baremetal.proxmox.ceph_pool).
+        description: Ceph pools, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_pool) module.
       pve_ceph_pools_state:
         type: str
         choices: [merged, replaced, overridden]
@@ -167,7 +168,8 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: CephFS file systems, in the format of C(config) of the module M(baremetal.proxmox.ceph_fs).
+        description: CephFS file systems, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_fs)
+          module.
       pve_ceph_filesystems_remove:
         type: list
         elements: str
@@ -208,17 +210,18 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: S3 users, in the format of C(config) of the module M(baremetal.proxmox.ceph_rgw_user).
+        description: S3 users, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_rgw_user) module.
       pve_ceph_rgw_buckets:
         type: list
         elements: dict
         default: []
-        description: S3 buckets, in the format of C(config) of the module M(baremetal.proxmox.ceph_rgw_bucket).
+        description: S3 buckets, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_rgw_bucket)
+          module.
       pve_ceph_settings:
         type: list
         elements: dict
         default: []
-        description: Ceph settings, in the format of C(config) of the module M(baremetal.proxmox.ceph_config).
+        description: Ceph settings, in the same format as the C(config) option of the M(baremetal.proxmox.ceph_config) module.
       pve_ceph_flags:
         type: dict
         description: OSD flags by name, such as C(noout), each V(true) or V(false). Other flags are left alone.

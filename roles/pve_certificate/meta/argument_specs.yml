@@ -46,11 +46,12 @@ argument_specs:
       pve_certificate_accounts:
         type: list
         elements: dict
-        description: ACME accounts, in the format of C(config) of the module M(baremetal.proxmox.acme_account).
+        description: ACME accounts, in the same format as the C(config) option of the M(baremetal.proxmox.acme_account)
+          module.
       pve_certificate_plugins:
         type: list
         elements: dict
-        description: ACME plugins, in the format of C(config) of the module M(baremetal.proxmox.acme_plugin).
+        description: ACME plugins, in the same format as the C(config) option of the M(baremetal.proxmox.acme_plugin) module.
       pve_certificate_state:
         type: str
         choices: [merged, replaced, overridden]

@@ -15,26 +15,31 @@ argument_specs:
           defaults, and V(overridden) also removes unlisted items.
       pve_datacenter_options:
         type: dict
-        description: Datacenter options, in the format of C(config) of the module M(baremetal.proxmox.datacenter_options).
+        description: Datacenter options, in the same format as the C(config) option of the M(baremetal.proxmox.datacenter_options)
+          module.
       pve_datacenter_node_options:
         type: dict
-        description: Node options, in the format of C(config) of the module M(baremetal.proxmox.node_options).
+        description: Node options, in the same format as the C(config) option of the M(baremetal.proxmox.node_options) module.
       pve_datacenter_metric_servers:
         type: list
         elements: dict
-        description: Metric servers, in the format of C(config) of the module M(baremetal.proxmox.metric_server).
+        description: Metric servers, in the same format as the C(config) option of the M(baremetal.proxmox.metric_server)
+          module.
       pve_datacenter_notification_targets:
         type: list
         elements: dict
-        description: Notification targets, in the format of C(config) of the module M(baremetal.proxmox.notification_target).
+        description: Notification targets, in the same format as the C(config) option of
+          the M(baremetal.proxmox.notification_target) module.
       pve_datacenter_notification_matchers:
         type: list
         elements: dict
-        description: Notification matchers, in the format of C(config) of the module M(baremetal.proxmox.notification_matcher).
+        description: Notification matchers, in the same format as the C(config) option of
+          the M(baremetal.proxmox.notification_matcher) module.
       pve_datacenter_replication_jobs:
         type: list
         elements: dict
-        description: Replication jobs, in the format of C(config) of the module M(baremetal.proxmox.replication_job).
+        description: Replication jobs, in the same format as the C(config) option of the M(baremetal.proxmox.replication_job)
+          module.
       pve_datacenter_node_dns:
         type: dict
-        description: DNS resolvers, in the format of C(config) of the module M(baremetal.proxmox.node_dns).
+        description: DNS resolvers, in the same format as the C(config) option of the M(baremetal.proxmox.node_dns) module.

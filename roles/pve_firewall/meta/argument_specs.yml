@@ -16,33 +16,37 @@ argument_specs:
           list exactly, including their order. V(overridden) also removes unlisted aliases, IP sets and security groups.
       pve_firewall_options:
         type: dict
-        description: Firewall options of the cluster, in the format of C(config) of the
-          module M(baremetal.proxmox.firewall_options).
+        description: Firewall options of the cluster, in the same format as the C(config) option of the
+          M(baremetal.proxmox.firewall_options) module.
       pve_firewall_aliases:
         type: list
         elements: dict
-        description: Firewall aliases, in the format of C(config) of the module M(baremetal.proxmox.firewall_alias).
+        description: Firewall aliases, in the same format as the C(config) option of the M(baremetal.proxmox.firewall_alias)
+          module.
       pve_firewall_ipsets:
         type: list
         elements: dict
-        description: IP sets of the firewall, in the format of C(config) of the module M(baremetal.proxmox.firewall_ipset).
+        description: IP sets of the firewall, in the same format as the C(config) option of the
+          M(baremetal.proxmox.firewall_ipset) module.
       pve_firewall_groups:
         type: list
         elements: dict
-        description: Security groups of the firewall, in the format of C(config) of the
-          module M(baremetal.proxmox.firewall_group).
+        description: Security groups of the firewall, in the same format as the C(config) option of the
+          M(baremetal.proxmox.firewall_group) module.
       pve_firewall_rules:
         type: list
         elements: dict
-        description: Firewall rules of the cluster, in the format of C(config) of the module M(baremetal.proxmox.firewall_rule).
+        description: Firewall rules of the cluster, in the same format as the C(config) option of
+          the M(baremetal.proxmox.firewall_rule) module.
       pve_firewall_node_rules:
         type: list
         elements: dict
-        description: Firewall rules of a node, in the format of C(config) of the module M(baremetal.proxmox.firewall_node_rule).
+        description: Firewall rules of a node, in the same format as the C(config) option of the
+          M(baremetal.proxmox.firewall_node_rule) module.
       pve_firewall_node_options:
         type: dict
-        description: Firewall options of a node, in the format of C(config) of the module
-          M(baremetal.proxmox.firewall_node_options).
+        description: Firewall options of a node, in the same format as the C(config) option of the
+          M(baremetal.proxmox.firewall_node_options) module.
       pve_firewall_local_network_suffices:
         type: bool
         default: false

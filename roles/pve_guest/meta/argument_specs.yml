@@ -131,8 +131,8 @@ argument_specs:
         type: bool
         default: true
         description: >-
-          If a new guest has the VMID and name of a backup, say so, and protect the latest one from the backups of the empty
-          guest.
+          If a new guest has the VMID and name of a backup, report this, and protect the latest backup, so that backups of
+          the new, empty guest do not prune it.
       pve_guest_firewall_state:
         type: str
         choices: [merged, replaced]
@@ -144,24 +144,25 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Firewalls of guests, in the format of C(config) of the module M(baremetal.proxmox.guest_firewall).
+        description: Firewalls of guests, in the same format as the C(config) option of the M(baremetal.proxmox.guest_firewall)
+          module.
       pve_guest_images:
         type: list
         elements: dict
         default: []
-        description: Images, in the format of C(config) of the module M(baremetal.proxmox.guest_image).
+        description: Images, in the same format as the C(config) option of the M(baremetal.proxmox.guest_image) module.
       pve_guest_snippets:
         type: list
         elements: dict
         default: []
-        description: Snippets, in the format of C(config) of the module M(baremetal.proxmox.guest_snippet).
+        description: Snippets, in the same format as the C(config) option of the M(baremetal.proxmox.guest_snippet) module.
       pve_guest_containers:
         type: list
         elements: dict
         default: []
-        description: Containers, in the format of C(config) of the module M(baremetal.proxmox.container).
+        description: Containers, in the same format as the C(config) option of the M(baremetal.proxmox.container) module.
       pve_guest_vms:
         type: list
         elements: dict
         default: []
-        description: VMs, in the format of C(config) of the module M(baremetal.proxmox.vm).
+        description: VMs, in the same format as the C(config) option of the M(baremetal.proxmox.vm) module.

@@ -10,7 +10,7 @@ argument_specs:
       pve_ha_guests:
         type: list
         elements: dict
-        description: HA resources, in the format of C(config) of the module M(baremetal.proxmox.ha_resource).
+        description: HA resources, in the same format as the C(config) option of the M(baremetal.proxmox.ha_resource) module.
       pve_ha_placement:
         type: list
         elements: dict

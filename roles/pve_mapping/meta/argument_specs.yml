@@ -9,7 +9,8 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Hardware mappings, in the format of C(config) of the module M(baremetal.proxmox.hardware_mapping).
+        description: Hardware mappings, in the same format as the C(config) option of the M(baremetal.proxmox.hardware_mapping)
+          module.
       pve_mapping_state:
         type: str
         choices: [merged, replaced, overridden, deleted]

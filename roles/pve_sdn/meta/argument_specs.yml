@@ -20,32 +20,33 @@ argument_specs:
       pve_sdn_controllers:
         type: list
         elements: dict
-        description: SDN controllers, in the format of C(controllers) of the module M(baremetal.proxmox.sdn).
+        description: SDN controllers, in the same format as the C(controllers) option of the M(baremetal.proxmox.sdn) module.
       pve_sdn_zones:
         type: list
         elements: dict
-        description: SDN zones, in the format of C(zones) of the module M(baremetal.proxmox.sdn).
+        description: SDN zones, in the same format as the C(zones) option of the M(baremetal.proxmox.sdn) module.
       pve_sdn_vnets:
         type: list
         elements: dict
-        description: SDN VNets, in the format of C(vnets) of the module M(baremetal.proxmox.sdn).
+        description: SDN VNets, in the same format as the C(vnets) option of the M(baremetal.proxmox.sdn) module.
       pve_sdn_subnets:
         type: list
         elements: dict
-        description: SDN subnets, in the format of C(subnets) of the module M(baremetal.proxmox.sdn).
+        description: SDN subnets, in the same format as the C(subnets) option of the M(baremetal.proxmox.sdn) module.
       pve_sdn_fabrics:
         type: list
         elements: dict
-        description: SDN fabrics, in the format of C(fabrics) of the module M(baremetal.proxmox.sdn).
+        description: SDN fabrics, in the same format as the C(fabrics) option of the M(baremetal.proxmox.sdn) module.
       pve_sdn_dns:
         type: list
         elements: dict
-        description: SDN DNS plugins, in the format of C(dns) of the module M(baremetal.proxmox.sdn).
+        description: SDN DNS plugins, in the same format as the C(dns) option of the M(baremetal.proxmox.sdn) module.
       pve_sdn_ipams:
         type: list
         elements: dict
-        description: SDN IPAM plugins, in the format of C(ipams) of the module M(baremetal.proxmox.sdn).
+        description: SDN IPAM plugins, in the same format as the C(ipams) option of the M(baremetal.proxmox.sdn) module.
       pve_sdn_fabric_nodes:
         type: list
         elements: dict
-        description: Nodes of SDN fabrics, in the format of C(fabric_nodes) of the module M(baremetal.proxmox.sdn).
+        description: Nodes of SDN fabrics, in the same format as the C(fabric_nodes) option of the M(baremetal.proxmox.sdn)
+          module.

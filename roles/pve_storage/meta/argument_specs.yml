@@ -9,7 +9,8 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Storage definitions, in the format of C(config) of the module M(baremetal.proxmox.storage).
+        description: Storage definitions, in the same format as the C(config) option of the M(baremetal.proxmox.storage)
+          module.
       pve_storage_local:
         type: list
         elements: dict
@@ -123,4 +124,5 @@ argument_specs:
       pve_storage_multipath:
         type: list
         elements: dict
-        description: Multipath LUNs, in the format of C(config) of the module M(baremetal.proxmox.multipath_lun).
+        description: Multipath LUNs, in the same format as the C(config) option of the M(baremetal.proxmox.multipath_lun)
+          module.
