@@ -24,6 +24,7 @@ from ..replication.removal import ReplicaRemoval
 from . import (
     creation,
     impact,
+    located,
     moving,
     newcomers,
     rewriting,
@@ -184,32 +185,43 @@ class GuestChecks(GuestGoal):
         if not new:
             return
         if api.options.get("protect_backups"):
-            names = {int(one.key): str(one.goal.values.get(self.title) or "") for one in new}
-            yield from self.predecessors.find(api, self.type, names)
+            yield from self._lost_predecessors(api, new)
         rows = api.get("/cluster/resources")
-        guests = {str(row["vmid"]): row for row in rows if row["type"] in KINDS}
+        guests = _guests_by_vmid(rows)
         known = {*self._given, *self._removed, *(api.options.get("keep") or ())}
         unique = [one for one in new if one.goal.values.get("unique_name")]
         yield from newcomers.namesakes(self, api, unique, guests, known)
         files = Files(api, {volume_id(one) for one in api.expected(GuestImage)})
         yield from drained.divert_clones(new, rows)
         yield from newcomers.place(self, api, new, Placement(rows, drained.reasons), files, ActiveStorages(api, rows))
-        architectures = {row["node"]: row.get("host-arch") for row in rows if row["type"] == "node"}
-        for change in new:
-            yield from self.fit(change, architectures.get(self._node(api, change)))
+        yield from self._unfit_architectures(api, new, rows)
         cloning = Cloning(self, api)
         yield from cloning.obstacles(changes)
         yield from review.new(changes, cloning)
         sources = CloneSources(self, api, list(self._given.values()))
         yield from newcomers.outside_next_id(api, [one for one in new if one.key not in guests])
         yield from newcomers.clones_to_older_nodes(api, new, rows)
-        own = {vmid for vmid, row in guests.items() if row["type"] == self.type} | {change.key for change in new}
+        own = {change.key for change in new}
+        for vmid, row in guests.items():
+            if row["type"] == self.type:
+                own.add(vmid)
         for change in new:
             yield from _taken_vmid(change, guests)
             if reason := drained.reasons.get(change.goal.values.get("node", "")):
                 yield change.finding("node", reason, "End the maintenance first, or choose another node")
             yield from self._missing_source(change, own, sources)
             yield from self._missing_files(change, self._node(api, change), files)
+
+    def _lost_predecessors(self, api: Api, new: Sequence[Change]) -> Iterator[Finding]:
+        names = {}
+        for change in new:
+            names[int(change.key)] = str(change.goal.values.get(self.title) or "")
+        yield from self.predecessors.find(api, self.type, names)
+
+    def _unfit_architectures(self, api: Api, new: Sequence[Change], rows: Sequence[located.Row]) -> Iterator[Finding]:
+        architectures = {row["node"]: row.get("host-arch") for row in rows if row["type"] == "node"}
+        for change in new:
+            yield from self.fit(change, architectures.get(self._node(api, change)))
 
     def _missing_source(self, change: Change, vmids: set[str], sources: CloneSources) -> Iterator[Finding]:
         source = change.goal.values.get("clone")
@@ -224,6 +236,10 @@ class GuestChecks(GuestGoal):
             if volume not in volumes:
                 problem = f"{missing('volume', volume, volumes)} on {node}"
                 yield change.finding(place, problem, pending=True, absent=f"volume {volume}")
+
+
+def _guests_by_vmid(rows: Sequence[located.Row]) -> dict[str, located.Row]:
+    return {str(row["vmid"]): row for row in rows if row["type"] in KINDS}
 
 
 def _taken_vmid(change: Change, guests: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:

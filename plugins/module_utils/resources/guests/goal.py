@@ -96,14 +96,17 @@ class GuestGoal(GuestNeeds):
         style = api.get("/cluster/options").get("tag-style") or {}
         if read_bool(style.get("case-sensitive", 0)):
             return items
-        lower = ({"tags": TAGS.read([tag.lower() for tag in item.values.get("tags") or ()])} for item in items)
-        return [
-            replace(item, values={**item.values, **tags})
-            if tags["tags"]
-            and item.values["tags"] != own_tags(TAGS.read(self._rows.get(item.key, {}).get("tags", "")) or [])
-            else item
-            for item, tags in zip(items, lower, strict=True)
-        ]
+        return [self._with_lower_case_tags(item) for item in items]
+
+    def _with_lower_case_tags(self, item: Any) -> Any:
+        """A guest that has the tags as they are written keeps them."""
+        lower = TAGS.read([tag.lower() for tag in item.values.get("tags") or ()])
+        if not lower:
+            return item
+        stored = TAGS.read(self._rows.get(item.key, {}).get("tags", "")) or []
+        if item.values["tags"] == own_tags(stored):
+            return item
+        return replace(item, values={**item.values, "tags": lower})
 
     def gone(self, values: Item) -> bool:
         return values.get("state") == "absent"

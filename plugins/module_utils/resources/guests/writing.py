@@ -219,9 +219,14 @@ class GuestWriter(GuestGoal):
             lock_timeouts.remove_guest(api, path, purge=True)
 
     def _freeing(self, api: Api, change: Any, node: str) -> list[str]:
-        names = {name for _place, name in self.storages(change.present.values)}
         shared = {row["storage"] for row in api.get("/storage") if read_bool(row.get("shared", 0))}
-        return [f"freeing {name}" if name in shared else f"freeing {name} on {node}" for name in names]
+        claims = set()
+        for _place, name in self.storages(change.present.values):
+            if name in shared:
+                claims.add(f"freeing {name}")
+            else:
+                claims.add(f"freeing {name} on {node}")
+        return sorted(claims)
 
     def _path(self, change: Any) -> str:
         return f"/nodes/{change.present.raw['location']}/{self.type}/{change.key}"

@@ -22,14 +22,18 @@ _FILLED_IN = re.compile(r"running|boot|vmgenid|ostype|arch|smbios1\.uuid|.*\.(ma
 def declared(guest: GuestGoal, rebuild: Rebuild, creation: Change | None) -> effects.Declared:
     """The rest of an interrupted rebuild has no other values than the whole, so that an approved plan covers it."""
     vmid = rebuild.item.key
-    new = dict(_flat(outcome(guest, creation)[1])) if creation else {}
+    new: Item = {}
+    if creation:
+        new = dict(_flat(outcome(guest, creation)[1]))
     old: Item = {}
     impact: list[str] = []
     details = ["the rest of an interrupted run"]
     lost = {"volumes": rebuild.volumes, "snapshots": rebuild.snapshots}
     if rebuild.old:
         old = {**_changing(guest, rebuild.old.values, new, copied=guest.copied(rebuild.item.values)), **lost}
-        impact = [effects.DESTROYS, effects.INTERRUPTS] if rebuild.old.raw["running"] else [effects.DESTROYS]
+        impact.append(effects.DESTROYS)
+        if rebuild.old.raw["running"]:
+            impact.append(effects.INTERRUPTS)
         details = [*rebuild.volumes, *(f"snapshot {name}" for name in rebuild.snapshots)]
         if details:
             details[0] = f"loses {details[0]}"

@@ -161,21 +161,28 @@ class TiedGuest:
     def _restore_addresses(self, ties: Ties, guest: Present) -> None:
         """A new interface has got the first free address of its VNet (PVE/API2/Network/SDN/Ips.pm)."""
         networks = guest.values.get("networks", {})
-        connected = {(mac.upper(), networks.get(slot, {}).get("bridge")) for slot, mac in ties.macs.items()}
+        connected = set()
+        for slot, mac in ties.macs.items():
+            connected.add((mac.upper(), networks.get(slot, {}).get("bridge")))
         for old in ties.addresses:
-            if (_mac_of(old), old["vnet"]) not in connected:
-                continue
-            rows = [row for row in self.api.get(_IPAM) if row.get("subnet") == old["subnet"]]
-            owners = {row["ip"]: _mac_of(row) for row in rows}
-            if old["ip"] in owners:
-                if owners[old["ip"]] != _mac_of(old):
-                    self.warn(f"Guest {self.vmid} does not get back {old['ip']}, which is now in use.")
-                continue
-            path, entry = f"/cluster/sdn/vnets/{old['vnet']}/ips", {key: old[key] for key in ("zone", "mac", "ip")}
-            with self._unless_obsolete(f"the address {old['ip']}"):
-                if _mac_of(old) not in owners.values():
-                    self.api.post(path, **entry)
-                self.api.put(path, vmid=self.vmid, **entry)
+            if (_mac_of(old), old["vnet"]) in connected:
+                self._restore_address(old)
+
+    def _restore_address(self, old: Item) -> None:
+        owners = {}
+        for row in self.api.get(_IPAM):
+            if row.get("subnet") == old["subnet"]:
+                owners[row["ip"]] = _mac_of(row)
+        if old["ip"] in owners:
+            if owners[old["ip"]] != _mac_of(old):
+                self.warn(f"Guest {self.vmid} does not get back {old['ip']}, which is now in use.")
+            return
+        path = f"/cluster/sdn/vnets/{old['vnet']}/ips"
+        entry = {"zone": old["zone"], "mac": old["mac"], "ip": old["ip"]}
+        with self._unless_obsolete(f"the address {old['ip']}"):
+            if _mac_of(old) not in owners.values():
+                self.api.post(path, **entry)
+            self.api.put(path, vmid=self.vmid, **entry)
 
     def _restore_firewall(self, ties: Ties) -> None:
         """A clone has got the file of its source."""
