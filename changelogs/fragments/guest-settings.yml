@@ -13,6 +13,9 @@ bugfixes:
   - pve_guest - the ``iso`` of a new VM is attached to the slot that ``boot`` refers to.
   - pve_guest - ``efidisk`` and ``tpmstate`` no longer disable Secure Boot and TPM 2.0 in a new ``windows-11`` VM.
   - pve_guest - the ``ostemplate`` of an entry takes precedence over the default ``image``.
+  - pve_guest - a new clone with ``disk`` or ``disks`` no longer requires the storage ``local-lvm``, unless it adds a volume there.
+  - pve_guest - validation explains that a container takes its host name from ``name``, instead of reporting an unknown key.
+  - vm - ``boot`` accepts Proxmox's own form, such as ``order=scsi0;ide2``.
   - vm, container - the volumes of a new full clone are placed on the storages that you specify for them.
   - vm, container - a second cloud-init drive, a missing boot device, a smaller disk or a change to ``unprivileged`` is refused
     before the clone is created.

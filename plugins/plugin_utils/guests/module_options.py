@@ -41,6 +41,8 @@ def to_remove(options: Options) -> Item:
 def add_devices(options: Options, guest: Guest, connection: Connection, site: Site) -> None:
     """Raises C(Invalid)."""
     if guest.kind == "container":
+        if "hostname" in guest.values:
+            raise Invalid("not valid here, because name is the host name of a container", "Remove it", "hostname")
         volumes.add_to_container(options, guest, site)
         interfaces.add_to_container(options, guest, connection)
     else:

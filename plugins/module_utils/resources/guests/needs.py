@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from ...core.resource import Item, Reference, Resource
@@ -57,7 +57,21 @@ class GuestNeeds(ExistingGuests):
         for part in (one for one in self.parts if change.present and one.option in item and not one.single):
             now = change.present.values.get(part.option, {})
             item[part.option] = {slot: one for slot, one in item[part.option].items() if one != now.get(slot)}
+        if change.action == "create" and item.get("clone"):
+            self._drop_initial_storages(item, change.goal.values.get("create_only") or ())
         return item
+
+    def _drop_initial_storages(self, item: Item, create_only: Collection[str]) -> None:
+        """A clone only needs such a storage for a volume that its source lacks, see storage_choice.of_added_volumes."""
+        for part in self.parts:
+            if not (part.volume and item.get(part.option)):
+                continue
+            entries = {}
+            for slot, entry in given(part.by_slot(item[part.option])).items():
+                entries[slot] = dict(entry)
+                if f"{part.place(slot)}.storage" in create_only:
+                    entries[slot].pop("storage", None)
+            item[part.option] = entries.get(part.slot) if part.single else entries
 
     def depends(self, item: Item) -> set[str]:
         return {str(item["clone"])} if item.get("clone") else set()

@@ -14,7 +14,7 @@ from ...core.changes import Change, Wanted, read_present
 from ...core.errors import ApiError
 from ...core.findings import Finding, Invalid
 from ...core.resource import Item
-from . import boot_order, cloud_init_data, creation, foreign, ineffective, used_addresses
+from . import boot_order, cloud_init_data, creation, foreign, ineffective, storage_choice, used_addresses
 from .cloning import Cloning
 from .goal import GuestGoal
 from .outlook import Outlook
@@ -68,6 +68,8 @@ class Review:
             return
         yield from self._judge(item, before, after, new=True)
         yield from volumes.between(change, before, after)
+        if change.goal.values.get("clone"):
+            yield from storage_choice.of_added_volumes(self._guest, self._api, change, before, after)
         # the item of a copy may leave out required keys, but only those that its source has
         whole = {name: value for name, value in after.items() if value is not None and name not in ("clone", "source")}
         inherited = set(self._guest.check(before))

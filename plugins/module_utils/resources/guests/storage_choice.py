@@ -12,6 +12,7 @@ from dataclasses import replace
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding, listed, missing
+from ...core.resource import Item
 from ..content_types import of_guests, takes
 from ..storage import Storage
 from .needs import GuestNeeds
@@ -34,6 +35,20 @@ def advised(guest: GuestNeeds, api: Api, findings: Iterable[Finding]) -> Iterato
             yield replace(finding, hint=_hint(guest, names))
         else:
             yield finding
+
+
+def of_added_volumes(guest: GuestNeeds, api: Api, change: Change, source: Item, clone: Item) -> Iterator[Finding]:
+    """Find the missing storages of the volumes that a new clone gets in addition to those of its source."""
+    checked = set(dict(guest.storages(guest.named_anew(change))).values())
+    inherited = dict(guest.storages(source))
+    for place, name in guest.storages(clone):
+        if place in inherited or name in checked:
+            continue
+        known = Storage().names(api) | api.expected(Storage)
+        if name not in known:
+            problem = missing(Storage.name, name, known)
+            finding = change.finding(place, problem, pending=True, absent=f"{Storage.name} {name}")
+            yield from advised(guest, api, [finding])
 
 
 def on_debian(guest: GuestNeeds, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:

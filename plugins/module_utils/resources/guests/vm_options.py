@@ -41,7 +41,8 @@ AGENT = properties(
 
 
 def _read_boot(value: Any) -> list[str] | None:
-    return split_list(value.removeprefix("order=") if isinstance(value, str) else value) or None
+    """Ansible turns a text such as C(order=scsi0;ide2) into a list with one element."""
+    return split_list(";".join(split_list(value)).removeprefix("order=")) or None
 
 
 def _read_keys(value: Any) -> list[str] | None:

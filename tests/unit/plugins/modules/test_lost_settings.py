@@ -5,7 +5,7 @@
 """Settings that depend on each other, or on the source of a guest: applied, refused before any change, or reported."""
 
 import pytest
-from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_settings import KEY, Estate
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_settings import KEY, TEMPLATES, Estate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Killed
 
 VM = {"name": "app", "kind": "vm", "vmid": 100, "running": False}
@@ -60,6 +60,7 @@ def test_applied_without_a_warning(estate, entry, defaults, key, text):
     [
         (CLOUD | {"boot": ["scsi0", "virtio2"]}, "boot: the VM has no device virtio2"),
         (INSTALLED | {"boot": ["scsi0"]}, "boot: leaves out the ISO image in ide0"),
+        (CLOUD | {"disks": {"virtio0": "9G"}, "boot": ["virtio0"]}, "boot: leaves out scsi0, to which the image"),
         (
             PLAIN | {"disks": {"virtio0": {"storage": "tank"}}},
             "virtio0.storage: has no effect, because the volume stays",
@@ -92,6 +93,7 @@ def test_reported_once(estate, entry, warning):
         (CLONE | {"boot": ["virtio0"]}, "boot: the VM has no device virtio0"),
         (PLAIN | {"memory": 600}, "memory: 600 MiB is less than balloon, 768 MiB"),
         (BOX_CLONE | {"mounts": {"mp1": "5G"}}, "mounts.mp1.mp: required"),
+        (BOX | {"hostname": "app.example.org"}, "hostname: not valid here, because name is the host name"),
         (VM | {"clone": ["plain"]}, "clone: expected a VMID or a name"),
         (CLONE | {"disk": "1G"}, "cannot shrink from 4G to 1G"),
         (BOX_CLONE | {"unprivileged": False}, "unprivileged: differs from the source"),
@@ -109,6 +111,58 @@ def test_default_sizes_leave_an_existing_clone_alone(estate, entry):
     assert outcome.changes == ()
     for key in SIZES:
         assert f"{key}: the value in pve_guest_defaults has no effect" in outcome.said
+
+
+@pytest.mark.parametrize(
+    ("keys", "warns"),
+    [
+        ({}, True),
+        ({"preset": "windows-11", "boot": ["scsi0", "ide2"]}, True),
+        ({"boot": ["ide0", "scsi0"]}, False),
+        ({"image": None}, False),
+        ({"image": CLOUD["image"]}, False),
+    ],
+)
+def test_default_image_that_hides_the_installer_is_reported(estate, keys, warns):
+    defaults = {"image": CLOUD["image"]}
+    assert ("iso: is not booted" in estate.converge(INSTALLED | keys, defaults=defaults)) == warns
+    assert estate.play(INSTALLED | keys, defaults=defaults).said == ""
+
+
+@pytest.fixture
+def without_local_lvm(estate):
+    for name in ("storage.cfg", *(f"nodes/pve1/{template}.conf" for template in TEMPLATES)):
+        estate.write(name, estate.read(name).replace("local-lvm", "local-zfs"))
+    return estate
+
+
+@pytest.mark.parametrize(
+    "entry", [CLONE | {"disk": "9G"}, PLAIN | {"disk": "9G"}, PLAIN | {"disks": {"virtio0": "9G"}, "full": True}]
+)
+def test_clone_grows_without_the_built_in_storage(without_local_lvm, entry):
+    assert without_local_lvm.converge(entry) == ""
+    assert "size=9G" in str(without_local_lvm.config(100))
+
+
+@pytest.mark.parametrize(
+    "entry",
+    [
+        PLAIN | {"disks": {"scsi1": "9G"}},
+        PLAIN | {"preset": "windows-11"},
+        BOX_CLONE | {"mounts": {"mp0": {"mp": "/srv", "size": "9G"}}},
+    ],
+)
+def test_volume_that_a_clone_adds_needs_its_storage(without_local_lvm, entry):
+    predicted, outcome = without_local_lvm.play(entry, check=True), without_local_lvm.play(entry)
+    assert (outcome.refused, without_local_lvm.writes) == (True, [])
+    for said in (predicted.said, outcome.said):
+        assert "storage: no storage `local-lvm`" in said
+
+
+@pytest.mark.parametrize("boot", ["order=scsi0;ide2", "scsi0;ide2", "scsi0,ide2", ["order=scsi0;ide2"]])
+def test_boot_order_as_proxmox_writes_it(estate, boot):
+    assert estate.converge(INSTALLED | {"boot": boot}) == ""
+    assert estate.config(100)["boot"] == "order=scsi0;ide2"
 
 
 def test_default_memory_stays_above_the_balloon_of_the_source(estate):
