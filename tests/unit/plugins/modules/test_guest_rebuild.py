@@ -54,6 +54,8 @@ MODULES = {"vm": VirtualMachine, "container": Container}
 class Site(Cluster):
     def __init__(self, base, monkeypatch, release="9.2"):
         super().__init__(base, monkeypatch, STORAGES, ("pve1", "pve2"), release)
+        # by path, for calls that the stand-in lacks
+        self.answers = {}
         for node, name in itertools.product(self.nodes, FILES):
             file = base / node / "var/lib/vz" / name
             file.parent.mkdir(parents=True, exist_ok=True)
@@ -61,6 +63,8 @@ class Site(Cluster):
             (base / node / "tank").mkdir(exist_ok=True)
 
     def send(self, method, path, params, timeout):
+        if method == "GET" and path in self.answers:
+            return self.answers[path]
         if not path.endswith("/import-metadata"):
             return super().send(method, path, params, timeout)
         return {"disks": {"scsi0": {"volid": "local:import/erp.ova/disk1.vmdk"}}, "net": {"net0": {"model": "vmxnet3"}}}
@@ -331,6 +335,88 @@ def test_refusal_comes_before_any_change(site, line, keys, arguments, message):
     assert (result["failed"], site.writes) == (True, [])
     assert message in result["msg"]
     assert message in f"{plan.get('msg')} {plan.get('warnings')}"
+
+
+def old_guest(site, entry):
+    site.converge(entry | {"node": "pve1"})
+    site.age()
+    path = {"path": "/tank/subvol-310-disk-0" if entry["kind"] == "container" else "/dev/zvol/tank/vm-310-disk-0"}
+    for name in ("subvol", "vm"):
+        site.answers[f"/nodes/pve1/storage/tank/content/tank:{name}-310-disk-0"] = path
+
+
+@pytest.mark.parametrize(
+    ("way", "file", "text", "refuses"),
+    [
+        ("image", "pve1/qemu-server", "scsi1: tank:vm-310-disk-0,size=3G", True),
+        ("image", "pve1/qemu-server", "scsi1: /dev/zvol/tank/vm-310-disk-0", True),
+        ("container", "pve1/lxc", "mp0: /tank/subvol-310-disk-0/media,mp=/media", True),
+        ("container", "pve1/lxc", "mp0: /tank/subvol-310-disk-01,mp=/media", False),
+        ("container", "pve2/lxc", "mp0: /tank/subvol-310-disk-0,mp=/media", False),
+        ("image", "pve1/qemu-server", "unused0: tank:vm-310-disk-0", False),
+        ("image", "pve1/qemu-server", "cores: 1\n\n[monday]\nscsi1: tank:vm-310-disk-0", False),
+    ],
+)
+def test_volume_that_an_unlisted_guest_uses_refuses(site, way, file, text, refuses):
+    old_guest(site, WAYS[way])
+    site.write(f"nodes/{file}/311.conf", f"{text}\n")
+    for check in (True, False):
+        result = site.attempt(asked(WAYS[way]), check=check)
+        assert (result["failed"], "311 uses as" in result.get("msg", "")) == (refuses, refuses), result.get("msg")
+    assert bool(site.writes) != refuses
+
+
+def test_path_of_an_old_volume_refuses(site):
+    old_guest(site, VM)
+    device = site.root / "dev/zvol/tank/vm-310-disk-0"
+    device.parent.mkdir(parents=True, exist_ok=True)
+    device.touch()
+    result = site.attempt(asked(VM, disks={"scsi1": {"source": "/dev/zvol/tank/vm-310-disk-0"}}))
+    assert ("would destroy tank:vm-310-disk-0" in result.get("msg", ""), site.writes) == (True, [])
+
+
+def test_volume_with_the_name_of_another_vendor_is_named(site):
+    site.write(
+        "nodes/pve1/qemu-server/310.conf", "name: shop\nscsi0: drbd:pm-1a2b_310,size=3G\nscsi1: drbd:pm-3c4d_311\n"
+    )
+    os.utime(site.pve / "nodes/pve1/qemu-server/310.conf", (10**9, 10**9))
+    site.answers["/nodes/pve1/storage/drbd/content"] = [{"volid": "drbd:pm-1a2b_310", "vmid": 310}]
+    assert "because drbd:pm-1a2b_310 would be lost" in site.attempt(asked(VM), allow=[])["msg"]
+
+
+@pytest.mark.parametrize(("way", "key"), [("image", "ostype"), ("clone", "scsihw"), ("container", "arch")])
+def test_value_that_proxmox_rejects_leaves_the_old_guest(site, way, key):
+    site.in_service(WAYS[way])
+    before = site.kept(), site.config(310)
+    result = site.attempt(asked(WAYS[way], **{key: "typo"}))
+    assert f"[310].{key}: Proxmox rejects it: value 'typo'" in result["msg"]
+    assert (site.kept(), site.config(310), site.calls()) == (*before, [f"PUT {site.path(310)}/config"])
+
+
+@pytest.mark.parametrize("way", ["image", "container"])
+def test_trial_of_valid_settings_does_not_change_the_old_guest(site, way):
+    site.in_service(WAYS[way])
+    before, site.fuse = site.config(310), 1
+    with pytest.raises(Killed):
+        site.attempt(asked(WAYS[way], cores=7))
+    assert (site.config(310), site.calls()) == (before, [f"PUT {site.path(310)}/config"])
+    site.converge(asked(WAYS[way], cores=7))
+    assert int(site.config(310)["cores"]) == 7
+
+
+@pytest.mark.parametrize(("keys", "defaults", "size"), [({}, {"disk": "1G"}, "2G"), ({"disk": "3G"}, {}, "3G")])
+@pytest.mark.parametrize("slot", ["scsi0", "virtio0"])
+def test_clone_is_sized_as_a_new_one(site, slot, keys, defaults, size):
+    site.apply(
+        VirtualMachine,
+        {"vmid": 800, "node": "pve1", "template": True, "disks": {slot: {"storage": "tank", "size": "2G"}}},
+    )
+    site.converge(WAYS["clone"] | {"node": "pve1"})
+    site.age()
+    items = guest_items([asked(WAYS["clone"], **keys)], defaults=defaults)["vm"]
+    result = site.module(VirtualMachine, config=items, allow_rebuild=["310 shop"])
+    assert result.get("rebuilt") == [310], result["msg"]
+    assert f"size={size}" in site.config(310)[slot]
 
 
 def test_replica_on_an_offline_node_refuses(site):

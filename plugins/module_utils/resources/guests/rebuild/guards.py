@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 
 from ....api import guest_locks
-from ....core.changes import Change, Present, Wanted
+from ....core.changes import Change, Present
 from ....core.findings import Finding, listed
 from ...backups.guards import unsaved
 from ...new_vmids import NewVmids
@@ -34,16 +34,6 @@ def obstacles(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, doomed: Colle
         yield finding.inside(item.where)
     if (age := tied.api.options.get("require_backup")) is not None:
         yield from unsaved(tied.api, guest.type, [Change("delete", item.key, item, old)], age)
-
-
-def used_volumes(guest: GuestGoal, rebuild: Rebuild, wanted: Sequence[Wanted]) -> Iterator[Finding]:
-    """Find the items that attach or copy a volume of the old guest."""
-    for item in wanted:
-        for place, entry in guest.volumes(item.values):
-            for key in ("source", "file", "import_from"):
-                if entry.get(key) in rebuild.volumes:
-                    problem = f"the rebuild of {rebuild.item.key} would destroy {entry[key]}"
-                    yield item.finding(f"{place}.{key}", problem)
 
 
 def _of_old_guest(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, old: Present) -> Iterator[Finding]:

@@ -26,8 +26,9 @@ from ...cluster import Guest
 from ..origins import Origins
 from ..parallel_run import ParallelGuests
 from ..writing import GuestWriter
-from . import guards, lines
+from . import guards, lines, trial
 from .journal import Rebuild
+from .old_volumes import OtherUsers
 from .steps import Steps
 from .supplies import Supplies
 from .survey import Survey
@@ -52,8 +53,8 @@ class GuestRun(ParallelGuests):
     def __init__(self, resource: GuestWriter, module: Options, api: GuestApi) -> None:
         super().__init__(resource, module, api)
         self._origins = Origins(resource, api)
-        self._survey = Survey(resource, api, module.warn)
-        self._steps = Steps(resource, api, self._survey, self._origins)
+        self._requests = Survey(resource, api, module.warn)
+        self._steps = Steps(resource, api, self._requests, self._origins)
         self._rebuilds: dict[str, Rebuild] = {}
         self._creations: dict[str, Change] = {}
         self._begun: set[str] = set()
@@ -65,11 +66,11 @@ class GuestRun(ParallelGuests):
         if state in ("gathered", "deleted") or unlisted or not self.api.installed:
             return super().result(state, wanted, unlisted=unlisted)
         with contextlib.ExitStack() as lock:
-            self._rebuilds = self._survey.rebuilds(wanted)
+            self._rebuilds = self._requests.rebuilds(wanted)
             if self._rebuilds and not self.module.check_mode:
-                lock.enter_context(held(self._survey.journal.machine, "rebuild of guests"))
+                lock.enter_context(held(self._requests.journal.machine, "rebuild of guests"))
                 # the run that had the lock may have done the work
-                self._rebuilds = self._survey.rebuilds(wanted)
+                self._rebuilds = self._requests.rebuilds(wanted)
             self._guard(wanted)
             try:
                 found = super().result(state, [self._as_new(item) for item in wanted], unlisted=unlisted)
@@ -84,10 +85,13 @@ class GuestRun(ParallelGuests):
 
     def _guard(self, wanted: Sequence[Wanted]) -> None:
         doomed = {vmid for vmid, rebuild in self._rebuilds.items() if rebuild.old}
-        findings = list(self._survey.findings)
+        leaving = doomed | {item.key for item in wanted if self.resource.gone(item.values)}
+        users = OtherUsers(self.resource, self.api, self._requests.journal.machine)
+        findings = list(self._requests.findings)
         for vmid, rebuild in self._rebuilds.items():
-            findings += guards.obstacles(self.resource, self._survey.tied(vmid), rebuild, doomed)
-            findings += guards.used_volumes(self.resource, rebuild, wanted)
+            findings += guards.obstacles(self.resource, self._requests.tied(vmid), rebuild, doomed)
+            findings += users.items(rebuild, wanted)
+            findings += users.guests(rebuild, leaving)
         judge(self.module, findings)
         self.api.doomed = doomed
 
@@ -111,15 +115,23 @@ class GuestRun(ParallelGuests):
         return found
 
     def problems(self, changes: Sequence[Change]) -> Iterator[Finding]:
-        yield from super().problems(changes)
+        findings = list(super().problems(changes))
         self._creations = {change.key: change for change in changes if change.action == "create"}
         supplies = Supplies(self.resource, self.api, self._creations)
         for vmid, change in self._creations.items():
             if vmid in self._rebuilds:
-                yield from (one.inside(change.where) for one in supplies.obstacles(self._rebuilds[vmid]))
+                findings += [one.inside(change.where) for one in supplies.obstacles(self._rebuilds[vmid])]
+        yield from findings
+        if not self.module.check_mode and all(one.warning for one in findings):
+            yield from self._rejected_settings()
         # its data is given up on purpose
         predecessors = self.resource.predecessors
         predecessors.found = [one for one in predecessors.found if str(one.backup.vmid) not in self._rebuilds]
+
+    def _rejected_settings(self) -> Iterator[Finding]:
+        for vmid, rebuild in self._rebuilds.items():
+            if rebuild.old and vmid in self._creations:
+                yield from trial.rejected(self.resource, self.api, self._creations[vmid], rebuild.old)
 
     def rebuilt(self) -> Collection[str]:
         return self._rebuilds
@@ -134,8 +146,8 @@ class GuestRun(ParallelGuests):
             self._finish(change.key)
         elif change.action == "delete":
             self._origins.forget(change.key)
-            if change.key in self._survey.journal.names():
-                self._survey.journal.drop(change.key)
+            if change.key in self._requests.journal.names():
+                self._requests.journal.drop(change.key)
         elif change.action == "create":
             self._record(change.key, None)
 

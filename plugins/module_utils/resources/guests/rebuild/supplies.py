@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
 from http import HTTPStatus
@@ -31,7 +31,7 @@ from ...storage_types import Abilities, abilities
 from .. import foreign, located
 from ..cloning import Cloning
 from ..goal import GuestGoal
-from ..hardware import media
+from ..hardware import actual_slots, media
 from ..images import GuestImage, volume_id
 from ..node_files import NodeFiles
 from ..slots import given, is_rounded, number_of_bytes, read_size
@@ -107,13 +107,21 @@ class Supplies:
         found = self._imported(node, values)
         if source.get("node"):
             found = self._cloned(change, source)
-        for place, entry in self._guest.volumes(values):
+        copied_places = _copied_places(values, source, found)
+        initial = values.get("create_only") or ()
+        for stated, entry in self._guest.volumes(values):
+            place = copied_places.get(stated, stated)
             if place not in found and "storage" in entry:
                 found[place] = Volume(entry["storage"])
                 self._measure(node, entry.get("import_from", ""), found[place])
-            if place in found and place not in ("efidisk", "tpmstate"):
-                found[place].size = _size(entry)
-                found[place].replicated &= _is_replicated(entry)
+            if place not in found or place in ("efidisk", "tpmstate"):
+                continue
+            volume = found[place]
+            volume.size = _size(entry)
+            volume.replicated &= _is_replicated(entry)
+            if f"{stated}.size" in initial:
+                # a larger source meets a default size
+                volume.size = max(volume.size, volume.original)
         return found
 
     def _cloned(self, change: Change, source: Item) -> dict[str, Volume]:
@@ -157,7 +165,11 @@ class Supplies:
         node = rebuild.entry.node
         rows = {row["storage"]: row for row in self._api.get(f"/nodes/{node}/storage", enabled=True)}
         content = "rootdir" if self._guest.type == "lxc" else "images"
-        for storage, place in {volume.storage: place for place, volume in volumes.items()}.items():
+        places: dict[str, list[str]] = {}
+        for place, volume in volumes.items():
+            places.setdefault(volume.storage, []).append(place)
+        for storage, on_storage in places.items():
+            place = on_storage[-1]
             if storage in self._api.expected(Storage):
                 continue
             row = rows.get(storage)
@@ -167,18 +179,23 @@ class Supplies:
             elif not takes(row.get("content"), content):
                 yield Finding(place, f"storage {storage} does not take the content type {content}")
             elif row.get("total"):
-                yield from self._space(rebuild, row, [one for one in volumes.values() if one.storage == storage])
+                yield from self._space(rebuild, row, [volumes[one] for one in on_storage])
 
     def _space(self, rebuild: Rebuild, row: Item, volumes: list[Volume]) -> Iterator[Finding]:
         node, storage = rebuild.entry.node, row["storage"]
         reserves = self._abilities(storage).reserves_for(self._guest.type)
-        needed = sum(volume.data for volume in volumes)
-        if reserves:
-            needed = sum(max(volume.size, volume.original) for volume in volumes if not volume.linked)
-        key = (storage, "" if read_bool(row.get("shared", 0)) else node)
+        needed = 0
+        for volume in volumes:
+            if not reserves:
+                needed += volume.data
+            elif not volume.linked:
+                needed += max(volume.size, volume.original)
+        key = (storage, node)
+        if read_bool(row.get("shared", 0)):
+            key = (storage, "")
         for old in self._api.get(f"/nodes/{node}/storage/{storage}/content", vmid=rebuild.item.key):
             if old["volid"] in rebuild.volumes:
-                self._taken[key] -= int(old.get("size" if reserves else "used") or old.get("size") or 0)
+                self._taken[key] -= _occupied(old, reserves=reserves)
         free = max(0, int(row.get("avail") or 0) - self._taken[key])
         self._taken[key] += needed
         if needed > free:
@@ -242,6 +259,18 @@ class Supplies:
                     yield Finding(f"{option}.{slot}.{key}", problem, pending=True)
 
 
+def _copied_places(values: Item, source: Item, copied: Collection[str]) -> dict[str, str]:
+    """Return the disks that a copy has from its source, by the places that stand for them in its item (C(adapt))."""
+    disks = source.get("disks")
+    if disks is None:
+        disks = {place.removeprefix("disks."): {} for place in copied if place.startswith("disks.")}
+    found = {}
+    for stated, actual in actual_slots(values, {**source, "disks": given(disks)}).items():
+        if f"disks.{actual}" in copied:
+            found[f"disks.{stated}"] = f"disks.{actual}"
+    return found
+
+
 def _shrinking(volumes: Mapping[str, Volume]) -> Iterator[Finding]:
     for place, volume in volumes.items():
         if not 0 < volume.size < volume.original:
@@ -249,6 +278,13 @@ def _shrinking(volumes: Mapping[str, Volume]) -> Iterator[Finding]:
         size, original = (read_size(f"{one // 1024}K") for one in (volume.size, volume.original))
         if size != original and not is_rounded(original, size):
             yield Finding(f"{place}.size", f"{size} is less than the {original} of its source")
+
+
+def _occupied(volume: Item, *, reserves: bool) -> int:
+    """Return the bytes that a row of a storage's content takes."""
+    if volume.get("used") and not reserves:
+        return int(volume["used"])
+    return int(volume.get("size") or 0)
 
 
 def _size(entry: Item) -> int:

@@ -7,9 +7,8 @@
 from __future__ import annotations
 
 import contextlib
-import re
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import cached_property
 
@@ -18,15 +17,12 @@ from ....core.changes import Present, Wanted, read_present
 from ....core.errors import TaskError
 from ....core.findings import Finding
 from ... import linked_clones
-from ...volume_ids import VolumeId
 from .. import hardware, origins
 from ..goal import GuestGoal
 from ..records import Build, Records
-from . import request
+from . import old_volumes, request
 from .journal import Entry, Rebuild
 from .ties import TiedGuest
-
-_VOLUME = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)\d+|rootfs|vmstate")
 
 
 class Survey:
@@ -46,13 +42,13 @@ class Survey:
     def rebuilds(self, wanted: Sequence[Wanted]) -> dict[str, Rebuild]:
         self.findings = []
         begun = self.journal.names()
-        items = [item for item in wanted if not self._guest.gone(item.values)]
-        items = [item for item in items if self._is_open(item) or item.key in begun]
+        items = self._candidates(wanted, begun)
         if not items:
             return {}
-        later = self._guest.postponed(self._api, items)
-        items = [item for item in items if item.key not in later]
-        entries = {item.key: Entry.read(self.journal, item.key) for item in items if item.key in begun}
+        entries = {}
+        for item in items:
+            if item.key in begun:
+                entries[item.key] = Entry.read(self.journal, item.key)
         for vmid, entry in entries.items():
             if entry.node in self._online:
                 self._await_tasks(entry.node, vmid)
@@ -65,6 +61,19 @@ class Survey:
             elif guest and self._is_due(item, guest):
                 found[item.key] = self._begun(item, guest)
         return found
+
+    def _candidates(self, wanted: Sequence[Wanted], begun: Collection[str]) -> list[Wanted]:
+        """Return the items with an open request or an unfinished rebuild, unless this run has to skip them."""
+        items = []
+        for item in wanted:
+            if self._guest.gone(item.values):
+                continue
+            if self._is_open(item) or item.key in begun:
+                items.append(item)
+        if not items:
+            return []
+        later = self._guest.postponed(self._api, items)
+        return [item for item in items if item.key not in later]
 
     def _is_open(self, item: Wanted) -> bool:
         """Return whether an item has a request that is newer than the one that its guest was built with."""
@@ -122,7 +131,7 @@ class Survey:
             request=request.seconds(item.values),
         )
         path = f"/nodes/{entry.node}/{entry.kind}/{item.key}"
-        rebuild = Rebuild(item, entry, guest, volumes=self._volumes(path, item.key))
+        rebuild = Rebuild(item, entry, guest, volumes=old_volumes.owned(self._api, path, item.key))
         rebuild.snapshots = sorted(row["name"] for row in self._api.get(f"{path}/snapshot") if row["name"] != "current")
         rebuild.clones = linked_clones.of_template(self._api, entry.node, rebuild.volumes)
         return rebuild
@@ -194,15 +203,3 @@ class Survey:
             if task["type"] in self._guest.workers and not task.get("endtime"):
                 with contextlib.suppress(TaskError):
                     self._api.client.task(task["upid"], self._api.patience)
-
-    def _volumes(self, path: str, vmid: str) -> list[str]:
-        """Return those that the guest owns, also unused and pending ones."""
-        found = set()
-        for row in self._api.get(f"{path}/pending"):
-            if not _VOLUME.fullmatch(row["key"]):
-                continue
-            for side in ("value", "pending"):
-                volume = VolumeId.in_setting(row.get(side, ""))
-                if volume and volume.owner == vmid:
-                    found.add(volume.text)
-        return sorted(found)
