@@ -4,13 +4,15 @@
 
 """Each key of an entry or of the defaults reaches the guest, or a message names it.
 
-Each key is tried in a seeded sample of all situations. GUEST_KEY_SAMPLES=200 tries all of them.
+Each key is tried in the entry and in the defaults, for a new and for an existing guest, in a seeded sample of the presets and
+origins. GUEST_KEY_SAMPLES=200 tries all situations.
 """
 
 import itertools
 import os
 import random
 import re
+from collections import Counter
 from typing import NamedTuple
 
 import pytest
@@ -125,6 +127,10 @@ class Situation(NamedTuple):
     existing: bool
 
     @property
+    def way(self):
+        return self.preset, self.origin, self.default, self.existing
+
+    @property
     def linux(self):
         return self.preset in (None, "linux")
 
@@ -170,14 +176,55 @@ def variation(kind, key):
     return not field.default, f"^{field.name}: {int(not field.default)}$"
 
 
+def due(kind, key):
+    ways = itertools.product([None, *PRESETS[kind]], ORIGINS[kind], (False, True), (False, True))
+    every = [Situation(kind, key, *way) for way in ways]
+    return [one for one in every if not any(applies(one) for applies in EXCEPTIONS.values())]
+
+
+def sample(kind, key, tried):
+    """A key that the role translates gets all four places. Any other gets two that have nothing in common.
+
+    C(tried) counts the situations of earlier keys. The rarest ones come first.
+    """
+    chance = random.Random(key)
+    places = list(itertools.product((False, True), repeat=2))
+    by_place = {place: [one for one in due(kind, key) if (one.default, one.existing) == place] for place in places}
+    if key not in TRANSLATED[kind] and SAMPLES == 1 and all(by_place.values()):
+        places = chance.choice([[(False, False), (True, True)], [(False, True), (True, False)]])
+    for place in places:
+        chance.shuffle(by_place[place])
+        for one in sorted(by_place[place], key=lambda one: tried[one.way])[:SAMPLES]:
+            tried[one.way] += 1
+            yield one
+
+
 def situations():
     for kind in KINDS:
+        tried = Counter()
         for key in sorted(VALID[kind] - NO_SETTINGS.keys()):
-            ways = itertools.product([None, *PRESETS[kind]], ORIGINS[kind], (False, True), (False, True))
-            every = [Situation(kind, key, *way) for way in ways]
-            due = [one for one in every if not any(applies(one) for applies in EXCEPTIONS.values())]
-            number = SAMPLES * 4 if key in TRANSLATED[kind] else SAMPLES
-            yield from random.Random(key).sample(due, min(number, len(due)))
+            yield from sample(kind, key, tried)
+
+
+def test_sample_has_each_key_and_each_situation():
+    tried = list(situations())
+    for kind in KINDS:
+        own = [one for one in tried if one.kind == kind]
+        assert {one.key for one in own} == VALID[kind] - NO_SETTINGS.keys()
+        ways = {one.way for one in own}
+        assert len(ways) == (len(PRESETS[kind]) + 1) * len(ORIGINS[kind]) * 4
+
+
+def is_named(key, said):
+    """Return whether a message is about the key. It is not enough that the word occurs in a text about another one."""
+    forms = [
+        rf"(\]|pve_guest_defaults)\.{key}\b",
+        rf"\b{key}\)?( \(\w+\))? is now",
+        rf"other keys than those in .*\b{key}\b",
+        rf"cannot change {key}\b",
+        rf"set re{key}: true",
+    ]
+    return any(re.search(form, said) for form in forms)
 
 
 def trace(estate, situation):
@@ -211,6 +258,6 @@ def test_key_takes_effect_or_is_named(tmp_path, monkeypatch, situation):
 
     if outcome.refused:
         assert estate.writes == [], outcome.said
-    named = re.search(rf"\b(re)?{key}\b", outcome.said)
+    named = is_named(key, outcome.said)
     applied = not outcome.refused and re.search(pattern, trace(estate, situation), re.MULTILINE)
     assert applied or named, outcome.said
