@@ -62,7 +62,11 @@ class Editor:
             parent.require_literal()
             spot.require_no_anchor()
             start, end = spot.node.start_mark.index, self.document.end(spot.node)
-            if self.document.text.find("\n", end) < 0:
+            if not is_block(parent.node):
+                # a comma before or after it goes, too
+                position = children(parent.node).index(spot.node)
+                start, end = self._gap(parent.node, position).start, self._gap(parent.node, position + 1).end
+            elif self.document.text.find("\n", end) < 0:
                 # the line before it becomes the last one, and loses its line break
                 start = self._break_before(start)
             self._require_no_secret(spot, start, end)
@@ -94,7 +98,8 @@ class Editor:
         spot.require_literal()
         document, start = self.document, spot.node.start_mark.index
         if not is_block(spot.node):
-            self._require_no_secret(spot, start, document.end(spot.node))
+            gap = self._gap(spot.node, position)
+            self._require_no_secret(spot, gap.start, gap.end)
             return self._members[spot.node]
         if position:
             start = document.next_line(document.end(children(spot.node)[position - 1]))
@@ -103,6 +108,16 @@ class Editor:
             start -= 1
         self._require_harmless(spot, start, start)
         return self._members[spot.node]
+
+    def _gap(self, node: yaml.Node, position: int) -> Splice:
+        """Return the space before a member of a collection in flow style, or before its closing bracket."""
+        members = children(node)
+        start, end = node.start_mark.index, node.end_mark.index - 1
+        if position:
+            start = self.document.end(members[position - 1])
+        if position < len(members):
+            end = members[position].start_mark.index
+        return Splice(start, end)
 
     def _require_no_secret(self, spot: Spot, start: int, end: int) -> None:
         """Git needs the line after a change as context."""

@@ -16,6 +16,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.baremetal.proxmox.plugins.modules import resources as resources_module
 from ansible_collections.baremetal.proxmox.plugins.modules import resources_info
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.patch.document import walk
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import patch, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.validation import trial
@@ -30,13 +31,25 @@ from pvestandin import pvefiles
 SEEDS = range(int(os.environ.get("PATCH_SEEDS", "1")))
 TEXTS = ["no", "22:00", "010", "{{ 6 * 7 }}", "a, b] # c", "it's", "~", "1.10"]
 MODULES = ("container", "vm", "backup_job", "pool", "group", "firewall_rule")
+
+
+def restyled(text, *, flow):
+    """Write all collections in one style. Nodes keep Ansible's tags, which PyYAML cannot load."""
+    root = yaml.compose(text)
+    if root is None:
+        return text
+    for node in walk(root):
+        node.flow_style = flow
+    return yaml.serialize(root, allow_unicode=True)
+
+
 FORMS = [
     lambda text: text,
     lambda text: text.replace("\n", "\r\n"),
     lambda text: text.rstrip("\n"),
-    lambda text: yaml.safe_dump(yaml.safe_load(text), default_flow_style=True, sort_keys=False),
+    lambda text: restyled(text, flow=True),
     lambda text: "\ufeff" + text.rstrip("\n").replace("\n", "\r\n"),
-    lambda text: yaml.safe_dump(yaml.safe_load(text)),
+    lambda text: restyled(text, flow=False),
 ]
 
 
@@ -137,7 +150,7 @@ def test_plan_is_empty_after_the_patch(example, seed, tmp_path, monkeypatch):
     team.change_by_hand()
     named = team.patch("all").partition("Not in the patch:")[2]
     for reason in re.findall(r", but (.*)", named):
-        assert re.search("template|anchor|vault|pve_guest_defaults", reason), named
+        assert re.search("template|anchor|vault|unencrypted secret|pve_guest_defaults", reason), named
     for change in team.plan():
         assert change["action"] == "update"
         assert change["item"] != "555"

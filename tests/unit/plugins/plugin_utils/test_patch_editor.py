@@ -143,6 +143,25 @@ last:
   api_secret: canary
   note: four
 """
+IN_FLOW_STYLE = """\
+users: [
+  {name: a, password: canary},
+  {name: b},
+  {name: c}
+  ]
+more: [
+  {name: d},
+  {name: e, password: canary},
+  {name: f}
+  ]
+"""
+
+
+def test_flow_list_with_a_secret_grows_at_its_end():
+    document = Document(Path("/pve.yml"), IN_FLOW_STYLE)
+    editor = Editor(document, ())
+    editor.insert(Spot(document, document.root).get("users"), 3, ["new"])
+    assert "{name: c}, new\n" in editor.result()
 
 
 def edit_where_allowed(editor, spot, chance):
@@ -164,8 +183,14 @@ def edit_where_allowed(editor, spot, chance):
 
 @pytest.mark.parametrize(
     "text",
-    [WITH_SECRETS, WITH_SECRETS.rstrip(), WITH_SECRETS.removesuffix("\n  note: four\n"), "a_password: canary\n"],
-    ids=["complete", "no final newline", "secret in the last line", "one line"],
+    [
+        WITH_SECRETS,
+        WITH_SECRETS.rstrip(),
+        WITH_SECRETS.removesuffix("\n  note: four\n"),
+        "a_password: canary\n",
+        IN_FLOW_STYLE,
+    ],
+    ids=["complete", "no final newline", "secret in the last line", "one line", "flow style"],
 )
 def test_git_applies_a_patch_that_shows_no_secret(text, tmp_path):
     file, patches = tmp_path / "pve.yml", 0
