@@ -375,6 +375,13 @@ def test_path_of_an_old_volume_refuses(site):
     assert ("would destroy tank:vm-310-disk-0" in result.get("msg", ""), site.writes) == (True, [])
 
 
+def test_volume_id_in_place_of_a_path_leaves_the_old_vm(site):
+    old_guest(site, VM)
+    site.task("POST", "/nodes/pve1/qemu", vmid=777, scsi0="tank:1")
+    result = site.attempt(asked(VM, disks={"scsi1": {"source": "tank:vm-777-disk-0"}}))
+    assert ("expected a path on the node" in result.get("msg", ""), site.writes) == (True, [])
+
+
 def test_volume_with_the_name_of_another_vendor_is_named(site):
     site.write(
         "nodes/pve1/qemu-server/310.conf", "name: shop\nscsi0: drbd:pm-1a2b_310,size=3G\nscsi1: drbd:pm-3c4d_311\n"

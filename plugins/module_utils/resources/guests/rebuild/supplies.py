@@ -240,6 +240,9 @@ class Supplies:
         entries |= {f"devices.{slot}": entry for slot, entry in given(values.get("devices")).items()}
         for place, entry in entries.items():
             path = entry.get("import_from") or entry.get("source") or entry.get("path") or ""
+            # the second step of a new VM would take such a volume for its own disk, and fail
+            if self._guest.type == "qemu" and re.match(r"[^/:]+:", entry.get("source", "")):
+                yield Finding(f"{place}.source", f"expected a path on the node, found the volume {entry['source']}")
             if not path.startswith("/"):
                 continue
             try:
