@@ -22,13 +22,13 @@ from ...core.workers import claimed
 from ...lease.away import HOME_TAG
 from .. import linked_clones
 from ..storage import Storage
-from . import cloud_init, creation, located
+from . import cloud_init, creation, located, lock_timeouts
 from .active_storages import ActiveStorages
 from .clone_routes import Original, Route
 from .clone_volumes import CloneVolumes
 from .drained import own_tags
 from .reading import ExistingGuests
-from .rewriting import with_formats
+from .rewriting import volume_of, with_formats
 from .slots import Entry, given
 
 # In a prediction: where the call that clones puts the volumes
@@ -162,10 +162,11 @@ class Cloning:
             if now == storage:
                 continue
             if self._guest.type == "lxc":
-                self._api.post(f"{path}/move_volume", volume=slot, storage=storage, delete=True)
+                upid = self._api.post(f"{path}/move_volume", volume=slot, storage=storage, delete=True)
             else:
                 chosen = volumes.moved_format(slot)
-                self._api.post(f"{path}/move_disk", disk=slot, storage=storage, format=chosen, delete=True)
+                upid = self._api.post(f"{path}/move_disk", disk=slot, storage=storage, format=chosen, delete=True)
+            lock_timeouts.free_moved(self._api, path, upid, volume_of(clone.raw["texts"][slot]))
 
     def _after_tasks(self, vmid: str) -> str:
         """Wait for the tasks that a killed run has started on a guest, and return its node."""

@@ -2,21 +2,26 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tasks that have timed out on the lock of a storage, and the volumes that they leave behind.
+"""Calls that have timed out on the lock of a storage, and the volumes that they leave behind.
 
-Proxmox frees the volumes of a failed creation, and those of a removed guest, under the same lock. If that times out, too, it only
-logs a warning (clone_vm in PVE/API2/Qemu.pm, destroy_vm in PVE/QemuServer.pm).
+Proxmox frees the volumes of a failed creation or migration, and those of a removed guest, under the same lock. If that times out,
+too, it only logs a warning (clone_vm in PVE/API2/Qemu.pm, destroy_vm in PVE/QemuServer.pm, PVE/QemuMigrate.pm).
 """
 
 from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Collection
+from collections.abc import Callable, Collection
+from functools import partial
+from typing import TypeVar
 
 from ...api.connection import Api
 from ...core.errors import ApiError, InputError, TaskError
 from ..volume_ids import VolumeId
+from . import located
+
+_Result = TypeVar("_Result")
 
 # Each one waits for 10 seconds in Proxmox. pmxcfs breaks a lock after two minutes.
 ATTEMPTS = 15
@@ -24,44 +29,106 @@ _TIMED_OUT = re.compile(r"pve-storage-[^']+' - got timeout|got lock request time
 _NOT_FREED = re.compile(r"(?:Could not remove disk|removing local copy of) '([^']+)'")
 # They stop halfway, and a second look would take that for a template
 _CONVERSIONS = ("qmtemplate", "vztemplate")
+# In the log of a migration
+_TARGET = re.compile(r"starting migration of \w+ \d+ to node '([^']+)'")
+_IMPORTED = re.compile(r"successfully imported '([^']+)'")
+_STALE_OF_CONTAINER = re.compile(r"ERROR: found stale volume copy '([^']+)'")
+_STALE_OF_VM = re.compile(r"ERROR: command '.* pvesm free ([^\s']+)' failed")
 
 
-def is_repeatable(error: TaskError) -> bool:
-    return bool(_TIMED_OUT.search(error.reason)) and error.fields["upid"].split(":")[5] not in _CONVERSIONS
+def has_timed_out(error: ApiError | TaskError) -> bool:
+    """A container gets a new volume in the call itself, without a task."""
+    lines = [error.message, *error.fields.get("log_tail", ())]
+    return any(_TIMED_OUT.search(line) for line in lines)
 
 
-def _delete(api: Api, path: str, **params: bool) -> str:
+def is_repeatable(error: ApiError | TaskError) -> bool:
+    if isinstance(error, TaskError) and error.fields["upid"].split(":")[5] in _CONVERSIONS:
+        return False
+    return has_timed_out(error)
+
+
+def _repeated(call: Callable[[], _Result]) -> _Result:
     for _attempt in range(ATTEMPTS - 1):
         try:
-            return str(api.delete(path, **params))
-        except TaskError as error:
-            if not is_repeatable(error):
+            return call()
+        except (ApiError, TaskError) as error:
+            if not has_timed_out(error):
                 raise
-    return str(api.delete(path, **params))
+    return call()
+
+
+def _log(api: Api, upid: str) -> list[str]:
+    rows = api.get(f"/nodes/{upid.split(':')[1]}/tasks/{upid}/log", start=0, limit=100000)
+    return [str(row["t"]) for row in rows]
 
 
 def free(api: Api, node: str, volume: str) -> None:
     try:
-        _delete(api, f"/nodes/{node}/storage/{volume.partition(':')[0]}/content/{volume}")
-    except TaskError as error:
+        _repeated(partial(api.delete, f"/nodes/{node}/storage/{volume.partition(':')[0]}/content/{volume}"))
+    except (ApiError, TaskError) as error:
         hint = f"The volume {volume} on {node} belongs to no guest. Remove it with 'pvesm free'."
         raise InputError(error.message, hint=hint, changed=True) from error
 
 
 def remove_guest(api: Api, path: str, **params: bool) -> None:
-    """The removal of a container fails on a lock timeout. That of a VM succeeds, and leaves the volume."""
-    upid = _delete(api, path, **params)
-    if api.client.task(upid) != "OK":
-        free_logged(api, upid)
+    """The removal of a container fails on a lock timeout. That of a VM succeeds, and leaves the volume.
+
+    Before the releases of July 2026, qemu-server does not even count that as a warning.
+    """
+    upid = _repeated(partial(api.delete, path, **params))
+    free_logged(api, str(upid))
 
 
 def free_logged(api: Api, upid: str) -> None:
-    """Free the volumes that a removal or a migration had to leave on its node."""
-    node = upid.split(":")[1]
-    for row in api.get(f"/nodes/{node}/tasks/{upid}/log", start=0, limit=100000):
-        named = _NOT_FREED.search(row["t"])
-        if named and _TIMED_OUT.search(row["t"]):
-            free(api, node, named[1])
+    """Free the volumes that a removal or a migration had to leave on its node, and an aborted migration on its target."""
+    lines = _log(api, upid)
+    for line in lines:
+        named = _NOT_FREED.search(line)
+        if named and _TIMED_OUT.search(line):
+            free(api, upid.split(":")[1], named[1])
+    text = "\n".join(lines)
+    if target := _TARGET.search(text):
+        for volume in _stale_copies(text):
+            free(api, target[1], volume)
+
+
+def _stale_copies(log: str) -> list[str]:
+    """A container's log also names the volume that was not copied. If the target has one of that name, it is not ours."""
+    of_container = set(_STALE_OF_CONTAINER.findall(log)) & set(_IMPORTED.findall(log))
+    return sorted(of_container.union(_STALE_OF_VM.findall(log)))
+
+
+def has_only_left_volumes(api: Api, error: TaskError) -> bool:
+    """Return whether a migration has succeeded, except that it timed out on freeing the originals."""
+    if error.exitstatus != "migration problems":
+        return False
+    for line in _log(api, error.fields["upid"]):
+        is_summary = line.startswith("TASK ") or "migration finished with problems" in line
+        is_timeout = _NOT_FREED.search(line) and _TIMED_OUT.search(line)
+        if "ERROR" in line and not (is_summary or is_timeout):
+            return False
+    return True
+
+
+def free_moved(api: Api, path: str, upid: str, original: str) -> None:
+    """Free the original that a move with C(delete) had to leave. A container keeps it as an unused volume, a VM forgets it."""
+    if not any(_TIMED_OUT.search(line) for line in _log(api, upid)):
+        return
+    for slot, text in api.get(f"{path}/config").items():
+        if slot.startswith("unused") and text == original:
+            _repeated(partial(api.put, f"{path}/config", delete=slot))
+            return
+    free(api, located.node_in(path), original)
+
+
+def finish_template(api: Api, path: str) -> None:
+    """Convert the remaining disks of a VM. Proxmox calls it a template before it converts the first one."""
+    for slot, text in sorted(api.get(f"{path}/config").items()):
+        is_disk = re.fullmatch(r"(?:scsi|virtio|ide|sata|efidisk|tpmstate)\d+", slot) and "media=cdrom" not in text
+        volume = VolumeId.in_setting(text) if is_disk else None
+        if volume and not volume.is_base:
+            _repeated(partial(api.post, f"{path}/template", disk=slot))
 
 
 class Leftovers:
@@ -78,8 +145,12 @@ class Leftovers:
                     self._before[node, storage] = self._volumes(node, storage)
 
     def free(self) -> None:
+        """Somebody may take the VMID while this waits for a lock. Proxmox lists a new guest before it has any volume."""
         for (node, storage), before in self._before.items():
-            for volume in sorted(self._volumes(node, storage) - before):
+            new = self._volumes(node, storage) - before
+            if self._vmid in located.guests(self._api):
+                return
+            for volume in sorted(new):
                 free(self._api, node, volume)
 
     def _volumes(self, node: str, storage: str) -> set[str]:

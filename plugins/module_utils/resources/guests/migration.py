@@ -129,7 +129,12 @@ class Move:
                 api.post_within(deadline.left, f"{guest.path}/migrate", target=self.target, **self.options)
                 return
             except TaskError as error:
-                repeats = self.live and attempt < lock_timeouts.ATTEMPTS and lock_timeouts.is_repeatable(error)
+                if not lock_timeouts.has_timed_out(error):
+                    raise
+                lock_timeouts.free_logged(api, error.fields["upid"])
+                if lock_timeouts.has_only_left_volumes(api, error):
+                    return
+                repeats = self.live and attempt < lock_timeouts.ATTEMPTS
                 if not repeats or self._located(api).row["node"] != guest.row["node"]:
                     raise
             workers.fewer([f"node {self.target}"])

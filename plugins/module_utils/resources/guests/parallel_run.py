@@ -11,8 +11,8 @@ from typing import cast
 
 from ...core import workers
 from ...core.changes import Change
-from ...core.errors import TaskError
-from . import located, lock_timeouts
+from ...core.errors import ApiError, TaskError
+from . import lock_timeouts
 from .checks import GuestChecks
 from .many import ManyAtOnce
 from .scheduling import Schedule
@@ -39,15 +39,15 @@ class ParallelGuests(ManyAtOnce):
             try:
                 super()._converge(change)
                 break
-            except TaskError as error:
+            except (ApiError, TaskError) as error:
                 attempts += 1
                 exhausted = attempts == lock_timeouts.ATTEMPTS or first.action == "delete"
                 if exhausted or not lock_timeouts.is_repeatable(error):
                     raise
-                lock_timeouts.free_logged(self.api, error.fields["upid"])
+                if isinstance(error, TaskError):
+                    lock_timeouts.free_logged(self.api, error.fields["upid"])
             workers.fewer(schedule.storage_locks(first))
-            if first.key not in located.guests(self.api):
-                leftovers.free()
+            leftovers.free()
             change = self._again(first)
         # a later attempt may only have completed the guest
         if attempts and first.action == "create" and int(first.key) not in self.api.results.get("created", ()):

@@ -15,9 +15,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...core.errors import TaskError
 from ...core.findings import Finding
 from ...core.resource import Field, Item
-from . import arm, cloud_init, foreign, passwords, vm_devices
+from . import arm, cloud_init, foreign, lock_timeouts, passwords, vm_devices
 from .common import ManagedGuest
 from .fields import Part
 from .formats import Formats
@@ -339,6 +340,14 @@ class VirtualMachine(ManagedGuest):
         settings = {name: value for name, value in change.to_set.items() if name != "template"}
         super().update(api, replace(change, to_set=settings), form)
         self.complete(api, replace(change, wanted=replace(change.goal, always=False)))
+
+    def convert(self, api: Any, path: str) -> None:
+        try:
+            super().convert(api, path)
+        except TaskError as error:
+            if not lock_timeouts.has_timed_out(error):
+                raise
+            lock_timeouts.finish_template(api, path)
 
     def _import(self, api: Any, change: Any) -> None:
         values, node = change.goal.values, self._node(api, change)

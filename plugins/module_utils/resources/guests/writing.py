@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, ClassVar
 
@@ -41,6 +41,8 @@ from .startup import Startup
 
 # of a file system, ZFS and LVM
 _FULL = re.compile("No space left on device|out of space|insufficient free space")
+# STORAGE:GIBIBYTES
+_NEW_VOLUME = re.compile(r"[^:,=]+:[\d.e-]+(,|$)")
 
 
 class GuestWriter(GuestGoal):
@@ -188,9 +190,12 @@ class GuestWriter(GuestGoal):
         for slot, size in grown.items():
             api.put(f"{path}/resize", disk=slot, size=size, **digest)
             digest = {}
+        later = {slot: devices.pop(slot) for slot in self._further_volumes(devices)}
         if plain or devices or gone:
             write = api.post if self.asynchronous else api.put
             write(f"{path}/config", **plain, **devices, **self.unset(gone), **digest)
+        for slot, text in later.items():
+            api.put(f"{path}/config", **{slot: text})
         outdated = self.write_raw(api, change)
         running, down = change.to_set.get("running"), Startup.after(change).down
         if running is not None:
@@ -205,6 +210,15 @@ class GuestWriter(GuestGoal):
             self._unmark(api, path, form.get("description"))
         if change.to_set.get("template"):
             self.convert(api, path)
+
+    def _further_volumes(self, devices: Mapping[str, str]) -> list[str]:
+        """Return the slots that need a call of their own.
+
+        If a container fails to get one new volume, Proxmox forgets the others of that call (PVE/API2/LXC/Config.pm).
+        """
+        if self.type != "lxc":
+            return []
+        return sorted(slot for slot, text in devices.items() if _NEW_VOLUME.match(text))[1:]
 
     def delete(self, api: Api, change: Any, form: dict[str, Any]) -> None:
         path = self._path(change)
