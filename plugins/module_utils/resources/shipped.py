@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from .access.syncing import RealmModule
 from .all import RESOURCES
+from .guests.image_module import ImageModule
 from .ha.expansion import Expansion
 from .sdn.run import SdnModule
+from .storage_run import StorageModule
 
-__all__ = ["RESOURCES", "Expansion", "RealmModule", "SdnModule"]
+__all__ = ["RESOURCES", "Expansion", "ImageModule", "RealmModule", "SdnModule", "StorageModule"]
