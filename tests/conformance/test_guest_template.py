@@ -28,7 +28,7 @@ def test_conversion_requires_the_installation(cluster, tmp_path):
     (tmp_path / "hosts.json").write_text(
         json.dumps({"pve": {"hosts": {"pve1": node}}, "guest_system": {"hosts": systems}})
     )
-    (play,) = yaml.safe_load((playing.ROOT / "playbooks/guest_template.yml").read_text())
+    play, _record = yaml.safe_load((playing.ROOT / "playbooks/guest_template.yml").read_text())
     play |= {"become": False}
     playing.write(tmp_path / "play.yml", playing.by_token(cluster), **play)
 
