@@ -33,7 +33,7 @@ _CONVERSIONS = ("qmtemplate", "vztemplate")
 _TARGET = re.compile(r"starting migration of \w+ \d+ to node '([^']+)'")
 _IMPORTED = re.compile(r"successfully imported '([^']+)'")
 _STALE_OF_CONTAINER = re.compile(r"ERROR: found stale volume copy '([^']+)'")
-_STALE_OF_VM = re.compile(r"ERROR: command '.* pvesm free ([^\s']+)' failed")
+_COPY_OF_VM = re.compile(r"volume '[^']+' is '([^']+)' on the target")
 
 
 def has_timed_out(error: ApiError | TaskError) -> bool:
@@ -87,16 +87,27 @@ def free_logged(api: Api, upid: str) -> None:
         named = _NOT_FREED.search(line)
         if named and _TIMED_OUT.search(line):
             free(api, upid.split(":")[1], named[1])
-    text = "\n".join(lines)
-    if target := _TARGET.search(text):
-        for volume in _stale_copies(text):
+    _free_copies(api, upid, "\n".join(lines))
+
+
+def _free_copies(api: Api, upid: str, log: str) -> None:
+    """Free what an aborted migration has copied. Proxmox leaves that of a container, and may silently fail on that of a VM.
+
+    A container's log also calls the volume stale that was not copied, although another one may have that name on the target.
+    Replication imports volumes, too. So a volume has to be named in both ways.
+    """
+    target = _TARGET.search(log)
+    if target is None or "ERROR: migration aborted" not in log:
+        return
+    # a container may have moved before its migration was aborted, and then uses the copies (phase1 in PVE/LXC/Migrate.pm)
+    guest = located.guests(api).get(upid.split(":")[6], {})
+    if guest.get("node") != upid.split(":")[1]:
+        return
+    copies = {*_STALE_OF_CONTAINER.findall(log), *_COPY_OF_VM.findall(log)}
+    for volume in sorted(copies.intersection(_IMPORTED.findall(log))):
+        rows = api.get(f"/nodes/{target[1]}/storage/{volume.partition(':')[0]}/content")
+        if any(row["volid"] == volume for row in rows):
             free(api, target[1], volume)
-
-
-def _stale_copies(log: str) -> list[str]:
-    """A container's log also names the volume that was not copied. If the target has one of that name, it is not ours."""
-    of_container = set(_STALE_OF_CONTAINER.findall(log)) & set(_IMPORTED.findall(log))
-    return sorted(of_container.union(_STALE_OF_VM.findall(log)))
 
 
 def has_only_left_volumes(api: Api, error: TaskError) -> bool:

@@ -26,7 +26,7 @@ from pvestandin import tasks
 from pvestandin.errors import Failure
 from pvestandin.storage import volumes
 
-FIRST, SECOND = (f"files:100/vm-100-disk-{number}.raw" for number in (0, 1))
+FIRST, SECOND, REPLICA, GONE = (f"files:100/vm-100-disk-{number}.raw" for number in range(4))
 VOLUME = {"storage": "files", "size": "1M"}
 CONTAINER = {"vmid": 100, "hostname": "g0", "node": "pve1", "ostemplate": "local:vztmpl/one.tar.zst", "rootfs": VOLUME}
 MOUNTS = {"mp0": VOLUME | {"mp": "/a"}, "mp1": VOLUME | {"mp": "/b"}}
@@ -83,16 +83,16 @@ def test_guest_that_takes_the_vmid_during_the_cleanup_keeps_its_volume(estate, m
         volumes.allocate("files:100/vm-100-disk-8.raw", 1024)
         yield LOCKED
 
-    def free_slowly(volume, free=volumes.free):
-        free(volume)
+    def take_vmid():
         volumes.allocate("other:100/vm-100-disk-0.raw", 1024)
         estate.write("nodes/pve1/qemu-server/100.conf", "name: theirs\nscsi0: other:100/vm-100-disk-0.raw,size=1M\n")
 
     estate.write("storage.cfg", estate.read("storage.cfg") + "dir: other\n\tpath /other\n\tcontent images\n\n")
     fail(monkeypatch, "qmcreate", attempts())
-    monkeypatch.setattr(volumes, "free", free_slowly)
+    first_task_ends(estate, monkeypatch, "imgdel", "OK", [], take_vmid)
     estate.module(VirtualMachine, config=vms(1, disks={"scsi0": DISK, "scsi1": DISK | {"storage": "other"}}))
     assert freed(estate) == [("pve1", "files:100/vm-100-disk-8.raw")]
+    assert (estate.base / "pve1/other/images/100/vm-100-disk-0.raw").exists()
 
 
 def test_container_gets_new_volumes_one_by_one_and_again_after_a_timeout(estate, monkeypatch):
@@ -158,26 +158,43 @@ def test_migration_frees_the_original_that_it_could_not_lock(estate, monkeypatch
             VirtualMachine,
             vms(1)[0],
             "qmigrate",
-            [f"ERROR: command '/usr/bin/ssh -e none root@192.0.2.2 pvesm free {FIRST}' failed: exit code 255"],
+            [f"volume '{volume}' is '{volume}' on the target" for volume in (FIRST, GONE)],
         ),
     ],
 )
 def test_aborted_migration_frees_only_its_own_copies(estate, monkeypatch, resource, guest, kind, cleanup):
     estate.apply(resource, guest)
     with estate.on("pve2"):
-        volumes.allocate(FIRST, 1024)
-        volumes.allocate(SECOND, 1024)
+        for volume in (FIRST, SECOND, REPLICA):
+            volumes.allocate(volume, 1024)
     log = [
         "starting migration of CT 100 to node 'pve2' (192.0.2.2)",
-        f"successfully imported '{FIRST}'",
+        *(f"successfully imported '{volume}'" for volume in (REPLICA, FIRST, GONE)),
         LOCKED,
         *cleanup,
+        "ERROR: migration aborted (duration 00:00:29): storage migration failed",
         "TASK ERROR: migration aborted",
     ]
     fail(monkeypatch, kind, ["migration aborted"])
     first_task_ends(estate, monkeypatch, kind, "migration aborted", log)
     migrate(estate)
     assert (freed(estate), estate.node_of(100)) == ([("pve2", FIRST)], "pve2")
+
+
+def test_container_that_has_moved_before_the_abort_keeps_its_copies(estate, monkeypatch):
+    estate.apply(Container, CONTAINER)
+    with estate.on("pve2"):
+        volumes.allocate(FIRST, 1024)
+    log = [
+        "starting migration of CT 100 to node 'pve2' (192.0.2.2)",
+        f"successfully imported '{FIRST}'",
+        f"ERROR: found stale volume copy '{FIRST}' on node 'pve2'",
+        "ERROR: migration aborted (duration 00:00:29): cfs-lock 'file-replication_cfg' error: got lock request timeout",
+    ]
+    first_task_ends(estate, monkeypatch, "vzmigrate", "migration aborted", log)
+    with pytest.raises(ProxmoxError, match="migration aborted"):
+        migrate(estate)
+    assert freed(estate) == []
 
 
 @pytest.mark.parametrize(("resource", "kind"), [(VirtualMachine, "qmmove"), (Container, "move_volume")])
