@@ -455,8 +455,17 @@ def _together(where: str, *, refused: bool = False) -> Call:
         call.module: call.arguments
         for call in CALLS
         if call.where == where and (call.config is not None or call.module == "sdn") and call.refused == refused
+        if call.module != "resources"
     }
     return Call("resources", parts, where=where, refused=refused)
+
+
+def _compared(*, refused: bool) -> Call:
+    """The same for the module that only lists differences."""
+    parts = {}
+    for where in ("pve", "pbs", "node"):
+        parts |= _together(where, refused=refused).config
+    return Call("resources_info", parts, where="node")
 
 
 def _planned() -> Call:
@@ -474,6 +483,7 @@ def _planned() -> Call:
 
 CALLS += [_planned(), _together("pve"), _together("pve", refused=True), _together("pbs"), _together("node")]
 CALLS += [_together("pbs", refused=True)]
+CALLS += [_compared(refused=False), _compared(refused=True)]
 
 
 def module_names() -> list[str]:

@@ -123,7 +123,11 @@ class Site(Cluster):
         targets = self._replicas(vmid) or self._others(vmid)
         if not targets:
             return False
-        live = runs and "parent" not in self.config(vmid)
+        has_snapshot = "parent" in self.config(vmid)
+        # Proxmox cannot migrate the snapshots of LVM-thin
+        if has_snapshot and any("local-lvm:" in str(value) for value in self.config(vmid).values()):
+            return False
+        live = runs and not has_snapshot
         with self.on(node):
             migration.migrate(self.kind_of(vmid), node, vmid, self.random.choice(targets), live, True, None)
         self._switch(vmid, runs)

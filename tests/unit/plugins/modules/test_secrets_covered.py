@@ -67,7 +67,7 @@ def test_every_secret_option_has_a_canary(module: str) -> None:
 def test_what_sounds_secret_and_is_not_has_a_reason() -> None:
     found = {}
     # the options of these are those of the others
-    for module in set(canaries.module_names()) - {"planned_changes", "resources"}:
+    for module in set(canaries.module_names()) - {"planned_changes", "resources", "resources_info"}:
         for path, option in canaries.options(canaries.argument_spec(module)):
             name = path.rpartition(".")[2]
             if SOUNDS.search(name) and not option.get("no_log") and not {name, f"{module} {path}"} & NO_SECRETS.keys():
