@@ -1832,7 +1832,7 @@
   set: {pve.pve_access_groups: [{groupid: operators, name: Operators}]}
   errors:
     - >-
-      pve1, pve2, pve3: pve_access_groups[operators].name: unknown key. Valid keys: comment, groupid
+      pve1, pve2, pve3: pve_access_groups[operators].name: unknown key. Valid keys: comment, groupid, state
 - name: null is not the empty list
   set:
     pve.pve_datacenter_state: overridden

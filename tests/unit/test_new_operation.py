@@ -21,7 +21,7 @@ from {PLUGINS}.plugin_utils.plan import comparison
 step = STEPS["host.greeting"]
 (call,) = step.work(Run({{"inventory_hostname": "pve1"}}, DataLoader()).own)
 call.arguments["path"] = sys.argv[1]
-with patch_module_args({{"steps": [comparison._entry(step, call)], "host": "pve1"}}):
+with patch_module_args({{"steps": [comparison.entry_for(step, call)], "host": "pve1"}}):
     planned_changes.main()
 """
 # The environment that the action gives a module
