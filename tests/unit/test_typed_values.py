@@ -43,6 +43,11 @@ def validated(tmp_path):
     return run
 
 
+def present_items(items):
+    """Reading a list sets its absent items aside, and drops the state of the others."""
+    return [{key: one[key] for key in one if key != "state"} for one in items if one["state"] == "present"]
+
+
 def forms(option, random):
     """A clean value, and the same with all its scalars as text."""
     kind = option.get("type", "str")
@@ -83,6 +88,8 @@ def test_the_text_form_of_every_variable_equals_its_clean_form(seed):
             ]
         if isinstance(clean, list) and option["elements"] != "dict":
             texts += [separator.join(text) for separator in (",", ", ", "\r\n")]
+        if name == "pve_ha_placement":
+            clean = present_items(clean)
         for one in texts:
             assert json.dumps(read(name, one), sort_keys=True) == json.dumps(clean, sort_keys=True), (name, one)
 
