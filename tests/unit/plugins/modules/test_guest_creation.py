@@ -83,7 +83,9 @@ def test_approved_plan_covers_the_run_after_a_failed_start(node, monkeypatch, na
 
     def no_start(method, path, *rest):
         if path.endswith("/status/start"):
-            raise TaskError("UPID:pve1:", "bridge 'vmbr0' does not exist", [])
+            raise TaskError(
+                "UPID:pve1:00001000:00002000:69000000:qmstart:100:root@pam:", "bridge 'vmbr0' does not exist", []
+            )
         return send(method, path, *rest)
 
     approved = plan(entry)
