@@ -167,7 +167,7 @@ class CephFsInfo(TypedDict):
 _InCluster = TypedDict("_InCluster", {"in": bool})
 
 
-class OsdInfo(_InCluster):
+class OsdInfo(_InCluster):  # pylint: disable=inherit-non-class
     id: int
     uuid: str
     host: str | None

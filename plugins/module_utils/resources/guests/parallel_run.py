@@ -13,7 +13,7 @@ from ...core import workers
 from ...core.changes import Change
 from ...core.errors import ApiError, TaskError
 from . import lock_timeouts
-from .checks import GuestChecks
+from .checks import GuestChecks  # pylint: disable=unused-import
 from .many import ManyAtOnce
 from .scheduling import Schedule
 
