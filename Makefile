@@ -57,12 +57,14 @@ $(VENV)/bin/ansible-playbook: requirements.txt
 	@mkdir -p $(dir $(COLLECTION)) $(HOME)
 	rm -rf $(COLLECTION)
 	ln -s $(CURDIR) $(COLLECTION)
+	echo "Installing Ansible into $(VENV) ..."
 	$(PYTHON) -m venv $(VENV)
 	$(VENV)/bin/pip install -q --no-compile -r requirements.txt
 	touch $@
 
 $(VENV)/tests: $(VENV)/bin/ansible-playbook tests/requirements.txt tests/requirements-scenario.txt
-	@$(VENV)/bin/pip install -q --no-compile -r tests/requirements.txt
+	@echo "Installing the test tools ..."
+	$(VENV)/bin/pip install -q --no-compile -r tests/requirements.txt
 	touch $@
 
 .PHONY: venv
@@ -205,12 +207,13 @@ endif
 
 FIRST_TESTS := tests/conformance/test_access_role.py tests/conformance/test_guest_template.py tests/unit/plugins
 .PHONY: test
-test: tools ## ruff, mypy, the generated files, the tests of the plugins and a few playbooks: needs only Python
+test: tools ## ruff, mypy, the generated files, the quick tests of the plugins and a few playbooks: needs only Python
 	@echo "Checking the generated files, the style and the types ..."
 	$(MAKE) --no-print-directory lint-python
-	$(PYTEST) -n $(UNIT_WORKERS) -m 'not system' $(FIRST_TESTS)
-	echo "Passed in $$((SECONDS / 60)) min. Left to 'make test-all': ansible-lint, the other playbooks, the inventories, the manual's"
-	echo "examples, the rehearsal, and the comparison of the stand-in with Proxmox's answers."
+	echo "Testing the plugins and a few playbooks ..."
+	$(PYTEST) -n $(UNIT_WORKERS) -m 'not system and not slow' $(FIRST_TESTS)
+	echo "Passed in $$((SECONDS / 60)) min. Left to 'make test-all': ansible-lint, the slow tests of the plugins (such as killed runs),"
+	echo "the other playbooks, the inventories, the manual's examples, the rehearsal, and the comparison with Proxmox's answers."
 
 .PHONY: test-all
 test-all: $(if $(BOTH),metal $(STATE)/browser-packages,tools) ## all lint and all tests that need only Python

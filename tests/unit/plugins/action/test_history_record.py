@@ -41,6 +41,7 @@ def site(directory, step, answers, script=""):
     return os.path.relpath(directory / "play.yml", ROOT / "playbooks")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("step", "answers", "states"),
     [
@@ -73,6 +74,7 @@ def test_import_in_the_middle_records_no_end(play, tmp_path):
     assert (run.code, re.findall(r'"state":"([\w ]+)"', sent)) == (0, ["begun", "done"]), run.output
 
 
+@pytest.mark.slow
 def test_ctrl_c_says_what_to_do(tmp_path):
     fifo = tmp_path / "fifo"
     os.mkfifo(fifo)

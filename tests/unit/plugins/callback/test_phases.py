@@ -76,6 +76,7 @@ def test_in_a_pipe(command: list[str]) -> None:
     assert plain(done.stdout) == EXPECTED
 
 
+@pytest.mark.slow
 def test_an_error_of_a_filter(command: list[str]) -> None:
     guests = "{{ [{'name': 'dns'}] | baremetal.proxmox.guest_items }}"
     tasks = [{"name": "Read", "ansible.builtin.debug": {"msg": guests}}]
@@ -84,6 +85,7 @@ def test_an_error_of_a_filter(command: list[str]) -> None:
     assert "  failed  pve1: Read\n    pve_guests[dns].kind: expected" in done.stdout
 
 
+@pytest.mark.slow
 def test_idle_plays_share_a_line_and_messages_keep_repeated_lines(command: list[str]) -> None:
     show = {**PLAYS[0], "name": "Show", "tasks": [{"ansible.builtin.debug": {"msg": ["a", "b", "a"]}}]}
     Path(command[-1]).write_text(yaml.safe_dump([*({**PLAYS[0], "tags": [tag]} for tag in ("host", "ceph")), show]))
@@ -91,12 +93,14 @@ def test_idle_plays_share_a_line_and_messages_keep_repeated_lines(command: list[
     assert plain(done.stdout).startswith("host, ceph: ok (N)\nShow\n  a\n  b\n  a\n")
 
 
+@pytest.mark.slow
 def test_two_playbooks_in_one_run(command: list[str]) -> None:
     Path(command[-1]).write_text(yaml.safe_dump(PLAYS[:1]))
     done = subprocess.run([*command, command[-1]], env=environment(), capture_output=True, text=True, check=False)
     assert (plain(done.stdout), done.stderr) == ("Look: ok (N)\nNothing was changed (N)\n" * 2, "")
 
 
+@pytest.mark.slow
 def test_in_a_terminal(command: list[str]) -> None:
     """The running task is in the last line, which what is printed next replaces."""
     ours, theirs = pty.openpty()
@@ -117,6 +121,7 @@ def test_in_a_terminal(command: list[str]) -> None:
     assert plain(re.sub(r"\r\x1b\[K(?:  [^\r\n]*\r)?", "", text)) == EXPECTED
 
 
+@pytest.mark.slow
 def test_check_mode_changes_nothing_and_says_so(tmp_path: Path) -> None:
     copy = {"content": "new\n", "dest": str(tmp_path / "file")}
     tasks = [{"name": "Write", "ansible.builtin.copy": copy}]
@@ -128,6 +133,7 @@ def test_check_mode_changes_nothing_and_says_so(tmp_path: Path) -> None:
     assert output.endswith("  pve1: Write\n  would change after N\nWould change after N: pve1\n")
 
 
+@pytest.mark.slow
 def test_verbose_is_ansibles_own(command: list[str]) -> None:
     done = subprocess.run([*command, "-v"], env=environment(), capture_output=True, text=True, check=False)
     assert "TASK [Change both]" in done.stdout

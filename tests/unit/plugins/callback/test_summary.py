@@ -63,12 +63,14 @@ def assert_complete(output):
     assert "    20\n    Connection closed\n  failed  pve2: Crash, as on pve1\n" in output
 
 
+@pytest.mark.slow
 def test_shell_shows_values_and_crashes_and_has_no_summary(project):
     output = in_a_shell(project, PLAY)
     assert_complete(output)
     assert "SUMMARY" not in output
 
 
+@pytest.mark.slow
 def test_job_ends_with_the_same_and_nothing_is_cut(project):
     long = {**PLAY, "name": "Backups", "tasks": [{"debug": {"msg": ["word " * 500, *["a backup"] * 200]}}]}
     job = launch(project.parent, [long, PLAY], WORKFLOW, "--check")
@@ -79,6 +81,7 @@ def test_job_ends_with_the_same_and_nothing_is_cut(project):
     assert end.endswith("\nFailed: pve1, pve2")
 
 
+@pytest.mark.slow
 def test_verbose_step_names_its_module(project):
     step = {"baremetal.proxmox.step": {"name": "compare.file"}}
     variables = {"pve_plan_file": str(project / "plan.json"), "__pve_plan": {"lines": []}}

@@ -103,6 +103,7 @@ def test_the_state_of_a_bond():
     }
 
 
+@pytest.mark.slow
 def test_the_timer_comes_before_the_fault(tmp_path, monkeypatch):
     monkeypatch.setattr(link_faults, "_SETTLE_SECONDS", 0)
     monkeypatch.setattr(probes, "_BASELINE_SECONDS", 2)

@@ -120,6 +120,7 @@ def test_longest_lines_fit_into_a_file():
     assert len(Origin(*[text] * 7).line() + Event(2**64, 2**64, 2**35, *[text] * 6).line()) < store.FILE_BYTES
 
 
+@pytest.mark.slow
 def test_threads_record_5000_guests_in_small_files(node):
     def main():
         with ThreadPoolExecutor(8) as pool:
@@ -132,6 +133,7 @@ def test_threads_record_5000_guests_in_small_files(node):
     assert len(sizes) < 200 and max(sizes) <= 8192
 
 
+@pytest.mark.slow
 def test_oldest_of_10000_runs_are_removed(monkeypatch):
     assert store.FILES * store.FILE_BYTES <= 8 * 2**20
     monkeypatch.setattr(store, "FILES", 10)

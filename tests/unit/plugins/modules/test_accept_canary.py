@@ -78,6 +78,7 @@ def test_check_mode(site, arguments):
     assert (site.writes, own_guests.read(site.machine)) == ([], None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", range(len(WAY)))
 def test_a_kill_at_any_point_is_cleared_up(site, number):
     before = state(site)

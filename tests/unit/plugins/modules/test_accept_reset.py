@@ -113,6 +113,7 @@ def fixture_down(tmp_path, monkeypatch):
     return down
 
 
+@pytest.mark.slow
 def test_the_watch_measures_how_long_the_node_was_away(site, down):
     assert watch(site, "begin")["watching"]
     down.touch()

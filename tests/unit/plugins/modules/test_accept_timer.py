@@ -123,6 +123,7 @@ def test_timer_waits_for_quorum(site, monkeypatch):
     assert fire(site) == (True, [ARM])
 
 
+@pytest.mark.slow
 def test_timer_waits_for_an_offline_node_with_ha_guests(site):
     site.api.write("nodes/pve3/qemu-server/333.conf", "name: db\n")
     site.api.write("ha/resources.cfg", "vm: 333\n")

@@ -150,6 +150,7 @@ def test_an_image_is_recognized_by_its_whole_url(run: Run, image: str) -> None:
     assert [run(check=True, media=url)["already_inserted"] for url in urls] == [True, False, False, False]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "model, firmware, call",
     [
@@ -228,6 +229,7 @@ def reinstall(run, bmc, machine, tmp_path):
     return step
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", ["machine", "boot"])
 @pytest.mark.parametrize(
     ("macs", "known"),

@@ -244,6 +244,7 @@ def test_a_new_osd_gets_its_place(world: OsdWorld) -> None:
     assert result["changes"] == [{"action": "create", "device": A, "crush_location": {"rack": "r1"}}]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("others", [{}, {"db_device": B, "wal_device": C}])
 def test_killed_anywhere_the_next_run_completes(world: OsdWorld, others: dict[str, str]) -> None:
     """No number is lost, none is doubled; whatever is on the disks, one more run is enough."""
@@ -271,6 +272,7 @@ def test_killed_anywhere_the_next_run_completes(world: OsdWorld, others: dict[st
     raise AssertionError("it was always killed")
 
 
+@pytest.mark.slow
 def test_killed_twice(world: OsdWorld) -> None:
     """Also while it clears up after the first time."""
     world.disk("sda")

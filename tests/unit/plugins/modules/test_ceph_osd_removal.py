@@ -168,6 +168,7 @@ def test_data_that_has_no_room_is_refused_before(world: OsdWorld, monkeypatch: A
     assert world.writes == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cleanup", [False, True])
 def test_killed_anywhere_the_next_run_goes_on(world: OsdWorld, cleanup: bool) -> None:
     row, content = dict(world.osds[0]), world.bytes("sda")

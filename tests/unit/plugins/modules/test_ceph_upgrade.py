@@ -177,6 +177,7 @@ def test_the_upgrade_is_predicted_ordered_and_idempotent(cluster):
     assert cluster.writes == WRITES
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("moment", range(1, len(WRITES) + 1))
 def test_a_kill_after_any_change_is_completed(cluster, moment):
     cluster.kill_at = moment
@@ -312,6 +313,7 @@ class Tentacle(Cluster):
         return super().step(step, host, release="umbrella", **given)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("moment", [None, *range(1, len(WRITES) + 1)])
 def test_managers_that_drop_out_are_restarted(tmp_path, moment):
     cluster = Tentacle(tmp_path)

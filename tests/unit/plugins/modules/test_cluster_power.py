@@ -204,6 +204,7 @@ def test_single_node_is_confirmed_by_its_name(power):
     assert power.api.writes == START[:3]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("again", [False, True])
 @pytest.mark.parametrize("writes", range(1, 11))
 def test_killed_run_is_finished_by_either_state(power, writes, again):

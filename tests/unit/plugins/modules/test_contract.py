@@ -210,6 +210,7 @@ def test_overridden_removes_what_is_not_listed(subject: Subject) -> None:
     assert stays < everything or not stays
 
 
+@pytest.mark.slow
 @each()
 @pytest.mark.parametrize("state", ["replaced", "overridden"])
 def test_null_is_not_the_empty_list(subject: Subject, state: str) -> None:
@@ -234,6 +235,7 @@ def test_deleted_removes_what_is_listed(subject: Subject) -> None:
     assert subject.gathered() == {key: item for key, item in before.items() if key != case.key(first)}
 
 
+@pytest.mark.slow
 @each()
 @pytest.mark.parametrize("leftovers", [False, True])
 def test_absent_removes_one_item(subject: Subject, leftovers: bool) -> None:

@@ -139,6 +139,7 @@ def test_a_guest_leaves_its_preferred_node_and_returns(api):
     assert_in_service(api)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", [apart("ct:120,vm:112"), together("ct:120,vm:110")])
 @pytest.mark.parametrize("failback", [0, 1])
 def test_drain_and_return_end_when_the_manager_has_settled(api, rule, failback):

@@ -238,6 +238,7 @@ def trace(estate, situation):
     return "\n".join(lines)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("situation", list(situations()), ids=lambda one: "-".join(map(str, one)))
 def test_key_takes_effect_or_is_named(tmp_path, monkeypatch, situation):
     kind, key = situation.kind, situation.key

@@ -69,6 +69,7 @@ EDITS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("entry", "edit", "writes"), EDITS, ids=[f"{one[0]['name']} {one[1]}" for one in EDITS])
 def test_edit_changes_one_thing(node, entry, edit, writes):
     assert node.apply(entry | edit) == writes

@@ -86,6 +86,7 @@ def test_clone_stays_linked_if_only_the_cloud_init_drive_is_local(cluster):
     assert cluster.config(310)["scsi0"].startswith("nas:800/base-800-disk-0.qcow2/")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("done", range(1, 8))
 def test_next_run_finishes_a_killed_detour(cluster, done):
     template(cluster, "local")

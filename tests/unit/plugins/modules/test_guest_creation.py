@@ -37,6 +37,7 @@ CREATIONS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "done"), [(name, n + 1) for name, one in CREATIONS.items() for n in range(len(one[1]))]
 )

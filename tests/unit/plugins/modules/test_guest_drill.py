@@ -138,6 +138,7 @@ def test_spare_vmid_has_no_guest_and_no_volume(site):
     assert (site.writes[0][2]["vmid"], state(site)) == ("112", before)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("vmid", [110, 120])
 def test_killed_after_every_change(site, vmid):
     site.saved(vmid)

@@ -78,6 +78,7 @@ def test_keys_without_an_option():
     assert found == LEFT_OUT
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("resource", "option", "slot"), [(VirtualMachine, "disks", "scsi0"), (Container, "mounts", "mp0")]
 )

@@ -99,6 +99,7 @@ def write_recorded_guests(site, kind, storage):
             guest(site, f"rootfs: {volume},size=17M", vmid=vmid, node="pve2")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("chain", sorted({step["chain"] for step in RECORDED}))
 def test_modules_and_standin_agree_with_proxmox(site, chain):
     write_recorded_guests(site, *chain.split())

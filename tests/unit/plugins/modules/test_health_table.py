@@ -41,6 +41,7 @@ def test_rows_have_a_consumer_reasons_and_causes_without_a_cycle():
     assert set(graphlib.TopologicalSorter(causes).static_order()) == set(BY_ID)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", faults_of(Consumer.WATCH))
 def test_the_watch_sends_a_fault_once_and_then_its_end(rack, name):
     words, plant = FAULTS[name]
@@ -62,6 +63,7 @@ def lines_with(words, host):
     return {consumer: [line for line in found if words in line] for consumer, found in lines.items()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sorted({*faults_of(Consumer.VERIFY), *faults_of(Consumer.REPORT)}))
 def test_verify_and_the_report_show_a_fault_until_it_ends(rack, name):
     words, plant = FAULTS[name]

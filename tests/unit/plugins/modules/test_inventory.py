@@ -146,6 +146,7 @@ def test_an_empty_cluster_has_nothing_to_say(cluster: Cluster) -> None:
     assert found["cluster"].keys() == {"pve_storage_definitions", *GUESTS}
 
 
+@pytest.mark.slow
 def test_there_and_back(cluster: Cluster, port: int, tmp_path: Path) -> None:
     wanted = rich_cluster.of(cluster.release, port)
     assert cluster.converge(wanted)

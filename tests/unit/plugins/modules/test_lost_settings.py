@@ -22,6 +22,7 @@ def estate(tmp_path, monkeypatch):
     return Estate(tmp_path, monkeypatch)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("entry", "defaults", "key", "text"),
     [
@@ -55,6 +56,7 @@ def test_applied_without_a_warning(estate, entry, defaults, key, text):
     assert estate.play(entry, defaults=defaults).said == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("entry", "warning"),
     [

@@ -105,6 +105,7 @@ class Connected(Exception):
     """The module has accepted its names."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("resource", "option"),
     [(one, field.option) for one in RESOURCES if not one.single for field in (*one.scope, one.key)],
@@ -170,6 +171,7 @@ def test_names_of_guest_rollback(api):
     assert run("now")["changed"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", ["name", "backup", "node", "backup_storage", "storages"])
 def test_names_of_guest_restore(site, option):
     def run(name):

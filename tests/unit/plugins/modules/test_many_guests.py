@@ -218,6 +218,7 @@ def undisturbed(tmp_path_factory):
         return state(estate), {"kill": len(calls), "lost": len(calls) - calls.count("GET"), "task": len(estate.moments)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_next_run_completes_a_disturbed_one(undisturbed, estate, monkeypatch, seed):
     goal, numbers = undisturbed

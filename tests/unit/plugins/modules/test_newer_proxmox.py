@@ -102,6 +102,7 @@ def unrelated(case: Case, newer):
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", test_contract.CASES)
 def test_item_keeps_what_is_unknown(name, tmp_path, monkeypatch):
     case = test_contract.CASES[name]
@@ -206,6 +207,7 @@ def items_of(found):
         yield from ((variable, json.dumps(one, sort_keys=True)) for one in entries)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_gathered_items_are_whole_or_noted(seed, tmp_path, monkeypatch):
     cluster = Cluster(tmp_path / "node", monkeypatch, "9.2")

@@ -47,6 +47,7 @@ def test_the_types_have_the_documented_keys():
     assert get_type_hints(answer.CephInfo).keys() == documented["ceph"]["contains"].keys()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_answers_of_a_rack_with_a_fault_fit_the_types(fault, tmp_path, monkeypatch):
     rack = Rack(tmp_path, monkeypatch)

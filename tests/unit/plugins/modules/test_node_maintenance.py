@@ -200,6 +200,7 @@ def test_tasks_are_waited_for(api: StandIn, monkeypatch: Any) -> None:
     assert api.writes == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failback", [0, 1])
 def test_the_ha_manager_moves_its_guests(api: StandIn, tmp_path: Path, monkeypatch: Any, failback: int) -> None:
     api.write("ha/resources.cfg", f"vm: 110\n\tfailback {failback}\n")

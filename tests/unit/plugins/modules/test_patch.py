@@ -131,6 +131,7 @@ def comments(inventory):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.parametrize("example", INVENTORIES, ids=lambda path: path.stem)
 def test_plan_is_empty_after_the_patch(example, seed, tmp_path, monkeypatch):
@@ -162,6 +163,7 @@ def test_plan_is_empty_after_the_patch(example, seed, tmp_path, monkeypatch):
     assert host_of(inventory).values["pve_guests"][-1]["disk"] == "1G"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("release", ["9.2", "8.4"])
 def test_all_kinds_of_resources(release, tmp_path, monkeypatch):
     cluster = test_inventory.Cluster(tmp_path / "node", monkeypatch, release)

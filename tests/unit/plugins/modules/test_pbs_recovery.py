@@ -236,6 +236,7 @@ def test_all_snapshots_come_back_with_their_owners(lost, keeper, source, later):
     assert [row["userid"] for row in keeper.call("GET", "/access/users")] == ["root@pam"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("call", ["/admin/sync/baremetal-recovery/run", "/config/sync/baremetal-recovery"])
 def test_killed_run_continues(lost, keeper, source, monkeypatch, call):
     lost.lay("site", "ct/100", [9000], owner=TOKEN)

@@ -195,6 +195,7 @@ def test_last_copy_of_a_disk_that_the_backup_lacks_survives(site):
     assert (job(site, 110)["disable"], replicas(110)) == (1, before)
 
 
+@pytest.mark.slow
 def test_killed_restore_never_leaves_a_job_paused_for_good(site):
     site.saved(110)
     for fuse in itertools.count():

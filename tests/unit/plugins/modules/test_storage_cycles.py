@@ -140,6 +140,7 @@ def changeable(item: dict[str, Any], *, secrets: bool = False) -> list[Any]:
     ]
 
 
+@pytest.mark.slow
 def test_create_and_give_back(api: Api, items: list[dict[str, Any]]) -> None:
     assert not api.run(items, "replaced")["changed"]
     gathered = api.run(None, "gathered")["gathered"]
@@ -147,6 +148,7 @@ def test_create_and_give_back(api: Api, items: list[dict[str, Any]]) -> None:
         assert not api.run(gathered, state)["changed"]
 
 
+@pytest.mark.slow
 def test_settings_away_and_back(api: Api, items: list[dict[str, Any]]) -> None:
     optional = {
         item["storage"]: [
@@ -170,6 +172,7 @@ def test_settings_away_and_back(api: Api, items: list[dict[str, Any]]) -> None:
         assert api.settles(items)
 
 
+@pytest.mark.slow
 def test_choices(api: Api, items: list[dict[str, Any]]) -> None:
     most = max(len(one.choices) for one in Storage.fields)
     for rounds in range(most):

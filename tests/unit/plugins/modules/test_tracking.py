@@ -69,6 +69,7 @@ def site(tmp_path, monkeypatch):
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", [one for one in CASES if one.replace(".", "_") in declarations.KINDS and one not in DERIVED]
 )
@@ -160,6 +161,7 @@ def test_unwritable_record_is_a_warning(site):
     assert "Cannot track" in site.warnings
 
 
+@pytest.mark.slow
 def test_record_stays_bounded_with_5000_changing_guests(tmp_path):
     sizes, warnings = [], []
     for start in range(100_000, 125_000, 5000):

@@ -43,6 +43,7 @@ def test_a_healthy_rack_sends_only_one_heartbeat_in_each_round(rack):
     assert (rack.pve2.calls.count("lvs"), rack.pve2.calls.count("smartctl")) == (3, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", LEDGERS)
 def test_an_update_sends_only_the_end_of_an_open_problem(rack, name):
     plant(rack, name)

@@ -49,6 +49,7 @@ def test_refused_removal_names_the_variable(module, state):
         assert f"set {hints.REMOVALS[module]}: ['700" in text
 
 
+@pytest.mark.slow
 def test_no_hint_is_left_with_a_switch_of_a_module(texts):
     reworded = hints.with_variables("any", {}, {"msg": texts})["msg"]
     # allow_move is a key of a pool, and no step rolls a guest back

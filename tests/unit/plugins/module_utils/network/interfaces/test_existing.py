@@ -102,6 +102,7 @@ def generated(pick):
     return dict(pick.sample(list(blocks.items()), len(blocks)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(40))
 def test_generated_files_survive_gathering_and_an_edit(seed):
     pick = random.Random(seed)

@@ -348,6 +348,7 @@ def _random_config(pick: random.Random) -> list[dict[str, Any]]:
     return [{name: value for name, value in item.items() if value is not None} for item in config]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(150))
 def test_any_list_is_stable(seed: int) -> None:
     pick = random.Random(seed)
