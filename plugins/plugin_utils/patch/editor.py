@@ -161,12 +161,7 @@ class Editor:
                 yield Splice(start - 1, end)
             else:
                 yield Splice(self._break_before(start), self._line_end(end))
-        added = {len(spans): spelling.lines(members.keys)} if members.keys else {}
-        for position, values in members.elements.items():
-            last = node.value[-1]
-            added[position] = (
-                spelling.lines(values) if is_block(last) else [f"- {spelling.like(last, one)}" for one in values]
-            )
+        added = self._new_lines(node, len(spans))
         for position, lines in added.items():
             index = self._line_end(spans[position - 1].end) if position else self._break_before(spans[0].start)
             new_line = document.newline_at(index) + indent
@@ -174,6 +169,20 @@ class Editor:
         if len(members.removed) == len(spans) and not added:
             index = self._after_sign(node)
             yield Splice(index, index, " {}" if isinstance(node, yaml.MappingNode) else " []")
+
+    def _new_lines(self, node: yaml.Node, end: int) -> dict[int, list[str]]:
+        """Return the lines to add to a block, by position. New keys go to the position C(end)."""
+        members = self._members[node]
+        added = {}
+        if members.keys:
+            added[end] = spelling.lines(members.keys)
+        for position, values in members.elements.items():
+            last = node.value[-1]
+            if is_block(last):
+                added[position] = spelling.lines(values)
+            else:
+                added[position] = [f"- {spelling.like(last, one)}" for one in values]
+        return added
 
     def _break_before(self, index: int) -> int:
         start = self.document.line_start(index)

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, ClassVar
 
@@ -170,21 +170,35 @@ class GuestWriter(GuestGoal):
             self.complete(api, change)
             return
         if storages := moving.targets(change, self.parts):
-            if change.to_set.get("running") is False:
-                path = self.switch(api, path, False, Startup.after(change).down)
-            moving.move(api, path, self.type, storages)
-            rest = replace(change.goal, values={**change.goal.values, "move_volumes": False})
-            self.complete(api, replace(change, wanted=rest))
-            for text in runs.catch_up(api, located.node_in(path), int(change.key)):
-                self.warn(text)
+            self._move_volumes(api, path, change, storages)
             return
-        devices, gone, grown = rewriting.differences(change, self.parts, self.written)
+        is_unfinished = self._unfinished(change.goal.values, change.present.values)
         # the mark of an unfinished guest goes last
-        last = ["description"] if self._unfinished(change.goal.values, change.present.values) else []
-        plain = {name: form[name] for name in self.plain(form) if name not in last}
+        self._write_settings(api, path, change, form, postponed=["description"] if is_unfinished else [])
+        outdated = self.write_raw(api, change)
+        path = self._switch_or_restart(api, path, change, outdated=outdated)
+        if is_unfinished:
+            self._unmark(api, path, form.get("description"))
+        if change.to_set.get("template"):
+            self.convert(api, path)
+
+    def _move_volumes(self, api: Api, path: str, change: Change, storages: Mapping[str, str]) -> None:
+        """The rest of the change is planned again after the move."""
+        if change.to_set.get("running") is False:
+            path = self.switch(api, path, False, Startup.after(change).down)
+        moving.move(api, path, self.type, storages)
+        rest = replace(change.goal, values={**change.goal.values, "move_volumes": False})
+        self.complete(api, replace(change, wanted=rest))
+        for text in runs.catch_up(api, located.node_in(path), int(change.key)):
+            self.warn(text)
+
+    def _write_settings(self, api: Api, path: str, change: Any, form: Item, postponed: Collection[str]) -> None:
+        devices, gone, grown = rewriting.differences(change, self.parts, self.written)
+        gone += [name for name in self.plain(change.to_unset) if name not in postponed]
+        plain = {name: form[name] for name in self.plain(form) if name not in postponed}
         unknown = change.present.raw["unknown"]
-        plain |= {name: rewriting.with_unknown(plain[name], unknown[name]) for name in plain.keys() & unknown.keys()}
-        gone += [name for name in self.plain(change.to_unset) if name not in last]
+        for name in plain.keys() & unknown.keys():
+            plain[name] = rewriting.with_unknown(plain[name], unknown[name])
         digest = change.digest
         # first, because a change that waits for a restart has the size that the volume has now
         for slot, size in grown.items():
@@ -196,20 +210,18 @@ class GuestWriter(GuestGoal):
             write(f"{path}/config", **plain, **devices, **self.unset(gone), **digest)
         for slot, text in later.items():
             api.put(f"{path}/config", **{slot: text})
-        outdated = self.write_raw(api, change)
+
+    def _switch_or_restart(self, api: Api, path: str, change: Any, *, outdated: bool) -> str:
+        """Return the path of the guest afterwards, because HA may start it on another node."""
         running, down = change.to_set.get("running"), Startup.after(change).down
         if running is not None:
-            path = self.switch(api, path, running, down)
-        elif (
-            change.present.raw["running"] and change.goal.values.get("restart") and (outdated or self._waits(api, path))
-        ):
+            return self.switch(api, path, running, down)
+        may_restart = change.present.raw["running"] and change.goal.values.get("restart")
+        if may_restart and (outdated or self._waits(api, path)):
             api.post(f"{path}/status/reboot", timeout=down)
             # the task of a VM ends when it is off, before qmeventd starts it again
-            path = settling.until_switched(api, path, True, Deadline(settling.SECONDS), self.name)
-        if last:
-            self._unmark(api, path, form.get("description"))
-        if change.to_set.get("template"):
-            self.convert(api, path)
+            return settling.until_switched(api, path, True, Deadline(settling.SECONDS), self.name)
+        return path
 
     def _further_volumes(self, devices: Mapping[str, str]) -> list[str]:
         """Return the slots that need a call of their own.
