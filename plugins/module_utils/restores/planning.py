@@ -19,10 +19,12 @@ from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved
 from ..resources.cluster import KINDS
 from ..resources.guests import located, settling
+from ..resources.guests.owned_volumes import OtherUsers, Owner
 from ..resources.guests.placement import Placement
 from ..resources.new_vmids import VMIDS, NewVmids
 from ..resources.replication import runs
 from ..resources.replication.copies import Pools
+from ..resources.volume_ids import VolumeId
 from . import choice
 from .choice import Item
 from .journal import Entry
@@ -151,6 +153,10 @@ class RestorePlan:
     @cached_property
     def _placement(self) -> Placement:
         return Placement(self.restorer.api.get("/cluster/resources"), self._drained)
+
+    @cached_property
+    def _users(self) -> OtherUsers:
+        return OtherUsers(self.restorer.api, self.restorer.machine)
 
     def _resume(self, item: Item, backup: str | None = None) -> bool:
         entry = self.waiting.get(item.get("new_vmid") or item["vmid"])
@@ -326,3 +332,14 @@ class RestorePlan:
         if lost:
             problem = f"{listed(lost)} of {title} is not in the backup, and Proxmox would destroy it"
             yield Finding("", problem, "Give that volume to another guest or remove it first, or set new_vmid")
+        overwritten = [one.source for one in old.volumes if old.type == "lxc" or one.slot in held]
+        yield from self._other_users(row, overwritten)
+
+    def _other_users(self, row: located.Row, sources: Sequence[str]) -> Iterator[Finding]:
+        """Restored volumes are new ones, so a guest that shares an old volume would lose it."""
+        vmid = str(row["vmid"])
+        volumes = [one.text for one in map(VolumeId.parse, sources) if one and one.owner == vmid]
+        leaving = {vmid, *(str(one) for one in self.present if self._may_replace(one))}
+        staying = [use for use in self._users.uses if use.vmid not in leaving]
+        for loss in self._users.losses(Owner(row["node"], volumes), staying):
+            yield Finding("", f"the restore {loss}", "Detach the volume there first, or set new_vmid")

@@ -27,6 +27,7 @@ from . import (
     located,
     moving,
     newcomers,
+    owned_volumes,
     rewriting,
     storage_choice,
     volume_checks,
@@ -169,6 +170,7 @@ class GuestChecks(GuestGoal):
                 yield from volume_checks.of_removal(api, change, self._removed)
             elif change.present or not self.copied(change.goal.values):
                 yield from volumes.findings(change)
+        yield from owned_volumes.of_removals(api, self.type, self.parts, changes)
 
     def _removal_problems(self, api: Api, removals: Sequence[Any]) -> Iterator[Finding]:
         if removals and api.options.get("require_backup") is not None:

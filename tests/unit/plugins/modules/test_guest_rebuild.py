@@ -132,6 +132,7 @@ def asked(entry, **more):
     return entry | {"rebuild": ASKED} | more
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("way", "release"), [*((way, "9.2") for way in WAYS), ("container", "8.4")])
 def test_rebuild_keeps_all_but_the_data(tmp_path, monkeypatch, way, release):
     site = Site(tmp_path, monkeypatch, release)
@@ -171,6 +172,7 @@ def test_calls_and_losses(site):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["image", "clone", "container"])
 def test_next_run_completes_a_rebuild_killed_after_any_write(tmp_path, monkeypatch, way):
     for done in itertools.count(1):
@@ -297,6 +299,7 @@ def test_new_guest_is_only_rebuilt_by_a_later_request(site, monkeypatch):
     assert not site.runs(310)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "keys", "arguments", "message"),
     [
@@ -345,7 +348,7 @@ def old_guest(site, entry):
         site.answers[f"/nodes/pve1/storage/tank/content/tank:{name}-310-disk-0"] = path
 
 
-@pytest.mark.parametrize(
+USES = pytest.mark.parametrize(
     ("way", "file", "text", "refuses"),
     [
         ("image", "pve1/qemu-server", "scsi1: tank:vm-310-disk-0,size=3G", True),
@@ -357,6 +360,9 @@ def old_guest(site, entry):
         ("image", "pve1/qemu-server", "cores: 1\n\n[monday]\nscsi1: tank:vm-310-disk-0", False),
     ],
 )
+
+
+@USES
 def test_volume_that_an_unlisted_guest_uses_refuses(site, way, file, text, refuses):
     old_guest(site, WAYS[way])
     site.write(f"nodes/{file}/311.conf", f"{text}\n")
@@ -364,6 +370,31 @@ def test_volume_that_an_unlisted_guest_uses_refuses(site, way, file, text, refus
         result = site.attempt(asked(WAYS[way]), check=check)
         assert (result["failed"], "311 uses as" in result.get("msg", "")) == (refuses, refuses), result.get("msg")
     assert bool(site.writes) != refuses
+
+
+@USES
+def test_volume_that_an_unlisted_guest_uses_refuses_a_removal(site, way, file, text, refuses):
+    old_guest(site, WAYS[way])
+    site.write(f"nodes/{file}/311.conf", f"{text}\n")
+    for check in (True, False):
+        result = site.attempt(WAYS[way] | {"state": "absent"}, allow_remove=["310 shop"], check=check)
+        assert (result["failed"], "311 uses as" in result.get("msg", "")) == (refuses, refuses), result.get("msg")
+    assert (site.pve / "nodes/pve1").joinpath(
+        "lxc" if way == "container" else "qemu-server", "310.conf"
+    ).exists() == refuses
+
+
+@pytest.mark.parametrize(
+    ("other", "refuses"),
+    [({"state": "absent"}, False), ({"disks": {"scsi1": None}}, False), ({"disks": {"scsi1": {"ssd": True}}}, True)],
+)
+def test_removal_heeds_what_the_same_run_does_to_the_user_of_a_detached_volume(site, other, refuses):
+    site.write("nodes/pve1/qemu-server/310.conf", "name: shop\nunused0: tank:vm-310-disk-0\n")
+    site.write("nodes/pve1/qemu-server/311.conf", "name: till\nscsi1: tank:vm-310-disk-0,size=3G\n")
+    config = [{"vmid": 310, "state": "absent"}, {"vmid": 311, **other}]
+    result = site.module(VirtualMachine, config=config, allow_remove=["310 shop", "311 till"], check=True)
+    loss = "the removal would destroy tank:vm-310-disk-0, which VM 311 till uses as scsi1"
+    assert (result["failed"], loss in result.get("msg", "")) == (refuses, refuses), result.get("msg")
 
 
 def test_path_of_an_old_volume_refuses(site):

@@ -188,6 +188,7 @@ def test_deferred_start(site):
     assert (site.running(), site.journal().restores) == ([110], {})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("item", "options", "text"),
     [
@@ -218,6 +219,17 @@ def test_nothing_is_restored_if_anything_is_wrong(site, item, options, text):
     site.lose(110)
     assert text in site.restore({"vmid": 120, "new_vmid": 520}, item, **options)["msg"]
     assert site.writes == []
+
+
+def test_guest_whose_disk_another_one_uses_is_not_replaced(site):
+    site.saved(110)
+    site.write("nodes/pve1/qemu-server/111.conf", "name: twin\nscsi1: guests:110/vm-110-disk-0.raw,shared=1\n")
+    loss = "the restore would destroy guests:110/vm-110-disk-0.raw, which VM 111 twin uses as scsi1"
+    for check in (True, False):
+        assert loss in site.restore(110, check=check, **REPLACE)["msg"]
+    assert site.writes == []
+    both = site.restore(110, check=True, allow_replace=["110 web", "111 twin"])
+    assert [one["action"] for one in both["changes"]][:1] == ["replace"]
 
 
 def test_full_storage(site):
@@ -307,6 +319,7 @@ def test_one_guest_that_does_not_start_holds_up_no_other(site, monkeypatch):
     assert site.restore(110, 120)["changes"] == [{"action": "start", "vmid": 120, "name": "dns"}]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [{}, REPLACE], ids=["lost", "replaced"])
 def test_killed_after_every_change(site, options):
     site.saved(110)

@@ -6,15 +6,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 
 from ....api import guest_locks
-from ....core.changes import Change, Present
+from ....core.changes import Change, Present, Wanted
 from ....core.findings import Finding, listed
 from ...backups.guards import unsaved
 from ...new_vmids import NewVmids
 from .. import origins
 from ..goal import GuestGoal
+from ..owned_volumes import HINT, OtherUsers, Owner
 from ..slots import given
 from .journal import Rebuild
 from .request import OPTION
@@ -34,6 +35,27 @@ def obstacles(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, doomed: Colle
         yield finding.inside(item.where)
     if (age := tied.api.options.get("require_backup")) is not None:
         yield from unsaved(tied.api, guest.type, [Change("delete", item.key, item, old)], age)
+
+
+def listed_users(guest: GuestGoal, users: OtherUsers, rebuild: Rebuild, wanted: Sequence[Wanted]) -> Iterator[Finding]:
+    """Find the items that attach or copy a volume of the old guest."""
+    owner = Owner(rebuild.entry.node, rebuild.volumes)
+    for item in wanted:
+        for place, entry in guest.volumes(item.values):
+            for key in ("source", "file", "import_from"):
+                volume = users.volume_at(owner, entry.get(key, ""))
+                if volume:
+                    problem = f"the rebuild of {rebuild.item.key} would destroy {volume}"
+                    yield item.finding(f"{place}.{key}", problem)
+
+
+def existing_users(users: OtherUsers, rebuild: Rebuild, leaving: Collection[str]) -> Iterator[Finding]:
+    """C(leaving): the VMIDs that this run removes or rebuilds."""
+    if not rebuild.volumes:
+        return
+    staying = [use for use in users.uses if use.vmid not in leaving]
+    for loss in users.losses(Owner(rebuild.entry.node, rebuild.volumes), staying):
+        yield rebuild.item.finding(OPTION, f"it {loss}", HINT)
 
 
 def _of_old_guest(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, old: Present) -> Iterator[Finding]:

@@ -24,11 +24,11 @@ from ....core.options import Options
 from ....lease.lock import held
 from ...cluster import Guest
 from ..origins import Origins
+from ..owned_volumes import OtherUsers
 from ..parallel_run import ParallelGuests
 from ..writing import GuestWriter
 from . import guards, lines, trial
 from .journal import Rebuild
-from .old_volumes import OtherUsers
 from .steps import Steps
 from .supplies import Supplies
 from .survey import Survey
@@ -86,12 +86,12 @@ class GuestRun(ParallelGuests):
     def _guard(self, wanted: Sequence[Wanted]) -> None:
         doomed = {vmid for vmid, rebuild in self._rebuilds.items() if rebuild.old}
         leaving = doomed | {item.key for item in wanted if self.resource.gone(item.values)}
-        users = OtherUsers(self.resource, self.api, self._requests.journal.machine)
+        users = OtherUsers(self.api, self._requests.journal.machine)
         findings = list(self._requests.findings)
         for vmid, rebuild in self._rebuilds.items():
             findings += guards.obstacles(self.resource, self._requests.tied(vmid), rebuild, doomed)
-            findings += users.items(rebuild, wanted)
-            findings += users.guests(rebuild, leaving)
+            findings += guards.listed_users(self.resource, users, rebuild, wanted)
+            findings += guards.existing_users(users, rebuild, leaving)
         judge(self.module, findings)
         self.api.doomed = doomed
 

@@ -17,10 +17,10 @@ from ....core.changes import Present, Wanted, read_present
 from ....core.errors import TaskError
 from ....core.findings import Finding
 from ... import linked_clones
-from .. import hardware, origins
+from .. import hardware, origins, owned_volumes
 from ..goal import GuestGoal
 from ..records import Build, Records
-from . import old_volumes, request
+from . import request
 from .journal import Entry, Rebuild
 from .ties import TiedGuest
 
@@ -131,7 +131,7 @@ class Survey:
             request=request.seconds(item.values),
         )
         path = f"/nodes/{entry.node}/{entry.kind}/{item.key}"
-        rebuild = Rebuild(item, entry, guest, volumes=old_volumes.owned(self._api, path, item.key))
+        rebuild = Rebuild(item, entry, guest, volumes=owned_volumes.owned(self._api, path, item.key))
         rebuild.snapshots = sorted(row["name"] for row in self._api.get(f"{path}/snapshot") if row["name"] != "current")
         rebuild.clones = linked_clones.of_template(self._api, entry.node, rebuild.volumes)
         return rebuild

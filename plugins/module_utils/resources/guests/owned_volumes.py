@@ -11,21 +11,20 @@ destroy_lxc_container in PVE/LXC.pm).
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from ....api.connection import Api
-from ....core.changes import Wanted
-from ....core.errors import ApiError
-from ....core.findings import Finding
-from ....node.machine import Machine
-from ...volume_ids import VolumeId
-from .. import located
-from ..goal import GuestGoal
-from .journal import Rebuild
-from .request import OPTION
+from ...api.connection import Api
+from ...core.changes import Change
+from ...core.errors import ApiError
+from ...core.findings import Finding
+from ...node.machine import Machine
+from ..volume_ids import VolumeId
+from . import located
+from .fields import Part
 
+HINT = "Detach the volume there first, or reassign it to that guest"
 _SLOT = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)\d+|rootfs|vmstate")
 _FOLDERS = {"qemu": "qemu-server", "lxc": "lxc"}
 
@@ -78,46 +77,38 @@ class Use:
     source: str
 
 
-class OtherUsers:
-    """Finds the items and guests that need a volume of an old guest, by its ID or by its path on the node."""
+@dataclass(frozen=True)
+class Owner:
+    """A guest that is about to be destroyed, with the IDs of its volumes."""
 
-    def __init__(self, guest: GuestGoal, api: Api, machine: Machine) -> None:
-        self._guest = guest
+    node: str
+    volumes: Collection[str]
+
+
+class OtherUsers:
+    """Finds the guests that need a volume of another guest, by its ID or by its path on the node."""
+
+    def __init__(self, api: Api, machine: Machine) -> None:
         self._api = api
         self._machine = machine
         self._paths: dict[tuple[str, str], str] = {}
 
-    def items(self, rebuild: Rebuild, wanted: Sequence[Wanted]) -> Iterator[Finding]:
-        for item in wanted:
-            for place, entry in self._guest.volumes(item.values):
-                for key in ("source", "file", "import_from"):
-                    volume = self._volume_at(rebuild, entry.get(key, ""))
-                    if volume:
-                        problem = f"the rebuild of {rebuild.item.key} would destroy {volume}"
-                        yield item.finding(f"{place}.{key}", problem)
-
-    def guests(self, rebuild: Rebuild, leaving: Collection[str]) -> Iterator[Finding]:
-        """C(leaving): the VMIDs that this run removes or rebuilds."""
-        if not rebuild.volumes:
-            return
-        for use in self._uses:
-            is_path_elsewhere = use.source.startswith("/") and use.node != rebuild.entry.node
-            if use.vmid in leaving or is_path_elsewhere:
+    def losses(self, owner: Owner, uses: Iterable[Use]) -> Iterator[str]:
+        """Describe each of these uses that would lose its volume."""
+        for use in uses:
+            if use.source.startswith("/") and use.node != owner.node:
                 continue
-            volume = self._volume_at(rebuild, use.source)
+            volume = self.volume_at(owner, use.source)
             if volume:
-                problem = f"it would destroy {volume}, which {use.title} uses as {use.slot}"
-                yield rebuild.item.finding(
-                    OPTION, problem, "Detach the volume there first, or reassign it to that guest"
-                )
+                yield f"would destroy {volume}, which {use.title} uses as {use.slot}"
 
-    def _volume_at(self, rebuild: Rebuild, source: str) -> str | None:
-        if source in rebuild.volumes:
+    def volume_at(self, owner: Owner, source: str) -> str | None:
+        if source in owner.volumes:
             return source
         if not source.startswith("/"):
             return None
-        for volume in rebuild.volumes:
-            path = self._path(rebuild.entry.node, volume)
+        for volume in owner.volumes:
+            path = self._path(owner.node, volume)
             # a bind mount may be a directory inside a ZFS dataset
             if path and f"{source}/".startswith(f"{path}/"):
                 return volume
@@ -134,9 +125,12 @@ class OtherUsers:
         return self._paths[node, volume]
 
     @cached_property
-    def _uses(self) -> list[Use]:
+    def uses(self) -> list[Use]:
         """Read the files, which takes no call for each guest, and also covers offline nodes."""
-        found = []
+        found: list[Use] = []
+        # the controller may be a node of another cluster
+        if self._api.host:
+            return found
         for vmid, row in located.guests(self._api).items():
             text = self._machine.read(f"/etc/pve/nodes/{row['node']}/{_FOLDERS[row['type']]}/{vmid}.conf") or ""
             current = text.partition("\n[")[0]
@@ -145,3 +139,44 @@ class OtherUsers:
                 if _SLOT.fullmatch(slot) and not slot.startswith("unused"):
                     found.append(Use(vmid, located.title(row), row["node"], slot, _source(setting.strip())))
         return found
+
+
+def of_removals(api: Api, kind: str, parts: Sequence[Part], changes: Sequence[Change]) -> Iterator[Finding]:
+    """Find the removals that would take a volume from a guest that stays. C(kind): V(qemu) or V(lxc)."""
+    removals = [change for change in changes if change.action == "delete"]
+    if not removals:
+        return
+    users = OtherUsers(api, Machine())
+    staying = _staying(users.uses, parts, changes)
+    for change in removals:
+        # The name and the path of a volume have the VMID of its owner. This saves a call for almost every guest.
+        number = re.compile(rf"(?<!\d){change.key}(?!\d)")
+        suspects = [use for use in staying if number.search(use.source)]
+        if suspects and change.present:
+            node = change.present.raw["location"]
+            owner = Owner(node, owned(api, f"/nodes/{node}/{kind}/{change.key}", change.key))
+            for loss in users.losses(owner, suspects):
+                yield change.finding("", f"the removal {loss}", HINT)
+
+
+def _staying(uses: Sequence[Use], parts: Sequence[Part], changes: Sequence[Change]) -> list[Use]:
+    """Leave out the guests that these changes remove, and the slots that they empty or give another volume."""
+    by_vmid = {change.key: change for change in changes}
+    found = []
+    for use in uses:
+        change = by_vmid.get(use.vmid)
+        if change is None or not _ends(use, parts, change):
+            found.append(use)
+    return found
+
+
+def _ends(use: Use, parts: Sequence[Part], change: Change) -> bool:
+    if change.action == "delete":
+        return True
+    for part in parts:
+        if change.present and part.option in (*change.to_set, *change.to_unset):
+            before = part.by_slot(change.present.values.get(part.option)).get(use.slot)
+            after = part.by_slot(change.to_set.get(part.option)).get(use.slot)
+            if before and (not after or after.get("source") != before.get("source")):
+                return True
+    return False
