@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import Any
 
 from ..api.connection import Api
 from ..core.changes import Change
@@ -37,10 +38,24 @@ def _guests_ahead(api: Api) -> tuple[set[str], set[str]]:
     declared: set[str] = set()
     for part in api.forecast.parts if api.forecast else ():
         if part.check_mode and part.name in ("vm", "container"):
-            named = {item.key for item in part.wanted}
-            declared |= named
-            removed |= {item.key for item in part.wanted if part.removes or part.runner.resource.gone(item.values)}
-            if part.params["state"] == "overridden":
-                # a consent begins with the VMID
-                removed |= {str(one).partition(" ")[0] for one in part.params.get("allow_remove") or ()} - named
+            declared |= {item.key for item in part.wanted}
+            removed |= _removed_by(part)
     return removed, declared
+
+
+def removed_guests(api: Api) -> set[str]:
+    """Return the VMIDs of the VMs and containers that any part of this call removes."""
+    removed: set[str] = set()
+    for part in api.forecast.parts if api.forecast else ():
+        if part.name in ("vm", "container"):
+            removed |= _removed_by(part)
+    return removed
+
+
+def _removed_by(part: Any) -> set[str]:
+    removed = {item.key for item in part.wanted if part.removes or part.runner.resource.gone(item.values)}
+    if part.params["state"] == "overridden":
+        # a consent begins with the VMID
+        allowed = {str(one).partition(" ")[0] for one in part.params.get("allow_remove") or ()}
+        removed |= allowed - {item.key for item in part.wanted}
+    return removed

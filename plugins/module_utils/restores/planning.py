@@ -18,13 +18,11 @@ from ..core.findings import Finding, Invalid, listed, missing
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved
 from ..resources.cluster import KINDS
-from ..resources.guests import located, settling
-from ..resources.guests.owned_volumes import OtherUsers, Owner
+from ..resources.guests import located, owned_volumes, settling
 from ..resources.guests.placement import Placement
 from ..resources.new_vmids import VMIDS, NewVmids
 from ..resources.replication import runs
 from ..resources.replication.copies import Pools
-from ..resources.volume_ids import VolumeId
 from . import choice
 from .choice import Item
 from .journal import Entry
@@ -54,6 +52,14 @@ class Job:
     @property
     def title(self) -> str:
         return f"{KINDS[self.backup.type]} {self.vmid} {self.saved.name}".strip()
+
+    @property
+    def overwritten(self) -> set[str]:
+        """The volume IDs and paths in the slots of the old guest that the restore fills again."""
+        if self.replaces is None:
+            return set()
+        held = {one.slot for one in self.saved.volumes if one.held}
+        return {one.source for one in self.replaces.volumes if self.saved.type == "lxc" or one.slot in held}
 
     def summary(self) -> dict[str, Any]:
         action = "replace" if self.replaces else "restore"
@@ -140,7 +146,26 @@ class RestorePlan:
             }
             for vmid in sorted(unknown):
                 self.findings += [one.inside(f"guests[{vmid}]") for one in choice.passed_over(self.catalog, vmid)]
+        self.findings += self._shared_volumes()
         return self
+
+    def _shared_volumes(self) -> Iterator[Finding]:
+        """A restore creates new volumes, so a guest that shares one of the old volumes would lose it."""
+        api = self.restorer.api
+        replaced = {str(job.vmid): job for job in self.jobs if job.replaces}
+        if not replaced:
+            return
+        users = owned_volumes.OtherUsers(api, self.restorer.machine)
+        staying = [use for use in users.uses if use.vmid not in replaced]
+        for vmid, job in replaced.items():
+            suspects = owned_volumes.naming(vmid, staying)
+            if not suspects:
+                continue
+            row = self.present[job.vmid]
+            volumes = job.overwritten.intersection(owned_volumes.owned(api, located.path(row), vmid))
+            for loss in users.losses(owned_volumes.Owner(row["node"], volumes), suspects):
+                hint = "Detach the volume there first, or set new_vmid"
+                yield Finding(f"guests[{vmid}]", f"the restore {loss}", hint)
 
     @cached_property
     def _names(self) -> dict[int, str]:
@@ -153,10 +178,6 @@ class RestorePlan:
     @cached_property
     def _placement(self) -> Placement:
         return Placement(self.restorer.api.get("/cluster/resources"), self._drained)
-
-    @cached_property
-    def _users(self) -> OtherUsers:
-        return OtherUsers(self.restorer.api, self.restorer.machine)
 
     def _resume(self, item: Item, backup: str | None = None) -> bool:
         entry = self.waiting.get(item.get("new_vmid") or item["vmid"])
@@ -332,14 +353,3 @@ class RestorePlan:
         if lost:
             problem = f"{listed(lost)} of {title} is not in the backup, and Proxmox would destroy it"
             yield Finding("", problem, "Give that volume to another guest or remove it first, or set new_vmid")
-        overwritten = [one.source for one in old.volumes if old.type == "lxc" or one.slot in held]
-        yield from self._other_users(row, overwritten)
-
-    def _other_users(self, row: located.Row, sources: Sequence[str]) -> Iterator[Finding]:
-        """Restored volumes are new ones, so a guest that shares an old volume would lose it."""
-        vmid = str(row["vmid"])
-        volumes = [one.text for one in map(VolumeId.parse, sources) if one and one.owner == vmid]
-        leaving = {vmid, *(str(one) for one in self.present if self._may_replace(one))}
-        staying = [use for use in self._users.uses if use.vmid not in leaving]
-        for loss in self._users.losses(Owner(row["node"], volumes), staying):
-            yield Finding("", f"the restore {loss}", "Detach the volume there first, or set new_vmid")

@@ -19,10 +19,14 @@ from ...api.connection import Api
 from ...core.changes import Change
 from ...core.errors import ApiError
 from ...core.findings import Finding
+from ...core.kinds import read_bool
 from ...node.machine import Machine
+from .. import in_use
+from ..cluster import KINDS
 from ..volume_ids import VolumeId
-from . import located
+from . import located, moving
 from .fields import Part
+from .slots import given
 
 HINT = "Detach the volume there first, or reassign it to that guest"
 _SLOT = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)\d+|rootfs|vmstate")
@@ -68,7 +72,7 @@ def _source(setting: str) -> str:
 
 @dataclass(frozen=True)
 class Use:
-    """A disk or mount point of an existing guest. C(source): a volume ID or a path."""
+    """A disk or mount point of a guest. C(source): a volume ID or a path. C(node): empty if it is not chosen yet."""
 
     vmid: str
     title: str
@@ -96,11 +100,13 @@ class OtherUsers:
     def losses(self, owner: Owner, uses: Iterable[Use]) -> Iterator[str]:
         """Describe each of these uses that would lose its volume."""
         for use in uses:
-            if use.source.startswith("/") and use.node != owner.node:
-                continue
             volume = self.volume_at(owner, use.source)
-            if volume:
+            if volume and (use.node in ("", owner.node) or volume.partition(":")[0] in self._shared_storages):
                 yield f"would destroy {volume}, which {use.title} uses as {use.slot}"
+
+    @cached_property
+    def _shared_storages(self) -> set[str]:
+        return {row["storage"] for row in self._api.get("/storage") if read_bool(row.get("shared", 0))}
 
     def volume_at(self, owner: Owner, source: str) -> str | None:
         if source in owner.volumes:
@@ -133,12 +139,27 @@ class OtherUsers:
             return found
         for vmid, row in located.guests(self._api).items():
             text = self._machine.read(f"/etc/pve/nodes/{row['node']}/{_FOLDERS[row['type']]}/{vmid}.conf") or ""
-            current = text.partition("\n[")[0]
-            for line in current.splitlines():
+            for line in _without_snapshots(text):
                 slot, _colon, setting = line.partition(":")
                 if _SLOT.fullmatch(slot) and not slot.startswith("unused"):
                     found.append(Use(vmid, located.title(row), row["node"], slot, _source(setting.strip())))
         return found
+
+
+def _without_snapshots(config: str) -> Iterator[str]:
+    """Return the lines of the current and the pending configuration."""
+    counts = True
+    for line in config.splitlines():
+        if line.startswith("["):
+            counts = line.strip() in ("[PENDING]", "[pve:pending]")
+        elif counts:
+            yield line
+
+
+def naming(vmid: str, uses: Iterable[Use]) -> list[Use]:
+    """The name and the path of a volume have the VMID of its owner. This filter saves a call for almost every guest."""
+    number = re.compile(rf"(?<!\d){vmid}(?!\d)")
+    return [use for use in uses if use.vmid != vmid and number.search(use.source)]
 
 
 def of_removals(api: Api, kind: str, parts: Sequence[Part], changes: Sequence[Change]) -> Iterator[Finding]:
@@ -147,11 +168,13 @@ def of_removals(api: Api, kind: str, parts: Sequence[Part], changes: Sequence[Ch
     if not removals:
         return
     users = OtherUsers(api, Machine())
-    staying = _staying(users.uses, parts, changes)
+    leaving = {change.key for change in removals} | in_use.removed_guests(api)
+    released = {(change.key, slot) for change in changes for slot in _released_slots(change, parts)}
+    uses = [use for use in users.uses if use.vmid not in leaving and (use.vmid, use.slot) not in released]
+    for change in changes:
+        uses += _new_uses(change, kind, parts)
     for change in removals:
-        # The name and the path of a volume have the VMID of its owner. This saves a call for almost every guest.
-        number = re.compile(rf"(?<!\d){change.key}(?!\d)")
-        suspects = [use for use in staying if number.search(use.source)]
+        suspects = naming(change.key, uses)
         if suspects and change.present:
             node = change.present.raw["location"]
             owner = Owner(node, owned(api, f"/nodes/{node}/{kind}/{change.key}", change.key))
@@ -159,24 +182,29 @@ def of_removals(api: Api, kind: str, parts: Sequence[Part], changes: Sequence[Ch
                 yield change.finding("", f"the removal {loss}", HINT)
 
 
-def _staying(uses: Sequence[Use], parts: Sequence[Part], changes: Sequence[Change]) -> list[Use]:
-    """Leave out the guests that these changes remove, and the slots that they empty or give another volume."""
-    by_vmid = {change.key: change for change in changes}
-    found = []
-    for use in uses:
-        change = by_vmid.get(use.vmid)
-        if change is None or not _ends(use, parts, change):
-            found.append(use)
-    return found
-
-
-def _ends(use: Use, parts: Sequence[Part], change: Change) -> bool:
-    if change.action == "delete":
-        return True
+def _released_slots(change: Change, parts: Sequence[Part]) -> Iterator[str]:
+    """Find the slots that a change empties, or gives another volume."""
+    if change.action != "update" or change.present is None:
+        return
+    yield from moving.targets(change, parts)
     for part in parts:
-        if change.present and part.option in (*change.to_set, *change.to_unset):
-            before = part.by_slot(change.present.values.get(part.option)).get(use.slot)
-            after = part.by_slot(change.to_set.get(part.option)).get(use.slot)
-            if before and (not after or after.get("source") != before.get("source")):
-                return True
-    return False
+        if part.option not in (*change.to_set, *change.to_unset):
+            continue
+        after = given(part.by_slot(change.to_set.get(part.option)))
+        for slot, before in part.by_slot(change.present.values.get(part.option)).items():
+            if slot not in after or after[slot].get("source") != before.get("source"):
+                yield slot
+
+
+def _new_uses(change: Change, kind: str, parts: Sequence[Part]) -> Iterator[Use]:
+    if change.action == "delete":
+        return
+    node, values = change.goal.values.get("node") or "", {}
+    if change.present:
+        node, values = change.present.raw["location"], change.present.values
+    for part in parts:
+        before = part.by_slot(values.get(part.option))
+        for slot, entry in given(part.by_slot(change.to_set.get(part.option))).items():
+            source = entry.get("source")
+            if part.volume and source and source != before.get(slot, {}).get("source"):
+                yield Use(change.key, f"{KINDS[kind]} {change.key}", node, slot, source)

@@ -356,6 +356,8 @@ USES = pytest.mark.parametrize(
         ("container", "pve1/lxc", "mp0: /tank/subvol-310-disk-0/media,mp=/media", True),
         ("container", "pve1/lxc", "mp0: /tank/subvol-310-disk-01,mp=/media", False),
         ("container", "pve2/lxc", "mp0: /tank/subvol-310-disk-0,mp=/media", False),
+        ("image", "pve1/qemu-server", "cores: 1\n\n[PENDING]\nscsi1: tank:vm-310-disk-0", True),
+        ("image", "pve2/qemu-server", "scsi1: tank:vm-310-disk-0,size=3G", False),
         ("image", "pve1/qemu-server", "unused0: tank:vm-310-disk-0", False),
         ("image", "pve1/qemu-server", "cores: 1\n\n[monday]\nscsi1: tank:vm-310-disk-0", False),
     ],
@@ -386,7 +388,12 @@ def test_volume_that_an_unlisted_guest_uses_refuses_a_removal(site, way, file, t
 
 @pytest.mark.parametrize(
     ("other", "refuses"),
-    [({"state": "absent"}, False), ({"disks": {"scsi1": None}}, False), ({"disks": {"scsi1": {"ssd": True}}}, True)],
+    [
+        ({"state": "absent"}, False),
+        ({"disks": {"scsi1": None}}, False),
+        ({"disks": {"scsi1": {"storage": "local"}}, "move_volumes": True}, False),
+        ({"disks": {"scsi1": {"ssd": True}}}, True),
+    ],
 )
 def test_removal_heeds_what_the_same_run_does_to_the_user_of_a_detached_volume(site, other, refuses):
     site.write("nodes/pve1/qemu-server/310.conf", "name: shop\nunused0: tank:vm-310-disk-0\n")
@@ -395,6 +402,25 @@ def test_removal_heeds_what_the_same_run_does_to_the_user_of_a_detached_volume(s
     result = site.module(VirtualMachine, config=config, allow_remove=["310 shop", "311 till"], check=True)
     loss = "the removal would destroy tank:vm-310-disk-0, which VM 311 till uses as scsi1"
     assert (result["failed"], loss in result.get("msg", "")) == (refuses, refuses), result.get("msg")
+
+
+def test_volume_that_the_same_run_attaches_refuses_a_removal(site):
+    old_guest(site, WAYS["container"])
+    site.write("nodes/pve1/lxc/311.conf", "hostname: till\n")
+    mounts = {"mp0": {"source": "/tank/subvol-310-disk-0", "mp": "/old"}}
+    config = [{"vmid": 310, "state": "absent"}, {"vmid": 311, "mounts": mounts}]
+    result = site.module(Container, config=config, allow_remove=["310 shop"])
+    assert "would destroy tank:subvol-310-disk-0, which container 311 uses as mp0" in result["msg"]
+    assert site.writes == []
+
+
+def test_volume_on_a_shared_storage_refuses_a_removal_from_any_node(site):
+    site.write("storage.cfg", f"{STORAGES}\ndir: nas\n\tpath /mnt/nas\n\tcontent images\n\tshared 1\n")
+    for vmid, node in ((310, "pve1"), (311, "pve2")):
+        site.write(f"nodes/{node}/qemu-server/{vmid}.conf", "name: shop\nscsi1: nas:310/vm-310-disk-0.raw,size=3G\n")
+    result = site.module(VirtualMachine, config=[{"vmid": 310, "state": "absent"}], allow_remove=["310 shop"])
+    assert "which VM 311 shop uses as scsi1" in result["msg"]
+    assert site.writes == []
 
 
 def test_path_of_an_old_volume_refuses(site):

@@ -228,8 +228,10 @@ def test_guest_whose_disk_another_one_uses_is_not_replaced(site):
     for check in (True, False):
         assert loss in site.restore(110, check=check, **REPLACE)["msg"]
     assert site.writes == []
-    both = site.restore(110, check=True, allow_replace=["110 web", "111 twin"])
-    assert [one["action"] for one in both["changes"]][:1] == ["replace"]
+    both = {"allow_replace": ["110 web", "111 twin"], "check": True}
+    assert loss in site.restore(110, **both)["msg"]
+    result = site.restore(110, {"vmid": 110, "new_vmid": 111}, **both)
+    assert [one["action"] for one in result["changes"]][:2] == ["replace", "replace"]
 
 
 def test_full_storage(site):
