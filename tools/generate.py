@@ -84,6 +84,8 @@ def suboptions(resource: Any) -> dict[str, Any]:
         result[name] = documented(option, one.kind.option if one else {}, text)
         if name == "state" and not one and version_added(resource.module) != "0.5.0":
             result[name]["version_added"] = "0.5.0"
+        if one and one.added:
+            result[name]["version_added"] = one.added
     return result
 
 
@@ -106,6 +108,8 @@ def documented(option: Mapping[str, Any], source: Mapping[str, Any], text: Seque
     """An option of an argument spec, as documentation has it."""
     result: dict[str, Any] = {"description": list(text) if len(text) > 1 else text[0]}
     result |= of_spec(option)
+    if "version_added" in source:
+        result["version_added"] = source["version_added"]
     if "options" in option:
         inner = source.get("options", {})
         result["suboptions"] = {

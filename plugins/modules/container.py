@@ -81,6 +81,7 @@ options:
           14:30) in UTC. It also has to be in O(allow_rebuild). It keeps its node, MAC addresses, pool, permissions,
           firewall, HA resource and jobs. Not available with O(api_host).
         type: str
+        version_added: 0.5.0
       ostemplate:
         description: Archive to create the container from, such as V(local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst).
           Required for a new container that is not a clone.

@@ -69,6 +69,7 @@ options:
       SDN, or Ceph.'
     type: bool
     default: false
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""

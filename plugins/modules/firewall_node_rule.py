@@ -83,6 +83,7 @@ options:
         description: V(absent) removes every rule that is the same as this one.
         type: str
         choices: [present, absent]
+        version_added: 0.5.0
   allow_lockout:
     description: Apply changes even if they lock out the API client, or an address that is connected to this node through
       SSH.
@@ -93,6 +94,7 @@ options:
       SDN, or Ceph.'
     type: bool
     default: false
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""

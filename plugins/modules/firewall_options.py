@@ -83,6 +83,7 @@ options:
       DNS of SDN, or Ceph.'
     type: bool
     default: false
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""

@@ -43,7 +43,7 @@ options:
   all_of:
     description:
       - Also migrate all other guests of this node, running or not, such as before its removal.
-      - Each of them goes to the node that has promised the smallest part of its memory and can take it.
+      - Each guest goes to the suitable node that has allocated the smallest share of its memory.
     type: str
   restart:
     description: Allow running containers to be restarted. They cannot be migrated live.

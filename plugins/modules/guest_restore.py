@@ -46,7 +46,8 @@ options:
         type: int
       node:
         description:
-          - Node of the guest. By default, the one with its storages that has promised the smallest part of its memory.
+          - Node of the guest. By default, the node with the guest's storages that has allocated the smallest share of its
+            memory.
           - A guest that is replaced stays on its node.
         type: str
       apart_from:

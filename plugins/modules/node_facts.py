@@ -239,6 +239,7 @@ facts:
         - C(cdrom_sources), the files that have a CD or DVD as a package source without marking it as trusted. With V(host).
         - C(grub_problem), the reason why an upgrade of C(grub-pc) would fail, or null.
       type: dict
+      version_added: 0.5.0
     filesystems:
       description: See RV(baremetal.proxmox.node_info#module:node.filesystems). With V(host).
       type: list

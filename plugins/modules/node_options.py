@@ -63,7 +63,7 @@ options:
         type: dict
       ballooning_target:
         description:
-          - Memory usage of the node, in percent, up to which guests with ballooning may grow.
+          - Target memory usage of the node in percent. Ballooning gives guests more memory until the node reaches it.
           - Proxmox defaults to V(80).
         type: int
       description:

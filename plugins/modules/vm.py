@@ -85,6 +85,7 @@ options:
           14:30) in UTC. It also has to be in O(allow_rebuild). It keeps its node, MAC addresses, pool, permissions,
           firewall, HA resource and jobs. Not available with O(api_host).
         type: str
+        version_added: 0.5.0
       source:
         description:
           - 'VM of another hypervisor to import: a C(volume) with an OVA or OVF file, or on a storage of type V(esxi).

@@ -71,6 +71,7 @@ class Field:
     narrow     Proxmox writes it as it is and reads it back as Latin-1, so that other characters come back as something else
     room       how long it may be in Proxmox's file, where it is encoded (PVE::Tools::encode_text); what is longer is lost
     effects    of changing it on an existing item, for the plan (see effects.py)
+    added      the release of this collection that added it to an existing module
     """
 
     name: str
@@ -101,6 +102,7 @@ class Field:
     narrow: bool = False
     room: int | None = None
     effects: Sequence[str] = ()
+    added: str | None = None
 
     def __post_init__(self) -> None:
         if not self.doc:

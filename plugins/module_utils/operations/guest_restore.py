@@ -52,7 +52,7 @@ options:
         description: Restore the guest under this VMID.
       node:
         description:
-          - Node of the guest. By default, the one with its storages that has promised the smallest part of its memory.
+          - Node of the guest. By default, the node with the guest's storages that has allocated the smallest share of its memory.
           - A guest that is replaced stays on its node.
       apart_from:
         description: VMIDs of guests whose nodes are avoided without O(guests[].node).

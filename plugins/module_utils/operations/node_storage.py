@@ -76,7 +76,7 @@ options:
       replace_healthy:
         description: Whether to also replace disks of a ZFS pool that have not failed.
       ashift:
-        description: Sector size of a ZFS pool, as an exponent of 2. Proxmox VE uses V(12) by default, which is 4096 bytes.
+        description: Base-2 logarithm of a ZFS pool's sector size. Proxmox VE uses V(12) by default, which is 4096 bytes.
       compression:
         description: Compression of a ZFS pool. Proxmox VE uses V(on) by default.
   allow_import:

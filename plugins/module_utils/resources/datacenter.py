@@ -266,7 +266,7 @@ class NodeOptions(Settings):
         *(Field(slot, "Certificate domain that needs a plugin or an alias.", _DOMAIN) for slot in ACME_DOMAINS),
         Field(
             "ballooning-target",
-            "Memory usage of the node, in percent, up to which guests with ballooning may grow.",
+            "Target memory usage of the node in percent. Ballooning gives guests more memory until the node reaches it.",
             INT,
             default=80,
             limits=(0, 100),

@@ -41,5 +41,5 @@ argument_specs:
         type: int
         default: 1
         description: >-
-          Number of nodes that run a drill at the same time. The space check on a shared storage does not account for the other
-          nodes.
+          Number of nodes that run a drill at the same time. The space check does not count the copies that other nodes
+          restore to the same shared storage at the same time.

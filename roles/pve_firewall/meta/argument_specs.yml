@@ -60,10 +60,12 @@ argument_specs:
       pve_firewall_allow_disconnect:
         type: bool
         default: false
+        version_added: 0.5.0
         description: Apply changes that would drop SDN or Ceph traffic that running guests depend on.
       pve_firewall_feature_rules:
         type: bool
         default: false
+        version_added: 0.5.0
         description: >-
           Add the cluster rules that the features of the inventory need, such as Ceph, SDN and a migration network. They come
           before O(pve_firewall_rules).

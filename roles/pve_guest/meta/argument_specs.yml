@@ -17,12 +17,12 @@ argument_specs:
         choices: [given, vlan_octet]
         default: given
         description: >-
-          VMIDs of the guests in O(pve_guests) without C(vmid). V(vlan_octet) is the VLAN times 1000 plus the last octet of the
-          IPv4 address, such as 30066 for 192.168.30.66 in VLAN 30. V(given) requires a C(vmid).
+          How the VMID is chosen for an entry in O(pve_guests) that has no C(vmid). V(vlan_octet) is the VLAN times 1000 plus
+          the last octet of the IPv4 address, such as 30066 for 192.168.30.66 in VLAN 30. V(given) requires a C(vmid).
       pve_guest_defaults:
         type: dict
         default: {}
-        description: Keys of O(pve_guests) for all guests that do not set them, such as C(storage) and C(ssh_keys).
+        description: Default values for the entries in O(pve_guests), such as C(storage) and C(ssh_keys).
       pve_guest_netbox:
         type: dict
         description: Connection to NetBox, which reserves the addresses of guests with C(address=netbox).
@@ -51,8 +51,8 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          Storages that guests may use, as lists by tag. V(*) applies to all guests. In O(pve_guests), the first one is the
-          default. A list of these entries keeps its order in AWX.
+          Storages that guests may use, as lists by tag. V(*) applies to all guests. The first storage is the default for
+          entries in O(pve_guests). To preserve the order in AWX, write the entries as a list.
       pve_guest_pairs:
         type: list
         elements: dict
@@ -103,7 +103,7 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          Guests that may be removed with their data, each by VMID and host name, such as V(120 dns).
+          Guests that may be removed with their data. List each guest by VMID and name, such as V(120 dns).
       pve_guest_limit:
         type: list
         elements: str
@@ -122,7 +122,7 @@ argument_specs:
         default: []
         version_added: 0.5.0
         description: >-
-          Guests whose data the key C(rebuild) may destroy, each by VMID and host name, such as V(120 dns).
+          Guests that may be rebuilt, which destroys their data. List each guest by VMID and name, such as V(120 dns).
       pve_guest_remove_backup_max_age:
         type: str
         description: >-

@@ -55,7 +55,7 @@ argument_specs:
                 description: Number of distributed spares.
           ashift:
             type: int
-            description: Sector size of a ZFS pool, as an exponent of 2.
+            description: Base-2 logarithm of a ZFS pool's sector size, such as V(12) for 4 KiB.
           compression:
             type: str
             choices: ['on', 'off', gzip, lz4, lzjb, zle, zstd]

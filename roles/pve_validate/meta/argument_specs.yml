@@ -55,7 +55,9 @@ argument_specs:
           tasks:
             type: str
             required: true
-            description: File with a list of tasks. A relative path is resolved from the inventory directory.
+            description: >-
+              File with a list of tasks. A relative path is looked up in the inventory directory, and then in the directory of
+              C(ansible.cfg).
           before:
             type: str
             choices: &phases

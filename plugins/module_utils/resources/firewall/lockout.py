@@ -53,6 +53,7 @@ class FirewallResource(Resource):
             " of SDN, or Ceph.",
             "type": "bool",
             "default": False,
+            "version_added": "0.5.0",
         },
     }
 

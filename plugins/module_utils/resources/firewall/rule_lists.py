@@ -31,6 +31,7 @@ _STATE = {
     "type": "str",
     "choices": list(PRESENCE),
     "description": "V(absent) removes every rule that is the same as this one.",
+    "version_added": "0.5.0",
 }
 _LISTED_RULES = replace(
     rules.GIVEN_RULES, option={**rules.GIVEN_RULES.option, "options": {**rules.SPEC, "state": _STATE}}

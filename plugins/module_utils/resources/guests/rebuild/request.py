@@ -53,4 +53,5 @@ FIELD = Field(
     " with O(api_host).",
     Kind("time", _read, str, typed=_read),
     transient=True,
+    added="0.5.0",
 )
