@@ -827,8 +827,8 @@ releases:
         address that was reserved for it is released.
       - Plans and runs name what happens, such as ``start the manager`` for a stopped
         one, ``remove`` for a file, and the return of an HA guest after an upgrade.
-        Approved plans of 0.3.0 still match, unless you use alerts.
-        In that case, run ``alerts.yml`` first, or plan again.
+        Approved plans of 0.3.0 still match, unless you use alerts. In that case,
+        run ``alerts.yml`` first, or plan again.
       - The callback ``phases`` shows the value of ``debug`` with ``var``, and the
         whole output of a crashed module.
       - The heartbeat stops while the watch of any node cannot read.
@@ -1137,3 +1137,298 @@ releases:
         name: summary
         namespace: null
     release_date: '2027-01-02'
+  0.5.0:
+    changes:
+      bugfixes:
+      - All checks, phases and reports accept the aliases that the modules accept,
+        which are ``name`` for the identifier of an item and Proxmox's spelling with
+        dashes. For example, a security group with ``name`` no longer fails validation.
+      - Health checks - A failed hot spare of a ZFS pool is a warning.
+      - Health checks - A new SSD whose firmware counts ``SSD_Life_Left`` up, such
+        as Kingston's A400, is no longer reported as worn out.
+      - Health checks - An unmounted removable datastore, and a maintenance mode that
+        is not in the inventory, no longer count as problems.
+      - Health checks - The ZFS pools of a backup server are checked for faulty disks
+        and data errors. A degraded pool is now reported under the ID of its faulty
+        disk. If ``pve_verify_known`` has ``zfs/SERVER/POOL/state``, add the ID of
+        that disk.
+      - Health checks - The first backups to a datastore no longer cause a warning
+        that it will soon be full.
+      - Health checks - ``verify.yml`` reports a failed garbage collection even if
+        none has ever succeeded.
+      - In playbook runs, error hints name the inventory variable, such as ``pve_guest_remove``,
+        instead of the module option.
+      - On plain Debian and on backup servers, a new bridge or bond gets the MAC address
+        of its first port instead of a generated one.
+      - Rollbacks, snapshot removals and migrations wait for a running replication
+        job. After a rollback or ``move_volumes``, the jobs are scheduled immediately.
+      - The HTML report shows a storage or datastore as full above ``pve_alerts_full_percent``,
+        instead of always above 85 percent.
+      - The NAT examples now work for guests that have a firewall. If you copied one,
+        add the conntrack rule that validation shows.
+      - The reasons in ``pve_verify_known``, ``pve_accept_known`` and ``pve_preflight_overrides``
+        are shown on one line, without control characters.
+      - '``inet6 auto`` in ``/etc/network/interfaces``, and ``method6: auto``, work
+        before Proxmox''s packages are installed. A bridge that gets ``method6: auto``
+        in addition to IPv4 accepts router advertisements.'
+      - awx.yml - keeps your survey questions, and no longer makes the cluster name
+        mandatory in an existing ``restore the whole site`` template.
+      - ceph_fs - A file system can be removed while a metadata server reports ``MDS_TRIM``
+        or ``MDS_CACHE_OVERSIZED``.
+      - ceph_osd - For an OSD without LVM, ``cleanup`` also removes the copies of
+        its label, and no longer warns about a DB device that the OSD does not have.
+      - ceph_upgrade - An accepted or muted MDS warning no longer stops the upgrade
+        when it changes ``max_mds``.
+      - container - round new sizes up to whole MiB, and remove linked clones on ZFS
+        before their template.
+      - firewall_confirm - retries if a busy node is still loading the rules, instead
+        of failing at once.
+      - guest_migrate, node_maintenance - detect a failing replication job before
+        the first guest stops. ``ha_resource`` warns about such a job.
+      - guest_migrate, node_maintenance - refuse before the first guest stops if Proxmox
+        cannot migrate a volume, because of its snapshots, its linked clones or the
+        type of the target storage. The error of a failed migration includes its cause.
+      - guest_restore - deletes the old replicas of a replaced guest, and schedules
+        its jobs. If you have restored a replicated VM before, check ``pvesr status``,
+        because its target may still have the data from before the restore.
+      - guest_restore - waits for a running replication job to finish. Restoring during
+        such a job could make Proxmox delete the container's configuration. If replacing
+        a guest fails, the error lists the leftover volumes.
+      - install.yml - no longer erases a powered-off machine whose SSH host key is
+        in the project's ``files/known_hosts``, or in any other file that ssh uses
+        for it. The machine is also skipped if one of these files cannot be read.
+      - new.yml - for members of a cluster, it writes the name of that cluster and
+        points to ``gather.yml``. It no longer proposes a ZFS pool whose name is taken,
+        or a second Ceph cluster.
+      - node_maintenance, cluster_gate - the quorum check only counts the QDevice
+        if it votes for the remaining nodes.
+      - pve_alerts - On Proxmox VE 9.3, the health monitor retries a message that
+        ``pve-notify-worker`` cannot deliver, and stops the heartbeat. The monitor
+        and ``verify.yml`` check that this service is running.
+      - pve_alerts_syslog - an existing log server keeps its framing until the inventory
+        sets ``framing``.
+      - pve_gather - a new project no longer overrides ``-u`` and ``--private-key``,
+        and does not refer to an SSH key in the home directory of the user who generated
+        it. In an existing project, remove ``ansible_user`` and ``ansible_ssh_private_key_file``
+        from the inventory to get the same result.
+      - pve_gather - lists the packages that SDN needs and the address of a QDevice,
+        so validation no longer warns that they are missing.
+      - pve_gather - nothing is written if the gathered files would hide files of
+        an existing inventory, or make it invalid.
+      - pve_guest - If a pool, a replication job or an HA list still names a guest
+        that the run removes, the run stops before the removal instead of failing
+        after it. The run also reports backup jobs and ACL entries that refer to the
+        guest.
+      - pve_guest - ``address``, ``address6`` and ``ssh_keys`` of an entry now apply
+        to a VM with the ``windows-11`` or ``appliance`` preset if it has a cloud-init
+        drive. The plan shows this change for existing VMs.
+      - pve_guest - ``efidisk`` and ``tpmstate`` no longer disable Secure Boot and
+        TPM 2.0 in a new ``windows-11`` VM.
+      - pve_guest - a new VM that lists a cloud-init drive gets it on the guest's
+        ``storage``, with the default address and SSH keys.
+      - pve_guest - a new clone with ``disk`` or ``disks`` no longer requires the
+        storage ``local-lvm``, unless it adds a volume there.
+      - pve_guest - new clones and imported VMs get ``memory`` and ``disk`` from ``pve_guest_defaults``,
+        and a new VM with options for ``scsi0`` gets the default ``disk``. Existing
+        guests stay as they are.
+      - pve_guest - the ``iso`` of a new VM is attached to the slot that ``boot``
+        refers to.
+      - pve_guest - the ``ostemplate`` of an entry takes precedence over the default
+        ``image``.
+      - pve_guest - validation explains that a container takes its host name from
+        ``name``, instead of reporting an unknown key.
+      - pve_install - validates ``pve_install_address``, ``pve_install_port`` and
+        ``pve_install_boot_port``.
+      - pve_sdn - disables Debian's unconfigured ``dnsmasq.service`` if a zone has
+        DHCP. That service kept the zone's DHCP server from starting after the second
+        SDN change.
+      - pve_sdn - removes the NAT rules of a subnet when ``snat`` is turned off, and
+        warns about rules that earlier changes left behind.
+      - replication_job - removing a job keeps its replica while the node of the guest
+        is offline.
+      - sdn - applies the configuration again if the last reload of a node failed,
+        even if Proxmox VE reports the zones as available.
+      - sdn - check mode no longer promises to remove a subnet with assigned IPAM
+        addresses, or to change the IPAM of a zone with subnets.
+      - sdn - refuses to apply while a node has pending changes to its host network,
+        instead of activating them.
+      - upgrade - the QDevice client is restarted after its package is upgraded. Previously,
+        the upgrade of a two-node cluster with a QDevice from Proxmox VE 8 to 9 stopped
+        before the first reboot.
+      - vm - ``boot`` accepts Proxmox's own form, such as ``order=scsi0;ide2``.
+      - vm, container - a second cloud-init drive, a missing boot device, a smaller
+        disk or a change to ``unprivileged`` is refused before the clone is created.
+      - vm, container - a volume whose size was rounded up by its storage no longer
+        makes every run fail.
+      - vm, container - removing a replicated guest also removes its replicas, or
+        lists the replicas that it has to keep. ``replication_job`` warns if the target
+        of a new job already has volumes of the guest's VMID.
+      - vm, container - the volumes of a new full clone are placed on the storages
+        that you specify for them.
+      - vm, container, guest_restore - refuse to remove or replace a guest if another
+        guest uses one of its volumes, because Proxmox would delete that volume. The
+        check does not run with ``api_host``.
+      - vm, container, guest_restore, replication_job - refuse operations that a storage
+        does not support before making any change, even in check mode. Examples are
+        the removal of a template with linked clones, a volume that cannot be replicated,
+        and an unlimited volume on LVM.
+      minor_changes:
+      - 'A run that changes something leaves a record in ``/etc/pve/priv/baremetal-proxmox-history``
+        and in the journal: user, controller, commit or AWX job, changes and result.
+        ``history.yml`` prints the records, and the report shows the latest runs.
+        To get the ``history`` template in AWX, add ``playbooks/history.yml`` to an
+        existing project, with an import of ``baremetal.proxmox.history``.'
+      - A warning that applies to more than three guests or other items is shown once,
+        with the first few names and the total count.
+      - Ceph - Warnings that do not affect redundancy, such as ``BLUESTORE_SLOW_OP_ALERT``,
+        ``RECENT_CRASH`` and overdue scrubs, no longer block maintenance or fail ``verify.yml``.
+        They are reported as warnings.
+      - Concurrent runs that configure resources take turns. The second run shows
+        who started the first, waits for its turn, and then checks its approved plan
+        again.
+      - Guests are created, cloned, started, stopped and removed two at a time on
+        each node. Migrations and drains follow the datacenter's ``max_workers``.
+        ``pve_guest_workers`` overrides both limits, and a value of 1 restores sequential
+        processing. Images are downloaded two at a time. Long operations show their
+        progress.
+      - The directory ``~/.ansible/baremetal-proxmox-payloads`` is no longer used,
+        and you can delete it.
+      - The new ``patch.yml`` playbook generates a patch that brings your inventory
+        in line with manual changes to the cluster.
+      - The plan names objects that were deleted from the inventory but still exist,
+        and counts the objects that the inventory has never managed. The report lists
+        both groups. To track them, runs store a record on the cluster, except in
+        check mode. See ``pve_untracked`` and ``pve_inventory_name``.
+      - The preflight checks report a CD or DVD that is still a package source (``apt_cdrom``),
+        and a ``grub-pc`` whose boot disk is not set or is missing (``grub_devices``).
+        An installation or upgrade that would fail because of this GRUB setting stops
+        before it changes any package.
+      - Validation warns if the collection has not been reinstalled after its pin
+        in ``collections/requirements.yml`` changed.
+      - '``state: absent`` removes a single item of any resource list, in modules
+        and in the inventory. See ``docs/removing.md``.'
+      - ceph_pool, ceph_fs - ``remove_storages`` lists additional storage definitions
+        that may be removed with a pool or file system.
+      - guest_image, pve_guest - The plan reports image files that no longer match
+        their entries. An existing, uncompressed image with a ``checksum`` is read
+        once to verify it, except in check mode.
+      - node_facts - returns ``cluster_name``.
+      - node_info - ``missing_nic_names`` lists the names of the NICs that ``missing_nics``
+        describes.
+      - phases callback - after Ctrl-C, warns that changes may have been made and
+        that a step may still be running, and explains what to do next.
+      - plan - a disruptive change is shown in full, and a new guest is shown with
+        its node, size, storages and addresses.
+      - pve_ceph - A run stops before it creates a cluster with Ceph 19.2.6, 20.2.4
+        or later on a kernel older than 7.0, which cannot use the new keys for CephFS
+        or containers. Validation warns if ``pve_host_kernel`` pins such a kernel.
+      - pve_firewall - refuses a change that would drop the SDN or Ceph traffic of
+        running guests. To allow it, set ``pve_firewall_allow_disconnect``, or ``allow_disconnect``
+        in the firewall modules.
+      - pve_firewall - validation warns if the firewall drops traffic that Ceph, SDN,
+        migration or another feature needs, and shows the missing rule. Set ``pve_firewall_feature_rules``
+        to have these rules added.
+      - pve_guest - ``pve_guest_limit`` limits a plan or a run to the guests that
+        you select by name, VMID or tag.
+      - pve_guest - validation suggests a VMID for an entry without one.
+      - pve_guest, vm, container - ``clone`` accepts the unique name of any template
+        in the cluster.
+      - pve_guest, vm, container - warn about each setting that has no effect, such
+        as an address without a cloud-init drive, SSH keys that a snippet replaces,
+        or a different storage for an existing disk. They also warn if two guests
+        share an address.
+      - pve_sdn - checks the bridges, tunnels, DHCP servers and BGP sessions of every
+        node after a change, and fails if one is missing. ``verify.yml`` and the alerts
+        have the same checks, with the IDs ``vnet``, ``tunnel``, ``dhcp``, ``frr``
+        and ``bgp``.
+      - sdn - names each guest that loses its VNet, uplink, tunnel, gateway, NAT or
+        DHCP. If a running guest would lose one of them only because an option is
+        omitted, the change is refused.
+      - upgrade - all nodes download their packages before the first node is drained.
+      - vm, container - without ``full``, a clone of a template is a full clone if
+        its storage does not support linked clones. Such a clone used to fail.
+      - vm, container, guest_migrate - a task that times out while waiting for a storage
+        lock is retried, after its leftover volumes are deleted.
+      - vm, container, pve_guest - The plan names guests and templates whose source
+        in the inventory has changed since their creation.
+      - vm, container, pve_guest - ``rebuild`` replaces a guest with a new one from
+        its image or template in one run. The guest keeps its VMID, node, MAC addresses,
+        pool, permissions, firewall, HA resource and jobs. Confirm it in ``pve_guest_rebuild``
+        or ``allow_rebuild``.
+      release_summary: 'This release is about running a cluster after its first day.
+        You can remove single items with ``state: absent``, rebuild a guest
+
+        from its image, and turn manual changes into a patch for the inventory. Concurrent
+        runs take turns, and leave a history on the
+
+        cluster. The manual is now arranged by task.
+
+
+        Read the porting guide in ``docs/porting.md``, and run ``validate.yml`` and
+        ``plan.yml`` before ``site.yml``. In particular:
+
+
+        - Guests are now processed in parallel. To process one guest at a time as
+        before, set ``pve_guest_workers: 1``.
+
+        - If you use alerts, the first run updates the health monitor, so an approved
+        plan has to be created and approved again.
+
+        - The addresses and SSH keys in ``pve_guests`` now apply to existing ``windows-11``
+        and ``appliance`` VMs with a cloud-init drive.
+
+        - If you have restored a replicated VM, check ``pvesr status``. Its replica
+        may still have the data from before the restore.
+
+        - If several inventories manage one cluster, give each of them its own ``pve_inventory_name``.
+
+        '
+    fragments:
+    - absent.yml
+    - ceph-storages.yml
+    - ceph.yml
+    - existing-setups.yml
+    - guest-settings.yml
+    - guest-storages.yml
+    - history.yml
+    - many-guests.yml
+    - messages.yml
+    - missing-nic-names.yml
+    - patch.yml
+    - plain-debian.yml
+    - qdevice-upgrade.yml
+    - rebuild.yml
+    - replication.yml
+    - report-full-percent.yml
+    - sdn.yml
+    - server-and-disk-health.yml
+    - shared-volumes.yml
+    - summary.yml
+    - two-runs.yml
+    modules:
+    - description: Gather the runs that have changed a cluster
+      name: history_info
+      namespace: ''
+    - description: Record the end of a run in the history of a cluster
+      name: history_record
+      namespace: ''
+    - description: Prepare a node for SDN, and check that SDN works on it
+      name: node_sdn
+      namespace: ''
+    - description: List how resources differ from their description
+      name: resources_info
+      namespace: ''
+    objects:
+      role:
+      - description: Show who changed what on a cluster
+        name: pve_history
+        namespace: null
+      - description: Generate a patch that copies manual changes into the inventory
+        name: pve_patch
+        namespace: null
+    plugins:
+      lookup:
+      - description: Adapt the options of an AWX template to the one that exists
+        name: awx_template
+        namespace: null
+    release_date: '2027-01-03'
