@@ -64,6 +64,7 @@ def test_events_that_reach_the_node(play, tmp_path, step, answers, states):
     assert "history_receipt" not in run.output
 
 
+@pytest.mark.slow
 def test_import_in_the_middle_records_no_end(play, tmp_path):
     playbook = site(tmp_path, "host.unattended_upgrades", {"pve1": {"changed": True, "safe": True}})
     (tmp_path / "play.yml").rename(tmp_path / "inner.yml")

@@ -8,6 +8,7 @@ import json
 import os
 import shlex
 
+import pytest
 from site_playbook import ROOT
 
 PLAYBOOK = """
@@ -32,6 +33,7 @@ def test_check_mode_announces_it_without_asking_the_host(play, tmp_path):
     assert not run.connected
 
 
+@pytest.mark.slow
 def test_a_hint_of_the_module_names_the_variable(play, tmp_path):
     answer = {"failed": True, "msg": "VM '7': not listed. To remove it, set allow_remove: ['7 old']"}
     python = tmp_path / "python"

@@ -125,6 +125,7 @@ def test_the_watch_measures_how_long_the_node_was_away(site, down):
     assert not site.machine.path(background.DIRECTORY).exists()
 
 
+@pytest.mark.slow
 def test_a_node_that_stays_away_has_no_time(site, down):
     watch(site, "begin", timeout=1)
     down.touch()

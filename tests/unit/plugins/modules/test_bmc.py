@@ -52,6 +52,7 @@ def run(bmc: redfish.Bmc, monkeypatch: pytest.MonkeyPatch) -> Run:
     return run
 
 
+@pytest.mark.slow
 def test_a_machine_boots_an_image_once(run: Run, bmc: redfish.Bmc, machine: redfish.Machine, image: str) -> None:
     machine.running = True
     boots: list[tuple[str, bytes]] = []
@@ -76,6 +77,7 @@ def test_a_machine_boots_an_image_once(run: Run, bmc: redfish.Bmc, machine: redf
     assert (again["changed"], bmc.writes, again["machine"]["boot"]) == (False, [], None)
 
 
+@pytest.mark.slow
 def test_an_image_makes_room_for_another(run: Run, bmc: redfish.Bmc, image: str) -> None:
     run(media=image)
     other = image.replace("proxmox", "rescue")
@@ -144,6 +146,7 @@ def test_an_image_that_the_bmc_cannot_fetch(run: Run, image: str) -> None:
     assert "404" in result["msg"]
 
 
+@pytest.mark.slow
 def test_an_image_is_recognized_by_its_whole_url(run: Run, image: str) -> None:
     assert not run(media=image)["already_inserted"]
     urls = (image, image.replace("proxmox.iso", "other/proxmox.iso"), "", None)
@@ -246,12 +249,14 @@ def test_an_unidentified_machine_keeps_its_power(reinstall, machine, step, macs,
     assert (written, machine.running) == ([], True)
 
 
+@pytest.mark.slow
 def test_a_mac_address_identifies_a_machine(reinstall, machine, image):
     machine.macs = ["", "02-00-00-AA-BB-0C"]
     assert reinstall("machine", pve_install_mac=MAC) == ("", [])
     assert reinstall("boot", pve_install_mac=MAC, pve_install_media=image) == ("", [INSERT, RESET, "", RESET])
 
 
+@pytest.mark.slow
 def test_a_machine_that_is_off_needs_no_proof(reinstall, machine, image):
     machine.running = False
     assert reinstall("boot", pve_install_mac=MAC, pve_install_media=image) == ("", [INSERT, "", RESET])

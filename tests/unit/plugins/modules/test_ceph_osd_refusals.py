@@ -116,6 +116,7 @@ WIPEABLE = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("prepare", "found"), WIPEABLE, ids=[one[0].__name__ for one in WIPEABLE])
 def test_both_words_and_no_less(world: OsdWorld, tmp_path: Path, prepare: Callable[..., None], found: str) -> None:
     prepare(world, tmp_path)

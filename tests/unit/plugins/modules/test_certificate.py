@@ -171,6 +171,7 @@ def own(files: Files, name: str = "pve1") -> dict[str, str]:
 # -- a certificate of one's own
 
 
+@pytest.mark.slow
 def test_uploaded_and_awaited(machine: Machine, files: Files) -> None:
     done = machine.good(**own(files))
     pem, key = files.pem("pve1") + files.pem("ca"), files.key("pve1")
@@ -200,6 +201,7 @@ def test_what_is_around_the_blocks_is_left_out(machine: Machine, files: Files) -
     assert not machine.run(certificate=files.pem("pve1"), key=files.key("pve1"))["changed"]
 
 
+@pytest.mark.slow
 def test_a_longer_chain_is_seen(machine: Machine, files: Files) -> None:
     machine.run(certificate=files.pem("pve1"), key=files.key("pve1"))
     assert machine.good(**own(files))["reason"] == "the chain or the key differs"
@@ -207,6 +209,7 @@ def test_a_longer_chain_is_seen(machine: Machine, files: Files) -> None:
     assert machine.good(**own(files))["action"] == "upload"
 
 
+@pytest.mark.slow
 def test_a_restart_that_was_cut_off_is_made_up_for(machine: Machine, files: Files) -> None:
     machine.run(**own(files))
     machine.proxy = "AA"

@@ -102,6 +102,7 @@ def test_a_ceph_client_needs_no_incoming_traffic(api, monkeypatch, osd, refused)
     assert api.module(FirewallOptions, config=ON)["failed"] == refused
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("peer", "policy_out", "refused"),
     [

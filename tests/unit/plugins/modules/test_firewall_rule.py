@@ -86,6 +86,7 @@ def test_merged_adds_and_changes_and_leaves_others(rules: Rules) -> None:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("state", ["replaced", "overridden"])
 def test_exactly_these_in_this_order(rules: Rules, state: str) -> None:
     rules.good(ALL, state=state)

@@ -24,6 +24,7 @@ def drive(**keys):
     return {"disks": {"ide2": keys}}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "edit", "written"),
     [

@@ -62,6 +62,7 @@ def test_clone_of_a_local_template_is_made_beside_it_and_migrated(cluster):
     assert names(cluster.apply(VirtualMachine, CLONE)) == "start"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "storage", "calls"),
     [

@@ -264,6 +264,7 @@ def test_another_guest_inherits_nothing_from_an_unfinished_rebuild(site):
     assert "310" not in site.read("user.cfg")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["image", "container"])
 @pytest.mark.parametrize("records", [True, False])
 def test_request_rebuilds_only_once(site, way, records):
@@ -364,6 +365,7 @@ USES = pytest.mark.parametrize(
 )
 
 
+@pytest.mark.slow
 @USES
 def test_volume_that_an_unlisted_guest_uses_refuses(site, way, file, text, refuses):
     old_guest(site, WAYS[way])
@@ -468,6 +470,7 @@ def test_trial_of_valid_settings_does_not_change_the_old_guest(site, way):
     assert int(site.config(310)["cores"]) == 7
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("keys", "defaults", "size"), [({}, {"disk": "1G"}, "2G"), ({"disk": "3G"}, {}, "3G")])
 @pytest.mark.parametrize("slot", ["scsi0", "virtio0"])
 def test_clone_is_sized_as_a_new_one(site, slot, keys, defaults, size):

@@ -181,6 +181,7 @@ def test_there_and_back(cluster: Cluster, port: int, tmp_path: Path) -> None:
     assert written(again, tmp_path / "again") == made
 
 
+@pytest.mark.slow
 def test_guests(cluster: Cluster) -> None:
     for name, text in contract_guests.FILES.items():
         cluster.api.write(name, text)

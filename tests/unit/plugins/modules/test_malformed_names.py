@@ -151,6 +151,7 @@ def test_names_of_node_remove(api, tmp_path, monkeypatch, good):
     refuses(api.pve, good, lambda name: test_node_remove.run(api, name=name, recover=[130]), lambda: api.writes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("option", "good"), [("node", "pve2"), ("storage", "tank"), ("all_of", "pve1")])
 def test_names_of_guest_migrate(api, option, good):
     def run(name):

@@ -64,6 +64,7 @@ def fail(monkeypatch, kind, reasons):
     monkeypatch.setattr(faults, "task_failure", lambda task: next(reasons, None) if task == kind else None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "per_node", "in_all"), [({}, 2, 4), ({"workers": 3}, 3, 6), ({"workers": 1}, 1, 1)]
 )
@@ -109,6 +110,7 @@ def test_startup_order_holds(estate):
         assert (estate.begun(kind), estate.most(kind=kind)) == (order, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("partners", "at_once"), [(([], []), 2), (([101], [100]), 1), (([101], []), 1)])
 def test_pair_is_never_stopped_together(estate, partners, at_once):
     estate.polls = itertools.repeat(8)

@@ -49,6 +49,7 @@ def cluster(tmp_path, monkeypatch):
     return made
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("datacenter", "workers", "at_once"),
     [
@@ -78,6 +79,7 @@ def test_drain_and_return_follow_max_workers(cluster):
     assert (cluster.most(), set(map(cluster.node_of, VMIDS))) == (4, {"pve1"})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("pairs", "startup", "at_once"),
     [(None, "1", 1), ([], "1", 3), ([[100, 101, 102], "103,104,105"], "1", 2), ([], "{0}", 1), ([], "1,up=5", 1)],

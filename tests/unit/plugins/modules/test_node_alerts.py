@@ -62,6 +62,7 @@ def test_logs_are_forwarded_unless_rsyslog_refuses_the_file(box, monkeypatch):
     assert syslog.in_force(box) == before
 
 
+@pytest.mark.slow
 def test_the_watch_is_a_program_of_its_own_and_can_be_removed(box, monkeypatch):
     box.put("/usr/bin/pveversion")
     before = box.files()
@@ -119,6 +120,7 @@ def test_framing_follows_the_protocol_unless_given(box, monkeypatch, protocol, f
     assert not box.module(monkeypatch, NodeAlerts, syslog=syslog.in_force(box))["changed"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("product", ["proxmox-backup", "pve-manager"])
 def test_backup_server_gets_the_templates_of_the_product_that_sends(box, monkeypatch, product):
     box.put("/usr/sbin/proxmox-backup-manager")

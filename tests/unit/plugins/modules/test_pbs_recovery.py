@@ -212,6 +212,7 @@ def test_hold_makes_these_calls_once(lost, keeper):
     assert answer.data == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("later", [(), (9000,), (1500, 3000, 9000)], ids=["empty", "new", "interleaved"])
 def test_all_snapshots_come_back_with_their_owners(lost, keeper, source, later):
     lost.lay("site", "ct/100", later, owner=TOKEN)

@@ -146,6 +146,7 @@ def test_restore_replaces_the_replica(site):
     assert is_replicated(site, 110)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("vmid", [110, 120])
 def test_restore_waits_for_a_running_job(site, vmid):
     site.saved(vmid)
@@ -243,6 +244,7 @@ def test_restore_to_a_storage_without_replication_warns(site):
 # -- removals
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("vmid", "kind"), [(110, "qemu"), (120, "lxc")])
 def test_removal_takes_the_replica_along(site, vmid, kind):
     start_sending(site, vmid)
@@ -255,6 +257,7 @@ def test_removal_takes_the_replica_along(site, vmid, kind):
     assert replicas(vmid) == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("obstacle", ["offline", "failure", "no scheduler", "lost pool", "no privilege", "blind"])
 def test_removal_names_a_replica_that_stays(site, monkeypatch, obstacle):
     send = site.send

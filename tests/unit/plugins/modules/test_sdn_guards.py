@@ -116,6 +116,7 @@ def test_a_failed_reload_is_repeated_although_the_zones_are_available(api, monke
     assert not good(api, **ANOTHER)["changed"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("bridge", "change", "lost"),
     [

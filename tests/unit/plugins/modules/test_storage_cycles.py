@@ -193,6 +193,7 @@ def test_choices(api: Api, items: list[dict[str, Any]]) -> None:
         assert shown[item["storage"]]["content"] == Storage.variants[item["type"]].defaults["content"]
 
 
+@pytest.mark.slow
 def test_replaced_by_the_least(api: Api, items: list[dict[str, Any]]) -> None:
     least = []
     for item in items:

@@ -126,6 +126,7 @@ def test_no_installation_starts_ahead_of_a_hook(inventory, moment, early):
     assert backup_server.ahead(given.host("pbs1")) is early
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("hook", "content", "error"),
     [

@@ -69,6 +69,7 @@ def statements(node):
             yield from statements(child)
 
 
+@pytest.mark.slow
 def test_text_search_finds_the_same_imports_as_python():
     files = [file for top in ("modules", "module_utils") for file in (PLUGINS / top).rglob("*.py")]
     # a bundle has none of them

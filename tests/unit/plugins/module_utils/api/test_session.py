@@ -277,6 +277,7 @@ def test_a_new_certificate_is_seen(serve: Any, session: Any, certificates: Any) 
     assert client.post("/x") == 1
 
 
+@pytest.mark.slow
 def test_the_clusters_authority_vouches_too(serve: Any, session: Any, certificates: Any, tmp_path: Path) -> None:
     """A renewed certificate that pveproxy does not serve yet; and one that neither knows."""
     wrong, _key = make_certificate(tmp_path, "wrong")
@@ -295,6 +296,7 @@ def test_the_environment_is_not_asked_on_the_node(serve: Any, session: Any, monk
     assert session(serve(answer(200, {"data": 1}))).send("GET", "/x", {}, 5) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "trust",
     [

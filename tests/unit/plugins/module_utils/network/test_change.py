@@ -221,6 +221,7 @@ def test_ifupdown2_refuses(world: World) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_another_run_of_ifupdown2_is_waited_for(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     """Its check takes the same lock as ifreload (ifupdown/main.py): of two at once, one ends with 89."""
     plain, busy = world.cli.run, [True, True]

@@ -88,6 +88,7 @@ def test_healthy_rack_passes(speed):
 # -- lost frames
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("share", [0.03, 0.3, 0.7])
 @pytest.mark.parametrize("port", ["pve3/lan0", "pve1/eno1", "pve2/san1"])
 @pytest.mark.parametrize("directions", [["outgoing"], ["incoming"], ["outgoing", "incoming"]])

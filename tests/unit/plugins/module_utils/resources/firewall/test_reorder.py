@@ -128,6 +128,7 @@ def test_every_order_is_reached_with_few_moves() -> None:
         assert len(way) <= 3
 
 
+@pytest.mark.slow
 def test_nobody_is_locked_out_on_the_way() -> None:
     """Whatever gets in before and afterwards does so in every state in between; of several thousand random tables."""
     source = random.Random(7)
