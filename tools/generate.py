@@ -201,9 +201,6 @@ def documentation(resources: Sequence[Any], runner: Any) -> str:
     further = {
         name: documented(option, option, as_list(option["description"])) for name, option in first.options.items()
     }
-    for name, option in first.options.items():
-        if "version_added" in option:
-            further[name]["version_added"] = option["version_added"]
     allow = {"allow_remove": ALLOW_REMOVE} if first.guarded else {}
     plural = first.plural if len(resources) == 1 else first.together
     single = ["There is only one, so O(config) is a dict. O(state=deleted) unsets everything and needs no O(config)."]

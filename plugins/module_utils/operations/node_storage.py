@@ -76,7 +76,7 @@ options:
       replace_healthy:
         description: Whether to also replace disks of a ZFS pool that have not failed.
       ashift:
-        description: Base-2 logarithm of a ZFS pool's sector size. Proxmox VE uses V(12) by default, which is 4096 bytes.
+        description: Sector size of the ZFS pool, as a power of two. Proxmox VE defaults to V(12), which means 4 KiB sectors.
       compression:
         description: Compression of a ZFS pool. Proxmox VE uses V(on) by default.
   allow_import:

@@ -55,7 +55,9 @@ def removed_guests(api: Api) -> set[str]:
 def _removed_by(part: Any) -> set[str]:
     removed = {item.key for item in part.wanted if part.removes or part.runner.resource.gone(item.values)}
     if part.params["state"] == "overridden":
-        # a consent begins with the VMID
-        allowed = {str(one).partition(" ")[0] for one in part.params.get("allow_remove") or ()}
-        removed |= allowed - {item.key for item in part.wanted}
+        listed_vmids = {item.key for item in part.wanted}
+        for consent in part.params.get("allow_remove") or ():
+            vmid, _space, _name = str(consent).partition(" ")
+            if vmid not in listed_vmids:
+                removed.add(vmid)
     return removed

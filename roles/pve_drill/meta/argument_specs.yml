@@ -42,4 +42,4 @@ argument_specs:
         default: 1
         description: >-
           Number of nodes that run a drill at the same time. The space check does not count the copies that other nodes
-          restore to the same shared storage at the same time.
+          are restoring to the same shared storage.

@@ -55,7 +55,7 @@ argument_specs:
                 description: Number of distributed spares.
           ashift:
             type: int
-            description: Base-2 logarithm of a ZFS pool's sector size, such as V(12) for 4 KiB.
+            description: Sector size of the ZFS pool, as a power of two. For example, V(12) means 4 KiB sectors.
           compression:
             type: str
             choices: ['on', 'off', gzip, lz4, lzjb, zle, zstd]

@@ -10,8 +10,13 @@ from collections.abc import Mapping
 from functools import cached_property
 
 from ...api.connection import Api
+from ...core.kinds import read_bool
 from .. import storage_types
 from ..storage import Storage
+
+
+def shared_storages(api: Api) -> set[str]:
+    return {row["storage"] for row in api.get("/storage") if read_bool(row.get("shared", 0))}
 
 
 class DefinedStorages:

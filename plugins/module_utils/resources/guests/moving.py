@@ -14,6 +14,7 @@ from ...core.findings import Finding
 from ...core.kinds import read_bool
 from ..replication import runs
 from ..replication.copies import Pools
+from .defined_storages import shared_storages
 from .fields import Part
 from .rewriting import replaces, volume_of
 
@@ -45,7 +46,7 @@ def leftovers(api: Api, change: Change, kind: str, parts: Sequence[Part]) -> Ite
     moves = targets(change, parts)
     if not (moves and change.present):
         return
-    shared = {row["storage"] for row in api.get("/storage") if read_bool(row.get("shared", 0))}
+    shared = shared_storages(api)
     for slot, storage in moves.items():
         original = volume_of(change.present.raw["texts"][slot])
         if storage in shared and original.partition(":")[0] not in shared:

@@ -19,12 +19,12 @@ from ...api.connection import Api
 from ...core.changes import Change
 from ...core.errors import ApiError
 from ...core.findings import Finding
-from ...core.kinds import read_bool
 from ...node.machine import Machine
 from .. import in_use
 from ..cluster import KINDS
 from ..volume_ids import VolumeId
 from . import located, moving
+from .defined_storages import shared_storages
 from .fields import Part
 from .slots import given
 
@@ -106,7 +106,7 @@ class OtherUsers:
 
     @cached_property
     def _shared_storages(self) -> set[str]:
-        return {row["storage"] for row in self._api.get("/storage") if read_bool(row.get("shared", 0))}
+        return shared_storages(self._api)
 
     def volume_at(self, owner: Owner, source: str) -> str | None:
         if source in owner.volumes:
@@ -168,9 +168,7 @@ def of_removals(api: Api, kind: str, parts: Sequence[Part], changes: Sequence[Ch
     if not removals:
         return
     users = OtherUsers(api, Machine())
-    leaving = {change.key for change in removals} | in_use.removed_guests(api)
-    released = {(change.key, slot) for change in changes for slot in _released_slots(change, parts)}
-    uses = [use for use in users.uses if use.vmid not in leaving and (use.vmid, use.slot) not in released]
+    uses = _remaining_uses(users.uses, changes, parts, in_use.removed_guests(api))
     for change in changes:
         uses += _new_uses(change, kind, parts)
     for change in removals:
@@ -180,6 +178,20 @@ def of_removals(api: Api, kind: str, parts: Sequence[Part], changes: Sequence[Ch
             owner = Owner(node, owned(api, f"/nodes/{node}/{kind}/{change.key}", change.key))
             for loss in users.losses(owner, suspects):
                 yield change.finding("", f"the removal {loss}", HINT)
+
+
+def _remaining_uses(
+    uses: Iterable[Use], changes: Sequence[Change], parts: Sequence[Part], removed: set[str]
+) -> list[Use]:
+    """C(removed): the VMIDs that other parts of the same call remove."""
+    leaving = set(removed)
+    released = set()
+    for change in changes:
+        if change.action == "delete":
+            leaving.add(change.key)
+        for slot in _released_slots(change, parts):
+            released.add((change.key, slot))
+    return [use for use in uses if use.vmid not in leaving and (use.vmid, use.slot) not in released]
 
 
 def _released_slots(change: Change, parts: Sequence[Part]) -> Iterator[str]:

@@ -17,7 +17,6 @@ from ...core.changes import Change, read_present
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding
 from ...core.grouping import Sentence
-from ...core.kinds import read_bool
 from ...core.plan import Planner
 from ...core.resource import Item
 from ...core.wait import Deadline
@@ -34,6 +33,7 @@ from . import (
     settling,
 )
 from .cloning import Cloning
+from .defined_storages import shared_storages
 from .fields import CREATION, Part
 from .goal import GuestGoal
 from .slots import Entry
@@ -245,7 +245,7 @@ class GuestWriter(GuestGoal):
             lock_timeouts.remove_guest(api, path, purge=True)
 
     def _freeing(self, api: Api, change: Any, node: str) -> list[str]:
-        shared = {row["storage"] for row in api.get("/storage") if read_bool(row.get("shared", 0))}
+        shared = shared_storages(api)
         claims = set()
         for _place, name in self.storages(change.present.values):
             if name in shared:

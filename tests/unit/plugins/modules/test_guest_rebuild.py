@@ -383,9 +383,7 @@ def test_volume_that_an_unlisted_guest_uses_refuses_a_removal(site, way, file, t
     for check in (True, False):
         result = site.attempt(WAYS[way] | {"state": "absent"}, allow_remove=["310 shop"], check=check)
         assert (result["failed"], "311 uses as" in result.get("msg", "")) == (refuses, refuses), result.get("msg")
-    assert (site.pve / "nodes/pve1").joinpath(
-        "lxc" if way == "container" else "qemu-server", "310.conf"
-    ).exists() == refuses
+    assert any(site.pve.glob("nodes/pve1/*/310.conf")) == refuses
 
 
 @pytest.mark.parametrize(
