@@ -66,6 +66,15 @@ class Processes:
         known, self._known = self._known, self._before
         return (f"/proc/{name}" for name in os.listdir("/proc") if name.isdigit() and name not in known)
 
+    def command_lines(self) -> Iterator[str]:
+        """Skips a process that ends while it is read."""
+        for process in self:
+            try:
+                arguments = Path(process, "cmdline").read_bytes()
+            except OSError:
+                continue
+            yield arguments.replace(b"\0", b" ").decode(errors="replace")
+
 
 class Watch(threading.Thread):
     """Arguments and environment of all processes, over and over, until it is closed."""

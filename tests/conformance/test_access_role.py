@@ -79,12 +79,7 @@ class Watch(threading.Thread):
 
     def run(self) -> None:
         while not self.ended.wait(0.05):
-            for process in self._processes:
-                try:
-                    with open(f"{process}/cmdline", "rb") as line:
-                        self.seen.add(line.read().replace(b"\0", b" ").decode(errors="replace"))
-                except OSError:
-                    continue
+            self.seen.update(self._processes.command_lines())
 
 
 def play(node: rig.Rig, directory: Path, **variables: Any) -> tuple[int, str, set[str]]:

@@ -5,13 +5,13 @@ from __future__ import annotations
 import gzip
 import hashlib
 import http.client
-import os
 import shutil
 import socket
 import subprocess
 import time
 from pathlib import Path
 
+import exposure
 import pytest
 from pve_rehearsal.rack import acquire, host, proxy, repository, upstream
 from pve_rehearsal.rack.acquire import NotFound
@@ -279,10 +279,8 @@ def test_signing_leaves_no_agent(tmp_path, monkeypatch):
 
     monkeypatch.setattr(repository.tempfile, "TemporaryDirectory", remember)
     repository.Signer(tmp_path / "key").ensure()
-    running = b"".join(
-        path.read_bytes() for path in Path("/proc").glob("[0-9]*/cmdline") if os.path.exists(path.parent / "exe")
-    )
-    assert homes and not any(home.encode() in running for home in homes)
+    running = "\n".join(exposure.Processes().command_lines())
+    assert homes and not any(home in running for home in homes)
 
 
 @pytest.mark.system

@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+import exposure
 import pytest
 from ansible.errors import AnsibleActionFail
 from ansible_collections.baremetal.proxmox.plugins.action import install_answer as action
@@ -177,11 +178,7 @@ def test_only_its_owner_reads_secrets(directory: Path, offer: Offer) -> None:
     for file in directory.iterdir():
         if secret.encode() in (content := file.read_bytes()) or b"correct-horse" in content or b"PRIVATE" in content:
             assert stat.S_IMODE(file.stat().st_mode) == 0o600, file
-    (server,) = [
-        path.read_bytes().replace(b"\0", b" ").decode()
-        for path in Path("/proc").glob("[0-9]*/cmdline")
-        if str(directory).encode() in path.read_bytes()
-    ]
+    (server,) = [line for line in exposure.Processes().command_lines() if str(directory) in line]
     assert secret not in server
 
 
