@@ -56,7 +56,7 @@ def summary_lines(nodes: Mapping[str, NodeInfo], cephs: Mapping[str, CephInfo]) 
         lines.append(f"Node     {node['hostname']}: Proxmox VE {node['proxmox']['version']}, https://{address}:8006")
     for node in (one for one in known.values() if one["memory"]["promised"]):
         promised, total = (f"{mib / 1024:.3g}" for mib in (node["memory"]["promised"], node["memory"]["total"]))
-        lines.append(f"Memory   {node['hostname']}: {promised} of {total} GiB promised to guests")
+        lines.append(f"Memory   {node['hostname']}: {promised} of {total} GiB allocated to guests")
     for node in known.values():
         lines += _links(node)
     answer = first_answer(cephs.values())

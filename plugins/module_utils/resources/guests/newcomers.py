@@ -99,9 +99,7 @@ def place(
             yield change.finding("apart_from", f"guest {vmid} is on the same node, {node}", warning=True)
         percent = placement.percent(node)
         if percent > values.get("overcommit", percent):
-            problem = (
-                f"{percent} % of the memory of {node} would be promised to guests, {values['overcommit']} % are allowed"
-            )
+            problem = f"{percent} % of the memory of {node} would be allocated to guests, {values['overcommit']} % are allowed"
             yield change.finding("overcommit", problem)
 
 

@@ -270,7 +270,7 @@ def test_summary():
         "Node     pve1: Proxmox VE 9.2.11, https://10.99.0.11:8006",
         "Node     pve2: Proxmox VE 9.2.11, https://10.99.0.12:8006",
         "Node     pve3: Proxmox VE 9.2.11, https://10.99.0.13:8006",
-        "Memory   pve2: 2.5 of 64 GiB promised to guests",
+        "Memory   pve2: 2.5 of 64 GiB allocated to guests",
         "Link     0 of pve1: 10.98.0.11, 2 of 2 peers",
         "Link     0 of pve2: 10.98.0.12, 2 of 2 peers",
         "Link     0 of pve3: 10.98.0.13, 2 of 2 peers",

@@ -240,7 +240,7 @@ def test_the_memory_of_a_node_is_only_promised_as_far_as_allowed(api: StandIn) -
     run(api, {**DNS, "memory": 512, "overcommit": 100})
     message = refused(api, {**DNS, "vmid": "121", "memory": 2**20, "overcommit": 150})
     assert re.search(
-        r"config\[121\]\.overcommit: \d+ % of the memory of pve1 would be promised to guests, 150 % are", message
+        r"config\[121\]\.overcommit: \d+ % of the memory of pve1 would be allocated to guests, 150 % are", message
     )
 
 
