@@ -12,6 +12,7 @@ import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from .effects import Change
 from .findings import Finding
 from .wording import with_done
 
@@ -183,7 +184,9 @@ def collected(failures: list[ProxmoxError]) -> Iterator[None]:
         failures.append(FileError(error))
 
 
-def run(module: AnsibleModule, main: Callable[[AnsibleModule], Mapping[str, Any]]) -> None:
+def run(
+    module: AnsibleModule, main: Callable[[AnsibleModule], Mapping[str, Any]], describe: Callable[[Change], str] = str
+) -> None:
     """Calls main(module) and leaves with its result, or with the error it raised in words.
 
     Only this tree is caught, and what the system says: anything else is a bug of ours, and its traceback is wanted.
@@ -193,10 +196,10 @@ def run(module: AnsibleModule, main: Callable[[AnsibleModule], Mapping[str, Any]
     try:
         result = main(module)
     except ProxmoxError as error:
-        module.fail_json(**with_done(error.fail_args()))
+        module.fail_json(**with_done(error.fail_args(), describe))
     except OSError as error:
         if error.errno is None:
             raise
         module.fail_json(**FileError(error).fail_args())
     else:
-        module.exit_json(**with_done(result))
+        module.exit_json(**with_done(result, describe))

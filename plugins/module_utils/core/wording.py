@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import Any
 
 from .effects import Change, Declared, Values, ordered
@@ -108,9 +108,9 @@ def _of_changed_module(name: str, result: Result) -> list[Change]:
     return [whole(result, name.replace("_", " "))]
 
 
-def with_done(result: Result) -> dict[str, Any]:
+def with_done(result: Result, describe: Callable[[Change], str] = str) -> dict[str, Any]:
     """Return the result for the controller, with its changes in words as C(done)."""
-    lines = list(map(str, changes_in(result))) if result.get("changed") else []
+    lines = list(map(describe, changes_in(result))) if result.get("changed") else []
     return {**result, **({"done": lines} if lines else {})}
 
 

@@ -11,11 +11,13 @@ import re
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
+from ..details import find_members
 from ..timed_calls import TimedCalls
 from . import store
 from .events import BEGUN, FAILED, FORMAT, OF_CHANGES, REPLACED, RUN_FAILED, RUN_SUCCEEDED, Event, Origin
 
 _GUESTS = ("vm", "container", "guest")
+_LIST_OF_GUESTS = re.compile(r"\b(vms|vmid|exclude|resources) [+-]")
 
 
 @dataclass
@@ -65,6 +67,10 @@ class Record:
 def concerns(event: Event, wanted: str) -> bool:
     """Whole words count, so that 100 finds /vms/100, but not 1000. Operations call a VM or a container a guest."""
     text = f"{event.subject} {event.name} {event.host}"
+    if members := find_members(event.details):
+        text += " " + " ".join(members)
+        if _LIST_OF_GUESTS.search(event.details):
+            text += " " + " ".join(_GUESTS)
     kind = event.subject.partition(" ")[0]
     if kind in _GUESTS:
         text += " vm container" if kind == "guest" else " guest"

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qsl, urlencode
 
 from .. import errors
+from ..details import describe_change, describe_options, split_change
 from ..effects import Change, Declared
 from ..masking import masked
 from ..wording import Result, changes_in
@@ -54,20 +55,6 @@ class Request:
         return cls(Origin.of(given), int(given["call"]), given["host"], given["module"], given["intent"])
 
 
-def details(change: Change) -> str:
-    """Name the options. Only numbers and switches are shown with their values: a text or a URL may hold a secret."""
-    parts = []
-    for option in change.options:
-        old, new = change.old.get(option), change.new.get(option)
-        if not isinstance(new, (int, float)):
-            parts.append(option)
-        elif isinstance(old, (int, float)):
-            parts.append(f"{option} {old} -> {new}".lower())
-        else:
-            parts.append(f"{option} -> {new}".lower())
-    return ", ".join(parts)
-
-
 class Recorder:
     """The events of one module. Its threads may use it at the same time."""
 
@@ -82,11 +69,11 @@ class Recorder:
         self.thread = threading.local()
 
     def add(self, changes: Iterable[Change], state: str) -> list[Event]:
-        events = []
+        events: list[Event] = []
         with self._lock:
             for change in changes:
                 self._seen.add((change.action, change.subject))
-                events.append(self._event(change))
+                events += map(self._event, split_change(change))
             self.write(events, state)
         return events
 
@@ -113,7 +100,8 @@ class Recorder:
                 self.write(self._announced, BEGUN)
 
     def _event(self, change: Change) -> Event:
-        texts = [masked(text, self._secrets, "********") for text in (change.subject, change.name, details(change))]
+        details = describe_options(change)
+        texts = [masked(text, self._secrets, "********") for text in (change.subject, change.name, details)]
         return Event(self._request.call, next(self._numbers), 0, BEGUN, self._request.host, change.action, *texts)
 
     def write(self, events: Sequence[Event], state: str) -> None:
@@ -141,7 +129,7 @@ class Recorder:
 
 def run(module: AnsibleModule, main: Callable[[AnsibleModule], Result]) -> None:
     """C(errors.run) for a module that can change something."""
-    errors.run(module, lambda module: recorded(module, main))
+    errors.run(module, lambda module: recorded(module, main), describe_change)
 
 
 def recorded(module: AnsibleModule, main: Callable[[AnsibleModule], Result]) -> Result:

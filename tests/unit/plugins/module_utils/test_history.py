@@ -191,3 +191,41 @@ def test_host_cannot_speak_for_another_host_or_the_run():
 )
 def test_object_matches_whole_words(wanted, subject, found):
     assert reading.concerns(Event(1, 0, 0, "done", subject=subject), wanted) == found
+
+
+def done(*changes):
+    result = {}
+    module = SimpleNamespace(check_mode=False, no_log_values=set(), exit_json=lambda **values: result.update(values))
+    recorder.run(module, lambda _module: make(*changes))
+    return result["done"]
+
+
+def update(old, new, subject="pool prod"):
+    return Change("update", subject, (), old, new, tuple({**old, **new}))
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "details"),
+    [
+        ({"vms": [120, 200]}, {"vms": [120, 130]}, "vms -200 +130"),
+        ({"groups": ["ops"]}, {}, "groups -ops"),
+        ({"schedule": "sat 02:00"}, {"schedule": "12:00"}, "schedule sat 02:00 -> 12:00"),
+        ({"cores": 2}, {"onboot": True}, "cores 2 -> unset, onboot -> true"),
+        ({"disks": {"a": {"size": "1G"}}}, {"disks": {"a": {"size": "2G"}, "b": {}}}, "disks a size 1G -> 2G; +b"),
+        ({"comment": "hunter2"}, {"comment": "hunter3"}, "comment"),
+        ({"server": "a"}, {"server": "nas:hunter2@b"}, "server"),
+        ({"source": "a"}, {"source": "https://b/hunter2"}, "source"),
+        ({"header": {"X": "a"}}, {"header": {"X": "hunter2"}}, "header"),
+        ({}, {"options": ["password=hunter2"]}, "options"),
+    ],
+)
+def test_run_and_history_name_the_values(old, new, details):
+    assert done(update(old, new)) == [f"update pool prod: {details}"]
+    assert recorded() == [("done", f"update pool prod: {details}")]
+
+
+def test_history_finds_each_member_of_a_long_list():
+    lines = done(update({"vms": list(range(100, 300))}, {}), update({"cores": 7}, {"cores": 777}))
+    assert lines[0].endswith("-111 and 188 more")
+    record = reading.read().records["a1"]
+    assert [len(record.changes(wanted)) for wanted in ("100", "299", "vm 200", "300", "777")] == [1, 1, 1, 0, 0]

@@ -12,6 +12,8 @@ import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import request
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
@@ -523,3 +525,13 @@ def test_another_source_is_reported_once_with_its_guests(site):
     assert "outdated" not in site.converge(newer[1])
     site.lose_records()
     assert "outdated" not in site.converge(*newer)
+
+
+def test_history_has_one_line_for_a_rebuild(site, monkeypatch):
+    site.converge(VM)
+    site.age()
+    monkeypatch.setattr(store, "PMXCFS", site.pve)
+    monkeypatch.setattr(store, "log", lambda *_arguments: None)
+    monkeypatch.setenv(recorder.VARIABLE, recorder.Request(Origin("a1"), 1, "pve1", "vm").encode())
+    site.converge(asked(VM))
+    assert [(one.action, one.state) for one in reading.read().records["a1"].changes()] == [("rebuild", "done")]

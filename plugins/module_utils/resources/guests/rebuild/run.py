@@ -15,7 +15,6 @@ from dataclasses import replace
 from typing import Any
 
 from ....api.connection import Api
-from ....core import effects
 from ....core.changes import Change, Present, Wanted, judge
 from ....core.errors import ProxmoxError, Refused
 from ....core.findings import Finding
@@ -138,18 +137,25 @@ class GuestRun(ParallelGuests):
 
     def make(self, change: Change) -> None:
         self.api.doomed = ()
-        if change.key in self._rebuilds and change.action == "create":
-            with recording.making([effects.Change("delete", f"{self.resource.module} {change.key}")]):
-                self._destroy(change.key)
-        super().make(change)
         if change.key in self._rebuilds:
-            self._finish(change.key)
-        elif change.action == "delete":
+            self._rebuild(change)
+            return
+        super().make(change)
+        if change.action == "delete":
             self._origins.forget(change.key)
             if change.key in self._requests.journal.names():
                 self._requests.journal.drop(change.key)
         elif change.action == "create":
             self._record(change.key, None)
+
+    def _rebuild(self, change: Change) -> None:
+        """The history has one line for all steps."""
+        line = lines.declared(self.resource, self._rebuilds[change.key], self._creations.get(change.key))
+        with recording.making(line.changes):
+            if change.action == "create":
+                self._destroy(change.key)
+            super().make(change)
+            self._finish(change.key)
 
     def _destroy(self, vmid: str) -> None:
         """Linked clones go before their template."""
