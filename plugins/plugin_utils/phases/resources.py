@@ -16,6 +16,7 @@ from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
 from . import alerts, backup, certificate, firewall, guest, ha, removals, removed_guests, selection, storage
 from .context import Data, Host
+from .joining_nodes import list_unknown_files
 from .model import Call, Phase, Unknown, Work
 
 
@@ -102,7 +103,8 @@ def _selected(host: Host, parts: Parts) -> Data:
 
 def _owner(host: Host) -> str:
     """Files below /etc/pve/priv exist on all nodes. Any other file must be on the same node regardless of --limit."""
-    files = [one["secret_file"] for one in host.values.get("pve_access_tokens", ()) if one.get("secret_file")]
+    tokens = [*host.values.get("pve_access_tokens", ()), *host.values.absent("pve_access_tokens")]
+    files = [one["secret_file"] for one in tokens if one.get("secret_file")]
     shared = all(file.startswith("/etc/pve/priv/") for file in files)
     return str(host.name if shared else host.run.in_order(host.values["pve_access_members"])[0])
 
@@ -135,6 +137,7 @@ def cluster(host: Host) -> Work:
         parts = {"guest": OF_CLUSTER["guest"]}
     config = dict(_selected(host, parts))
     yield from removed_guests.still_named(host, config)
+    yield from list_unknown_files(host, config)
     if "token" in config and _owner(host) in host.run.postponed:
         del config["token"]
     elif host.run.planning and "token" in config and keeper(host) != host.name:

@@ -267,3 +267,20 @@ def test_member_that_the_comparison_has_not_read_is_a_finding():
     [verdict] = tasks.task(limited, "verify.verdict").calls
     assert verdict.returns["ids"] == ["unreachable/pve2"]
     assert verdict.returns["findings"] == ["pve2: listed in pve_verify_members, but not a host of this run"]
+
+
+@pytest.mark.parametrize(("member", "snippets", "count"), [(False, 1, 1), (True, 1, 0), (False, 0, 0)])
+def test_files_of_a_joining_node_are_not_compared(member, snippets, count):
+    nodes = ["pve1", "pve2"]
+    planning = run(
+        groups={"pve": nodes},
+        hostvars={},
+        ansible_play_hosts=nodes,
+        ansible_play_hosts_all=nodes,
+        pve_guest_snippets=[{"name": "a.yml", "storage": "local", "content": "a"}] * snippets,
+        __pve_seen={"node": {"proxmox": {"installed": True}, "cluster": {"member": True}}},
+    )
+    planning.planning, planning.only = True, ["guest"]
+    planning.host("pve2").memory["__pve_seen"] = {"node": {"cluster": {"member": member}}}
+    unknown = [one for one in STEPS["resources.cluster"].work(planning.own) if isinstance(one, str)]
+    assert unknown == ["the snippets that pve2 gets on its local storages after it has joined"] * count
