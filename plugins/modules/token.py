@@ -24,6 +24,8 @@ notes:
   - A token with O(config[].privsep) has no permissions until M(baremetal.proxmox.acl) grants it some.
   - Files below C(/etc/pve/priv) are available on all nodes of the cluster.
   - The token in O(api_token_id) cannot be removed.
+  - Removing a token also removes its O(config[].secret_file), if that file still holds its secret. With O(api_host), the
+    file stays.
   - O(state=overridden) keeps the tokens of users that a realm sync job can remove.
   - If the token policy of the datacenter demands an expiration date, an omitted O(config[].expire) is never reset.
 options:

@@ -27,7 +27,7 @@ HIDDEN = "(secret)"
 class Wanted:
     """One item of C(config), canonical. C(values) has only what the user named; None is "take away".
 
-    C(where): its place, such as C(config[nas]). C(absent): it is to be removed, and has no values.
+    C(where): its place, such as C(config[nas]). C(absent): it is to be removed, and has no settings to apply.
     C(unwanted): the absent entries of an ordered list.
     """
 
@@ -200,7 +200,7 @@ def read_wanted(
             continue
         seen.add(identity)
         if resource.is_absent(params):
-            items.append(Wanted(identity, where, label, {}, absent=True))
+            items.append(Wanted(identity, where, label, resource.pick_removal_options(params), absent=True))
             continue
         if resource.listed and resource.listed in names:
             problems, item = _read_entries(resource, params[resource.listed], Wanted(identity, where, label, {}))
@@ -213,6 +213,8 @@ def read_wanted(
             known = [one for one in known if one.option != "state"]
         problems, values = _read(known, params, where)
         findings += problems
+        if state == "deleted":
+            values = resource.pick_removal_options(params)
         always = params.get("update_password") == "always"
         items.append(Wanted(identity, where, label, values, bool(params.get("recreate")), always))
     return items, findings

@@ -306,6 +306,8 @@ class Planner:
         word = self.resource.consent(one.key, one.raw)
         if not self.resource.guarded or word in self.allow:
             return None
+        if reason := self.resource.explain_stale_consent(one.key, one.raw, self.allow):
+            return reason
         return f"its data would be lost. To remove it, set allow_remove: ['{word}']"
 
     def _check_versions(self, item: Wanted, to_set: Mapping[str, Any], label: str | None) -> None:

@@ -396,8 +396,12 @@ class Resource:
         """Return the canonical item. One that is absent loses its leftover settings, which need not be valid."""
         found = self.canonical(item)
         if self.is_absent(found):
-            return {**self.identifying(found), "state": "absent"}
+            return {**self.identifying(found), **self.pick_removal_options(found), "state": "absent"}
         return found
+
+    def pick_removal_options(self, item: Mapping[str, Any]) -> Item:
+        """Return the valid settings of an item that its removal still needs."""
+        return {}
 
     # -- what it is made of
 
@@ -607,6 +611,10 @@ class Resource:
     def consent(self, key: str, row: Mapping[str, Any]) -> str:
         """What has to be in C(allow_remove) to remove a guarded item."""
         return key
+
+    def explain_stale_consent(self, key: str, row: Mapping[str, Any], allowed: Collection[str]) -> str | None:
+        """Return a reason if C(allowed) confirms an earlier item with this identifier."""
+        return None
 
     def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[str]]:
         """Who uses which of the items that C(overridden) would remove: it leaves these and says so."""

@@ -25,6 +25,7 @@ from ...core.resource import Field, Item, Reference
 from ...node.files import draft
 from .common import ACL, EXPIRE, TOKEN, USERS, Emptied, Held, caller, split_token
 from .directories import Directories
+from .secret_files import SecretFile
 from .token_policy import Policy
 from .users import User
 
@@ -183,6 +184,8 @@ class Token(ApiToken, Emptied):
         "A token with O(config[].privsep) has no permissions until M(baremetal.proxmox.acl) grants it some.",
         "Files below C(/etc/pve/priv) are available on all nodes of the cluster.",
         "The token in O(api_token_id) cannot be removed.",
+        "Removing a token also removes its O(config[].secret_file), if that file still holds its secret. With O(api_host), the"
+        " file stays.",
         "O(state=overridden) keeps the tokens of users that a realm sync job can remove.",
         "If the token policy of the datacenter demands an expiration date, an omitted O(config[].expire) is never reset.",
     )
@@ -241,6 +244,26 @@ class Token(ApiToken, Emptied):
 
     def foreign(self, row: Mapping[str, Any]) -> bool:
         return "directory" in row
+
+    def pick_removal_options(self, item: Mapping[str, Any]) -> Item:
+        if not isinstance(item.get("secret_file"), str):
+            return {}
+        try:
+            return {"secret_file": self.field("secret_file").read(item["secret_file"])}
+        except Invalid:
+            return {}
+
+    def write(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        file = SecretFile(api, change.key)
+        named = change.wanted.values.get("secret_file") if change.wanted else None
+        if change.action == "delete":
+            paths = file.find_paths(named)
+            super().write(api, change, form)
+            file.remove_paths(paths)
+            return
+        super().write(api, change, form)
+        if named:
+            file.record_path(named)
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         """Proxmox may have filled in an expiration date, which it then refuses to remove."""

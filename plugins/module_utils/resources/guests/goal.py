@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import replace
 from typing import Any, ClassVar
@@ -110,6 +110,18 @@ class GuestGoal(GuestNeeds):
 
     def gone(self, values: Item) -> bool:
         return values.get("state") == "absent"
+
+    def explain_stale_consent(self, key: str, row: Mapping[str, Any], allowed: Collection[str]) -> str | None:
+        """Proxmox reuses VMIDs, so the reason must not offer to confirm the guest that has it now."""
+        for consent in sorted(allowed):
+            vmid, _space, name = consent.partition(" ")
+            if vmid == key and name:
+                successor = f"`{row[self.title]}`" if row.get(self.title) else "without a name"
+                return (
+                    f"the confirmed guest `{name}` is gone or renamed, and another guest {successor} now has its VMID."
+                    f" Delete the old lines for `{consent}`"
+                )
+        return None
 
     def prepare(self, values: Item, present: Item | None) -> Item:
         values = deepcopy(values)

@@ -535,3 +535,19 @@ def test_history_has_one_line_for_a_rebuild(site, monkeypatch):
     monkeypatch.setenv(recorder.VARIABLE, recorder.Request(Origin("a1"), 1, "pve1", "vm").encode())
     site.converge(asked(VM))
     assert [(one.action, one.state) for one in reading.read().records["a1"].changes()] == [("rebuild", "done")]
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        {"config": [{"vmid": 310, "state": "absent"}], "allow_remove": ["310 app2"]},
+        {"config": [], "state": "overridden", "allow_remove": ["310 app2"]},
+        {"config": [{"vmid": 310, "rebuild": ASKED, "boot": ["net0"]}], "allow_rebuild": ["310 app2"]},
+    ],
+)
+def test_old_confirmation_does_not_point_at_the_next_guest(site, lines):
+    site.converge(VM)
+    site.age()
+    message = site.module(VirtualMachine, **lines)["msg"]
+    assert "`app2` is gone or renamed, and another guest `shop` now has its VMID. Delete the old lines" in message
+    assert ("310 shop" in message, site.writes) == (False, [])

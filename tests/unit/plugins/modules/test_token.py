@@ -14,7 +14,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.tokens import Token
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import records
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 
 TOKEN = "alice@pve!deploy"
@@ -215,3 +217,40 @@ def test_no_secret_is_written_into_the_installed_collection(api: StandIn, tmp_pa
     folder.mkdir(parents=True)
     result = api.module(Token, config=[{"tokenid": TOKEN, "secret_file": str(folder / "token")}])
     assert "inside the installed collection" in result["msg"] and api.writes == []
+
+
+@pytest.fixture
+def on_node(api: StandIn, monkeypatch: Any) -> StandIn:
+    monkeypatch.setattr(records, "Machine", lambda: Machine(api.root))
+    return api
+
+
+@pytest.mark.parametrize(
+    "removal",
+    [
+        {"config": [{"tokenid": TOKEN, "state": "absent"}]},
+        {"config": [{"tokenid": TOKEN, "state": "absent", "secret_file": ["not a path"]}]},
+        {"config": [], "state": "overridden"},
+    ],
+)
+def test_removal_takes_the_secret_file_along(on_node: StandIn, file: Path, removal: dict[str, Any]) -> None:
+    on_node.module(Token, config=[{"tokenid": TOKEN, "secret_file": str(file)}])
+    assert on_node.module(Token, check=True, **removal)["changed"] and file.exists()
+    assert on_node.module(Token, **removal)["changed"] and not file.exists()
+    assert list(on_node.pve.glob("priv/baremetal-proxmox-tokens/*")) == []
+
+
+@pytest.mark.parametrize(("own", "state"), [({"state": "absent"}, "merged"), ({}, "deleted")])
+def test_named_file_of_an_older_token_is_removed(
+    made: StandIn, on_node: StandIn, file: Path, own: Any, state: str
+) -> None:
+    file.write_text("0-0\n")
+    on_node.module(Token, config=[{"tokenid": TOKEN, "secret_file": str(file), **own}], state=state)
+    assert not file.exists()
+
+
+def test_file_that_another_token_has_taken_over_stays(on_node: StandIn, file: Path) -> None:
+    old, new = ({"tokenid": name, "secret_file": str(file)} for name in (TOKEN, "alice@pve!next"))
+    on_node.module(Token, config=[old])
+    assert not on_node.module(Token, config=[{**old, "state": "absent"}, new])["failed"]
+    assert file.read_text().strip() == secret(on_node, "alice@pve!next")

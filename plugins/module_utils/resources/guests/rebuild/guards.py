@@ -61,11 +61,15 @@ def existing_users(users: OtherUsers, rebuild: Rebuild, leaving: Collection[str]
 def _of_old_guest(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, old: Present) -> Iterator[Finding]:
     values, name = rebuild.item.values, rebuild.entry.name
     consent = f"{old.key} {name}".strip()
+    allowed = tied.api.options.get("allow_rebuild") or ()
     if name and values.get(guest.title) not in (None, name) and not values.get("rename"):
         yield Finding("vmid", f"belongs to the {guest.name} {name}", "Correct the VMID or the name")
-    elif consent not in (tied.api.options.get("allow_rebuild") or ()):
-        problem = f"not rebuilt, because {listed(rebuild.volumes) or 'its configuration'} would be lost"
-        yield Finding(OPTION, problem, f"To rebuild it, set allow_rebuild: ['{consent}']")
+    elif consent not in allowed:
+        if reason := guest.explain_stale_consent(old.key, old.raw, allowed):
+            yield Finding(OPTION, f"not rebuilt, because {reason}")
+        else:
+            problem = f"not rebuilt, because {listed(rebuild.volumes) or 'its configuration'} would be lost"
+            yield Finding(OPTION, problem, f"To rebuild it, set allow_rebuild: ['{consent}']")
     if old.values.get("protection"):
         yield Finding(OPTION, f"the {guest.name} is protected", "First run with protection: false and without rebuild")
     if old.raw["lock"] not in (None, "suspended", guest_locks.BACKUP):
