@@ -15,4 +15,5 @@ def of_run(output: str) -> list[tuple[str, str]]:
     lines = re.findall(r"(?m)^  ((?:(?:pve\d|pbs\d|\w+-\d+)(?: -> \S+?)?(?:, )?)+): (.+)$", output)
     # a run adds the values to each option
     lines = [(hosts, re.sub(r"(?<=[:,] )(\w+) (?:[^,]*->|[+-])[^,]*", r"\1", what)) for hosts, what in lines]
+    lines = [(hosts, re.sub(r"^((?:create|delete) pool \S+): vms$", r"\1", what)) for hosts, what in lines]
     return sorted((re.sub(r".* -> |\(.*", "", host), what) for hosts, what in lines for host in hosts.split(", "))

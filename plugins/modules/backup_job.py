@@ -26,6 +26,8 @@ notes:
   - The filter P(baremetal.proxmox.backup_stagger#filter) spreads a list of jobs over a time window.
   - Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which
     O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.
+  - With O(state=merged), O(config[].vmid) keeps the members that somebody else has added. It only loses those that an earlier
+    run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members.
 options:
   config:
     description: List of backup jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

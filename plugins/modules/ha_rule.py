@@ -22,6 +22,8 @@ extends_documentation_fragment:
 notes:
   - On an upgraded cluster, Proxmox migrates HA groups to rules named C(ha-group-GROUP) as soon as all nodes run Proxmox
     VE 9. Until then, it does not accept rules.
+  - With O(state=merged), O(config[].resources) keeps the members that somebody else has added. It only loses those that
+    an earlier run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members.
   - Requires Proxmox VE 9.0 or later. Use M(baremetal.proxmox.ha_group) otherwise.
 options:
   config:

@@ -164,6 +164,17 @@ unrecorded:
   type: list
   elements: str
   version_added: 0.5.0
+unrecorded_members:
+  description: The members of lists that these records lack. The format is private.
+  returned: with O(tracking)
+  type: dict
+  version_added: 0.6.0
+behind:
+  description: A sentence for each commit that was applied, and that the checkout of the inventory does not contain.
+  returned: with O(tracking)
+  type: list
+  elements: str
+  version_added: 0.6.0
 warned:
   description: The warnings of the modules.
   returned: with O(return_warnings)
@@ -247,6 +258,7 @@ class Line(NamedTuple):
 def compare(module: _Module) -> dict[str, Any]:
     planned = []
     with batch.Connections(View(module, {})) as connections:
+        _recall(module, connections)
         for step, given in zip(module.params["steps"], module.given, strict=True):
             found = [*map(_work, step["work"]), *_changes(module, step, given, connections)]
             lines = [Line(Change("", text), "problem") for text in step["problems"]]
@@ -261,6 +273,13 @@ def compare(module: _Module) -> dict[str, Any]:
         warned = [masked(text, module.no_log_values, HIDDEN) for text in module.warned]
         return {"changed": False, "planned": planned, "warned": warned, **tracked}
     return {"changed": False, "planned": planned, **tracked}
+
+
+def _recall(module: _Module, connections: batch.Connections) -> None:
+    if module.params["tracking"] and not module.params["stopped"]:
+        from ..module_utils.resources.tracking import run as tracking
+
+        tracking.recall(connections, module.params["tracking"])
 
 
 def _track(module: _Module, connections: batch.Connections, planned: list[dict[str, Any]]) -> dict[str, Any]:

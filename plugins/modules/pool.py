@@ -21,6 +21,9 @@ extends_documentation_fragment:
 notes:
   - Removing a pool also removes its ACL entries, but not its members.
   - A guest can only be in one pool. To move it, list it in the new pool and leave it out of the old one.
+  - With O(state=merged), a pool keeps the members that somebody else has added. It only loses those that an earlier run
+    has listed. With O(api_host), there is no record of earlier runs, and each option lists all members.
+  - The module warns of the backup jobs and permissions that a member loses when it leaves its pool.
   - For Ceph pools, see M(baremetal.proxmox.ceph_pool).
 options:
   config:
@@ -61,6 +64,11 @@ options:
         type: str
         choices: [present, absent]
         version_added: 0.5.0
+  guest_pools:
+    description: By VMID, the pool that a guest names in its own option C(pool). Whatever the state, this module neither
+      shows nor changes the membership of these guests. The role C(pve_access) sets it.
+    type: dict
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""
@@ -99,12 +107,12 @@ gathered:
   elements: dict
 """
 
+from ..module_utils.resources.access.pool_run import PoolModule
 from ..module_utils.resources.access.pools import Pool
-from ..module_utils.resources.run import ResourceModule
 
 
 def main() -> None:
-    ResourceModule(Pool).run()
+    PoolModule(Pool).run()
 
 
 if __name__ == "__main__":

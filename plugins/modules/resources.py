@@ -92,9 +92,15 @@ from ..module_utils.node.machine import Machine
 from ..module_utils.resources import batch
 from ..module_utils.resources.batch_module import BatchModule
 from ..module_utils.resources.tracking import run as tracking
+from ..module_utils.resources.tracking.tasks import remembering_members
 
 
 def _apply(module: BatchModule, connections: batch.Connections) -> dict[str, Any]:
+    if not module.params["tracking"]:
+        with remembering_members(module) as connections.memory:
+            return batch.Batch(module.params["config"], module.given, connections).result()
+    if not module.params["api_host"]:
+        tracking.recall(connections, module.params["tracking"])
     work = batch.Batch(module.params["config"], module.given, connections)
     try:
         return work.result()

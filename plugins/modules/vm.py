@@ -446,6 +446,11 @@ options:
         description: Tags.
         type: list
         elements: str
+      pool:
+        description: Resource pool of the guest. An existing guest moves there, and V(null) takes it out of its
+          pool. Never reset if omitted.
+        type: str
+        version_added: 0.6.0
       hookscript:
         description: Hook script as a volume, such as V(local:snippets/hook.pl).
         type: str

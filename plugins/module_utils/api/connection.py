@@ -51,6 +51,8 @@ class Api:
         self.skipped: set[tuple[type, str]] = set()
         # collects what the modules of this run leave behind, see resources/relations/state.py
         self.forecast: Any = None
+        # what the inventory has declared before, see resources/tracking/memory.py
+        self.memory: Any = None
         self.on_ceph = on_ceph
 
     @property

@@ -29,7 +29,7 @@ _MEMBER = re.compile(r"(?<= )[+-]([\w/][^\s,;]*)")
 
 def describe_change(change: Change) -> str:
     """Return the line of the plan, with the values after each option."""
-    if not change.options:
+    if not _list_options(change):
         return str(change)
     return f"{replace(change, options=())}: {describe_options(change)}"
 
@@ -37,7 +37,7 @@ def describe_change(change: Change) -> str:
 def describe_options(change: Change) -> str:
     """Return a text such as C(memory 512 -> 1024, vms -200 +130, comment)."""
     parts = []
-    for option in change.options:
+    for option in _list_options(change):
         values = _describe_values(option, change.old.get(option), change.new.get(option))
         parts.append(f"{option} {values}".rstrip())
     return ", ".join(parts)
@@ -51,7 +51,7 @@ def find_members(details: str) -> list[str]:
 def split_change(change: Change) -> list[Change]:
     """Return parts of a change whose descriptions together name every member."""
     short, parts = [], []
-    for option in change.options:
+    for option in _list_options(change):
         old, new = change.old.get(option) or [], change.new.get(option) or []
         if not (isinstance(old, list) and isinstance(new, list)):
             short.append(option)
@@ -67,6 +67,13 @@ def split_change(change: Change) -> list[Change]:
     if short or not parts:
         parts.insert(0, replace(change, options=tuple(short)))
     return parts
+
+
+def _list_options(change: Change) -> tuple[str, ...]:
+    """The creation and the removal of a pool change the membership of its guests, too."""
+    if not change.options and (change.old.get("vms") or change.new.get("vms")):
+        return ("vms",)
+    return change.options
 
 
 def _describe_values(name: str, old: object, new: object) -> str:

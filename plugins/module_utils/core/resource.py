@@ -249,6 +249,7 @@ class Resource:
     awaited       other resources name these items, and have to wait for a new one that is postponed
     merges_keys   C(prepare) completes a dict with the keys that exist, so that only null removes one
     reads_absent  its own field C(state) removes an item, and the other settings of that item still count
+    member_lists  the options to which others may add members (resources/member_lists.py)
     options       further options of the module, with their C(description); C(api.options) has their values
 
     Where it belongs:
@@ -287,6 +288,7 @@ class Resource:
     awaited: ClassVar[bool] = False
     merges_keys: ClassVar[bool] = False
     reads_absent: ClassVar[bool] = False
+    member_lists: ClassVar[Sequence[Any]] = ()
     options: ClassVar[Mapping[str, Mapping[str, Any]]] = {}
 
     module: ClassVar[str] = ""
@@ -535,7 +537,7 @@ class Resource:
         return {}
 
     def summary(self, change: Any) -> str:
-        """Return a line that the plan shows below a creation."""
+        """Return a line that the plan shows below a change."""
         return ""
 
     def ignored(self, api: Any, items: Sequence[Any]) -> Iterable[Finding]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import importlib
 from collections.abc import Container, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from ansible.module_utils.common.arg_spec import ModuleArgumentSpecValidator
 
@@ -90,6 +90,8 @@ class Connections:
         self.planned: list[tuple[type, str]] = []
         self.skipped: set[tuple[type, str]] = set()
         self.forecast = Forecast(of_batch=True)
+        # see Api.memory
+        self.memory: Any = None
 
     def __enter__(self) -> Connections:
         return self
@@ -124,6 +126,7 @@ class Part:
         self.warn = connections.module.warn
         self.skipped = connections.skipped
         self.forecast = connections.forecast
+        self.memory = connections.memory
         self.given = given
         # see judge
         self.pending: list[Finding] | None = None
@@ -143,6 +146,7 @@ class Part:
     def run(self, client: Client, planned: list[tuple[type, str]], **limits: Any) -> dict[str, Any]:
         api = self.runner.api(self, client, self.ceph)
         api.planned, api.skipped, api.forecast = planned, self.skipped, self.forecast
+        api.memory = self.memory
         return self.runner.result(self, api, self.wanted, **limits)
 
 
@@ -171,6 +175,9 @@ def _parts(connections: Connections, config: Mapping[str, Any], given: Mapping[s
         except Refused as error:
             findings += error.findings
     findings += contradictions([listing for part in parts for listing in part.listings])
+    for part in parts:
+        if part.name == "pool":
+            findings += cast("Any", part.runner).join_batch(part, parts)
     refuse(findings)
     return parts
 
@@ -198,6 +205,9 @@ class Batch:
         self.parts = connections.forecast.parts = _parts(connections, modules | of_ha, {**given, **given_ha})
 
     def result(self) -> dict[str, Any]:
+        for part in self.parts:
+            if part.name == "pool" and (early := cast("Any", part.runner).make_early_part(part, self.parts)):
+                self._run(early)
         leftover = []
         for part in (one for one in self.parts if not one.removes):
             self._run(part, **({"unlisted": False} if self._removes_later(part) else {}))

@@ -39,6 +39,7 @@ from ..core.resource import Field, Item, Reference, Resource, Variant
 from . import cron_jobs, retention
 from .access.pools import Pool
 from .cluster import Guest, Node
+from .member_lists import NOTE, MemberList
 from .relations import backup_jobs, failover
 from .relations.state import State
 from .replicas import Replicas, guest_of
@@ -66,6 +67,7 @@ class BackupJob(Resource):
         "The filter P(baremetal.proxmox.backup_stagger#filter) spreads a list of jobs over a time window.",
         "Jobs in C(/etc/pve/vzdump.cron) have no lasting ID. They are named C(cron-) and a checksum of their settings, which"
         " O(state=gathered) shows. The first change moves such a job to C(/etc/pve/jobs.cfg) under that name.",
+        NOTE.format("vmid"),
     )
     examples = """
 - name: Back up all guests every night, and keep the backups of the databases longer
@@ -92,6 +94,7 @@ class BackupJob(Resource):
 
     path = "/cluster/backup"
     reported = ("type", "next-run", cron_jobs.IN_CRON, cron_jobs.HALF_MOVED)
+    member_lists = (MemberList("vmid", ["vm", "container"], may_be_empty=False),)
     harmless = ("notification-policy", "notification-target")
     # jobs that were created without a name have a UUID, and those that Proxmox has moved from vzdump.cron their last ID
     key = Field(

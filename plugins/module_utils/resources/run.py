@@ -139,8 +139,9 @@ class ResourceModule:
         recorder.run(module, self._main)
 
     def _main(self, module: _Module) -> dict[str, Any]:
-        # a comparison is sent without it (shipping/subjects.py)
+        # a comparison is sent without them (shipping/subjects.py)
         from ..lease.turn import in_turn
+        from .tracking.tasks import run_task
 
         wanted = self.wanted(module)
         refuse(list(contradictions(self.listings(module, wanted))))
@@ -149,7 +150,7 @@ class ResourceModule:
         api = self.api(module, self.connect(module), ceph)
         api.forecast = Forecast()
         try:
-            result = in_turn(lambda: self.result(module, api, wanted), module.warn)
+            result = in_turn(lambda: run_task(self, module, api, wanted), module.warn)
             api.forecast.caution(module.warn)
             return result
         finally:
@@ -244,6 +245,8 @@ class Run:
             after = self._read()
             self._hide(wanted, after)
             self.compare(wanted, after)
+            if self.api.memory:
+                self.api.memory.forget_departed(self.resource, after)
         if self.api.forecast:
             self.api.forecast.record(self.resource, self.api, _staying(wanted), self._left_behind(changes, after))
         result = {
@@ -268,6 +271,8 @@ class Run:
         present = self._read()
         if self.api.installed and state != "deleted":
             wanted = self._settled(wanted)
+        if self.api.memory and state not in ("gathered", "deleted"):
+            wanted = self.api.memory.keep_members(self.resource, state, wanted, present, self.module.warn)
         self._hide(wanted, present)
         if state in ("gathered", "overridden"):
             self.warn_of_unknown(present)
@@ -281,6 +286,9 @@ class Run:
     def _plan_changes(self, state: str, wanted: Sequence[Wanted], present: Mapping[str, Present]) -> list[Change]:
         params = self.module.params
         keep = [*(params.get("keep") or ()), *self.later]
+        if self.api.memory and state == "overridden":
+            unlisted = present.keys() - {item.key for item in wanted}
+            keep += self.api.memory.keep_objects(self.resource, unlisted, self.module.warn)
         self.planner = Planner(self.resource, state, self.version, params.get("allow_remove") or (), keep)
         changes = self.planner.plan(wanted, present)
         judge(self.module, self.planner.warnings)

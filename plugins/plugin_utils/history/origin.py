@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import socket
-import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -17,6 +16,7 @@ from ansible import context
 
 from ...module_utils.core.history.events import Origin
 from ..common import project, runs
+from ..common.checkout import read_head
 from . import ledger
 
 
@@ -30,7 +30,7 @@ def of_run(variables: Mapping[str, Any]) -> Origin:
         values["commit"] = variables.get("awx_project_revision") or ""
     else:
         values["user"] = runs.login()
-        values |= checkout(Path(variables.get("inventory_dir") or project.directory()))
+        values |= read_head(Path(variables.get("inventory_dir") or project.directory()))
     origin = Origin.of(values)
     ledger.put(ledger.ORIGIN, origin.line())
     return origin
@@ -41,21 +41,3 @@ def _playbook() -> str:
     if not isinstance(names, (list, tuple)):
         return "ad hoc command"
     return " ".join(Path(name).name for name in names)
-
-
-def checkout(directory: Path) -> dict[str, str]:
-    """Return C(commit) and C(tree). Untracked files count only in the directory of the inventory, where Ansible reads them."""
-    found = {}
-    try:
-        found["commit"] = _git(directory, "rev-parse", "HEAD")
-        edited = _git(directory, "status", "--porcelain", "--untracked-files=no")
-        added = _git(directory, "ls-files", "--others", "--exclude-standard")
-    except (OSError, subprocess.SubprocessError):
-        return found
-    return {**found, "tree": "dirty" if edited or added else "clean"}
-
-
-def _git(directory: Path, *arguments: str) -> str:
-    command = ["git", "--no-optional-locks", "-C", str(directory), *arguments]
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=5, check=True)
-    return done.stdout.decode(errors="replace").strip()

@@ -16,6 +16,7 @@ from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
 from . import alerts, backup, certificate, firewall, guest, ha, removals, removed_guests, selection, storage
 from .context import Data, Host
+from .guest_pools import pick_guest_pools
 from .joining_nodes import list_unknown_files
 from .model import Call, Phase, Unknown, Work
 
@@ -34,6 +35,7 @@ def _including(options: dict[str, Any], others: Data) -> None:
 
 def _access(host: Host) -> Data:
     found = lists(host, "pve_access")
+    found["pool"] |= pick_guest_pools(host)
     if any(one.get("sync") for one in found["realm"].get("config") or ()):
         found["realm"]["needed"] = sorted({str(one["ugid"]) for one in found["acl"].get("config") or ()})
     return found

@@ -8,22 +8,29 @@ from __future__ import annotations
 
 import hashlib
 import os
+import socket
+import time
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import replace
+from pathlib import Path
 
 from ansible.errors import AnsibleError
 
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.core.findings import Invalid
-from ...module_utils.resources.tracking.run import SERVER, Request
+from ...module_utils.resources.tracking.record import SERVER
+from ...module_utils.resources.tracking.revisions import DIGITS, Checkout
+from ...module_utils.resources.tracking.run import CLUSTER, Request
+from ..common.checkout import read_checkout
+from ..common.runs import login
 from ..validation.values import SPECS
 from . import declarations, selection
-from .context import Data, Host
+from .context import Data, Host, cached
 from .declarations import KINDS
 from .model import Call, Step
 
-CLUSTER, NODE = "cluster", "node"
+NODE = "node"
 _SCOPE_OF_PART = {"node": NODE, "backup_server": SERVER}
 _SCOPE_OF_STEP = {
     **dict.fromkeys(("resources.cluster", "firewall.unlisted", "ha.resources"), CLUSTER),
@@ -48,6 +55,19 @@ def _source(host: Host) -> str:
     return hashlib.sha256(str(variables.get("awx_inventory_id", paths)).encode()).hexdigest()[:12]
 
 
+@cached
+def _checkout(host: Host) -> Checkout:
+    variables = host.run.variables
+    if "awx_job_id" in variables:
+        commit = str(variables.get("awx_project_revision") or "")[:DIGITS]
+        return Checkout(commit, int(time.time()), f"AWX job {variables['awx_job_id']}", _source(host))
+    if not variables.get("inventory_dir"):
+        return Checkout()
+    person = f"{login()}@{socket.gethostname()}"
+    place = hashlib.sha256(f"{person} {_source(host)}".encode()).hexdigest()[:12]
+    return replace(read_checkout(Path(variables["inventory_dir"])), person=person, place=place)
+
+
 def _request(host: Host, scope: str) -> Request:
     """It has all lists, whatever the tags are, so that the inventory is recognized by them."""
     declared = {}
@@ -58,7 +78,8 @@ def _request(host: Host, scope: str) -> Request:
     values = host.values
     place = f"{NODE}-{values.read('pve_host_name').value}" if scope == NODE else scope
     untracked = values.get("pve_untracked", [])
-    return Request(place, values.get("pve_inventory_name", ""), _source(host), declared, untracked=untracked)
+    name, checkout = values.get("pve_inventory_name", ""), vars(_checkout(host.run.own))
+    return Request(place, name, _source(host), declared, untracked=untracked, checkout=checkout)
 
 
 def _modules_with_items(config: Data) -> Iterator[str]:
@@ -109,8 +130,8 @@ def of_comparison(host: Host, entries: Collection[Data], tags: Collection[str], 
 
 
 def recorded(host: Host, step: Step, call: Call) -> Call:
-    """Return the call of a step, which also updates the record if it applies lists of the inventory."""
-    if step.id not in _SCOPE_OF_STEP or host.run.check_mode:
+    """Return the call of a step, which also uses the record if it applies lists of the inventory."""
+    if step.id not in _SCOPE_OF_STEP:
         return call
     request = recording(host, _SCOPE_OF_STEP[step.id], [call.arguments["config"]])
     return replace(call, arguments={**call.arguments, "tracking": [request]})

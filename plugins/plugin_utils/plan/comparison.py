@@ -335,7 +335,9 @@ def record(host: Host) -> Work:
     """Write the records of declared objects that had to wait for the approval."""
     if scopes := host.result(_COMPARED).get("unrecorded"):
         configs = [entry["modules"] for entry in describe(host)[1]]
-        yield Call({"steps": [], "tracking": [tracking.recording(host, scope, configs) for scope in scopes]})
+        members = host.result(_COMPARED).get("unrecorded_members", {})
+        requests = [{**tracking.recording(host, scope, configs), "members": members} for scope in scopes]
+        yield Call({"steps": [], "tracking": requests})
 
 
 def _mark(run: Run) -> str:
@@ -365,6 +367,14 @@ def file(host: Host) -> Work:
 def undeclared(run: Run) -> dict[str, list[Data]]:
     """By host, the objects that exist and that the inventory does not declare."""
     return {name: run.host(name).result(_COMPARED).get("undeclared", []) for name in taking_part(run)}
+
+
+def list_missing_commits(run: Run) -> list[str]:
+    """Return a sentence for each applied commit that this checkout does not contain."""
+    sentences = []
+    for name in taking_part(run):
+        sentences += run.host(name).result(_COMPARED).get("behind", [])
+    return list(dict.fromkeys(map(str, sentences)))
 
 
 def silent(run: Run) -> list[str]:

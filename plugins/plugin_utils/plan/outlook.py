@@ -107,7 +107,7 @@ def plan(host: Host) -> Work:
 def messages(host: Host) -> list[dict[str, object]]:
     """The page of the plan. A terminal shows the end of a message, and AWX only its beginning."""
     result = host.result(PLAN)
-    notes = undeclared.notes(host.run, comparison.undeclared(host.run))
+    notes = undeclared.notes(host.run, comparison.undeclared(host.run), comparison.list_missing_commits(host.run))
     if awx.has_events(host.run.variables):
         parts = awx.events([*for_approval(result["lines"], result["last_line"]), *notes])
     else:

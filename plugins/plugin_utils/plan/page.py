@@ -85,6 +85,8 @@ def _details(one: Line) -> Iterator[str]:
     guest = one["subject"].startswith(("vm ", "container "))
     if one["action"] in ("update", "change", "recreate", "apply"):
         yield from _differences(one["old"], one["new"], guest=guest, whole=_mark(one) == "!")
+        if summary := one.get("summary"):
+            yield str(summary)
     elif summary := one.get("summary"):
         yield str(summary)
     elif one["action"] == "rebuild":

@@ -16,12 +16,15 @@ STEP = comparison.PHASE.steps["compare.check"]
 
 
 def call_for(run: Run, step: Step, call: Call) -> Call:
+    # the record is only read
+    requests = [{**request, "unapproved": True} for request in call.arguments.get("tracking", ())]
     return Call(
         {
             "steps": [comparison.entry_for(step, call)],
             "host": call.on or run.own.name,
             "return_warnings": True,
             "wait": True,
+            "tracking": requests,
         }
     )
 

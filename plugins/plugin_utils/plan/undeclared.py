@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 import sys
+import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 
 import yaml
@@ -19,18 +20,25 @@ from ..phases.declarations import KINDS, sweeping_state, variable_of
 from ..phases.hints import REMOVALS
 from ..report.undeclared import label, title
 from ..validation.presence import PLACEMENT
+from .page import WIDTH
 
 # Further objects are only named
 _MOST_EXPLAINED = 20
 
 
-def notes(run: Run, by_host: Mapping[str, Sequence[Data]]) -> list[str]:
-    """Return lines for the page. Those to copy are not wrapped."""
+def notes(run: Run, by_host: Mapping[str, Sequence[Data]], behind: Sequence[str] = ()) -> list[str]:
+    """Return lines for the page. Those to copy are not wrapped. C(behind): sentences about commits that the checkout lacks."""
     lines = []
+    for sentence in behind:
+        lines += textwrap.wrap(sentence, WIDTH)
     others = 0
     for host, objects in by_host.items():
         former = [one for one in objects if one["former"] and one["kind"] in KINDS]
-        others += len(objects) - len(former)
+        newer = [one for one in objects if one.get("newer")]
+        others += len(objects) - len(former) - len(newer)
+        if newer:
+            lines.append(f"Not in this checkout, but on {host}:")
+            lines += [f"  {title(one)}" for one in newer]
         if former:
             lines.append(f"No longer in the inventory, but still on {host}:")
         for number, one in enumerate(former):

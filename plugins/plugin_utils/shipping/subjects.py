@@ -53,6 +53,7 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
     by_option = {"wait": "module_utils.lease.turn", "tracking": "module_utils.resources.tracking.run"}
     return [
         "module_utils.core.history.recorder",
+        "module_utils.resources.tracking.tasks",
         *(file for name, file in by_option.items() if not arguments.get(name)),
     ]
 

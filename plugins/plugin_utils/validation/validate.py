@@ -36,6 +36,7 @@ from .rules import (
     disks,
     file_backups,
     firewall,
+    guest_pools,
     guests,
     hooks,
     install,
@@ -278,6 +279,7 @@ RULES = (
     *cluster.RULES, *addresses.RULES, *ceph.RULES, *resources.RULES, *access.RULES, *passwords.RULES,
     *datacenter.RULES, *disks.RULES, *guests.RULES, *install.RULES, *relations.RULES, *controller_files.RULES,
     *sdn.RULES, *firewall.RULES, *traffic.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
+    *guest_pools.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
     *order.RULES, *absent.RULES,
 )  # fmt: skip

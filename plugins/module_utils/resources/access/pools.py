@@ -16,16 +16,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
+from ...core.effects import INTERRUPTS
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import BOOL, SET, VMIDS
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from ..cluster import Guest
+from ..member_lists import MemberList
 from ..sdn.objects import Vnet
 from ..storage import Storage
 from ..versions import on_all_nodes
 from .common import NAME, Emptied
+from .pool_losses import Departures, describe_departures, list_departures
 
 _MEMBERS = ("vms", "storage", "network")
 _VNETS = (9, 2, 34)
@@ -37,6 +41,7 @@ class Pool(Emptied):
     plural = "resource pools"
     module = "pool"
     awaited = True
+    runner = "resources.access.pool_run.PoolModule"
     variable = "pve_access_pools"
     description = (
         "Creates, changes and removes resource pools, which group guests, storages and VNets for permissions.",
@@ -44,6 +49,9 @@ class Pool(Emptied):
     notes = (
         "Removing a pool also removes its ACL entries, but not its members.",
         "A guest can only be in one pool. To move it, list it in the new pool and leave it out of the old one.",
+        "With O(state=merged), a pool keeps the members that somebody else has added. It only loses those that an earlier run"
+        " has listed. With O(api_host), there is no record of earlier runs, and each option lists all members.",
+        "The module warns of the backup jobs and permissions that a member loses when it leaves its pool.",
         "For Ceph pools, see M(baremetal.proxmox.ceph_pool).",
     )
     examples = """
@@ -83,6 +91,22 @@ class Pool(Emptied):
         ),
     )
 
+    member_lists = (MemberList("vms", ["vm", "container"]), MemberList("storage", ["storage"]), MemberList("network"))
+    options = {
+        "guest_pools": {
+            "description": (
+                "By VMID, the pool that a guest names in its own option C(pool). Whatever the state, this module neither shows"
+                " nor changes the membership of these guests. The role C(pve_access) sets it."
+            ),
+            "type": "dict",
+            "version_added": "0.6.0",
+        }
+    }
+
+    def __init__(self) -> None:
+        # by pool, what its change costs the members that leave a pool
+        self._departures: dict[str, Departures] = {}
+
     @classmethod
     def built_on(cls) -> set[type[Resource]]:
         return {*super().built_on(), Vnet}
@@ -90,7 +114,17 @@ class Pool(Emptied):
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         for row in api.get(self.path):
             if identity in (None, row["poolid"]):
-                yield {**row, **self._members(api, row["poolid"])}
+                members = self._members(api, row["poolid"])
+                yield {**row, **members, "vms": _without_own_pool(api, members["vms"])}
+
+    def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
+        settled = []
+        for item in items:
+            values = dict(item.values)
+            if values.get("vms"):
+                values["vms"] = _without_own_pool(api, values["vms"]) or None
+            settled.append(replace(item, values=values))
+        return settled
 
     def _members(self, api: Any, pool: str) -> dict[str, list[Any]]:
         (row,) = api.get(self.path, poolid=pool)
@@ -129,13 +163,32 @@ class Pool(Emptied):
             before = change.present.values.get("network", ()) if change.present else ()
             if set(change.to_set.get("network") or ()) - set(before):
                 yield from on_all_nodes(api, change, "network", "a VNet in a pool", _VNETS)
-        yield from self._moves(api, changes)
+        rows = api.get(Guest.path, type="vm") if any(change.to_set.get("vms") for change in changes) else ()
+        pools = {int(row["vmid"]): row.get("pool") for row in rows}
+        yield from self._moves(changes, pools)
+        self._departures = list_departures(api, changes, pools)
+        for change in changes:
+            for sentence in describe_departures(self._departures.get(change.key, {})):
+                yield change.finding("", sentence, warning=True)
 
-    def _moves(self, api: Any, changes: Sequence[Any]) -> Iterator[Finding]:
+    def effects(self, change: Any) -> Iterable[str]:
+        yield from super().effects(change)
+        if change.action != "delete" and self._departures.get(change.key):
+            yield INTERRUPTS
+
+    def summary(self, change: Any) -> str:
+        return "; ".join(describe_departures(self._departures.get(change.key, {})))
+
+    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[str]]:
+        found: dict[str, list[str]] = {}
+        for vmid, pool in (api.options.get("guest_pools") or {}).items():
+            if pool in identities:
+                found.setdefault(pool, []).append(f"guest {vmid}")
+        return found
+
+    def _moves(self, changes: Sequence[Any], pools: Mapping[int, Any]) -> Iterator[Finding]:
         """Guests that are in another pool, or would be in two."""
         wanted = [change for change in changes if change.to_set.get("vms")]
-        rows = api.get(Guest.path, type="vm") if wanted else ()
-        pools = {int(row["vmid"]): row.get("pool") for row in rows}
         owners: dict[int, str] = {}
         for change in wanted:
             for vmid in change.to_set["vms"]:
@@ -153,6 +206,10 @@ class Pool(Emptied):
         present = self._members(api, change.key) if touched and change.present else {}
         before = {name: [str(one) for one in present.get(name, ())] for name in touched}
         after = {name: [str(one) for one in change.to_set.get(name) or ()] for name in touched}
+        for name in touched if change.action == "update" else ():
+            # a member that somebody has added since the plan stays
+            planned = set(map(str, change.present.values.get(name, ())))
+            after[name] += [one for one in before[name] if one not in planned]
         if removed := _without(before, after):
             api.put(self.path, poolid=change.key, delete=True, **removed)
         if change.action == "delete":
@@ -167,6 +224,12 @@ class Pool(Emptied):
         if settings or added:
             move = {"allow-move": True} if "vms" in added else {}
             api.put(self.path, poolid=change.key, **settings, **added, **move)
+
+
+def _without_own_pool(api: Any, vmids: Sequence[int]) -> list[int]:
+    """Return the guests that do not name a pool themselves. The modules of the others manage their membership."""
+    named = set(map(str, api.options.get("guest_pools") or ()))
+    return [vmid for vmid in vmids if str(vmid) not in named]
 
 
 def _kind(member: Mapping[str, Any]) -> str:

@@ -20,6 +20,7 @@ from typing import Any
 from ...core.findings import Finding, did_you_mean, listed
 from ...core.kinds import BOOL, SET, split_list
 from ...core.resource import Field, Item, Reference
+from ..member_lists import NOTE, MemberList
 from .common import ACL, EXPIRE, NAME, ROOT, USER, USERS, Emptied, caller
 from .directories import Directories, realm_of
 from .realms import Realm
@@ -190,6 +191,7 @@ class User(Emptied):
         "What a directory owns is left alone. If a sync or the login to an OpenID realm sets the members of a group, the"
         " module neither shows nor changes them. It does not create a user of a realm whose sync job removes vanished users, and"
         " O(state=overridden) keeps the users of a synced realm.",
+        NOTE.format("groups"),
     )
     examples = """
 - name: Create an operator and a user for Terraform
@@ -246,6 +248,7 @@ class User(Emptied):
             meaning="8 to 64 characters",
         ),
     )
+    member_lists = (MemberList("groups", ["group"], grants_access=True),)
     protected = frozenset({ROOT})
     # PVE/AccessControl.pm, userconfig_force_defaults
     fresh = ({"userid": ROOT, "enable": 1, "expire": 0},)

@@ -28,6 +28,7 @@ from . import (
     moving,
     newcomers,
     owned_volumes,
+    pool_membership,
     rewriting,
     storage_choice,
     volume_checks,
@@ -49,6 +50,7 @@ class GuestChecks(GuestGoal):
 
     gathers = False
     _review: Review | None = None
+    _pool_losses: Mapping[str, str] = {}
 
     def ignored(self, api: Api, items: Sequence[Any]) -> Iterable[Finding]:
         yield from super().ignored(api, items)
@@ -100,7 +102,7 @@ class GuestChecks(GuestGoal):
 
     def summary(self, change: Change) -> str:
         if change.action != "create":
-            return ""
+            return self._pool_losses.get(change.key, "")
         return of_new(self.predicted(change), self.parts)
 
     def predicted(self, change: Change) -> Item:
@@ -129,6 +131,7 @@ class GuestChecks(GuestGoal):
         for change in changes:
             if change.action != "delete":
                 yield from self._setting_problems(api, change, drained)
+        yield from self._pool_problems(api, changes)
         yield from self._volume_problems(api, changes)
         yield from self._removal_problems(api, [change for change in changes if change.action == "delete"])
         review = self._review or Review(self, api, ())
@@ -162,6 +165,13 @@ class GuestChecks(GuestGoal):
             reason = drained.reasons.get(change.present.raw["location"])
             if reason:
                 yield change.finding("running", reason, "End the maintenance first")
+
+    def _pool_problems(self, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
+        yield from pool_membership.find_missing_pools(api, changes)
+        self._pool_losses = pool_membership.describe_losses(api, changes)
+        for change in changes:
+            if change.key in self._pool_losses:
+                yield change.finding("pool", self._pool_losses[change.key], warning=True)
 
     def _volume_problems(self, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
         volumes = volume_checks.VolumeChecks(api, self.type, self.parts)

@@ -119,6 +119,7 @@ class Cloning:
         route = self._route(home, source.values, values)
         refuse([one.inside(change.where) for one in route.obstacles()])
         options = {self._guest.title: name, "full": values.get("full"), "storage": route.first_storage}
+        options["pool"] = values.get("pool")
         if self._guest.type == "qemu":
             options["format"] = route.first_format
         if route.full and route.original.template:

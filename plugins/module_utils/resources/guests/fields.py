@@ -175,6 +175,15 @@ FIELDS = (
         pattern="[A-Za-z0-9_][A-Za-z0-9_.+-]*",
         meaning="letters, digits, '_', '-', '+' and '.'",
     ),
+    Field(
+        "pool",
+        "Resource pool of the guest. An existing guest moves there, and V(null) takes it out of its pool."
+        " Never reset if omitted.",
+        pattern=r"[A-Za-z0-9._-]+(?:/[A-Za-z0-9._-]+){0,2}",
+        meaning="a pool name (letters, digits, '.', '-' and '_'), or up to three separated by slashes",
+        generated=True,
+        added="0.6.0",
+    ),
     Field("hookscript", "Hook script as a volume, such as V(local:snippets/hook.pl)."),
 )
 

@@ -10,14 +10,14 @@ from collections.abc import Iterator, Sequence
 
 from ...core.changes import Change, Present
 from ...core.effects import DESTROYS, INTERRUPTS, MOVES_DATA
-from . import moving
+from . import moving, pool_membership
 from .fields import Part
 from .hardware import media
 from .slots import Entry
 
 # Settings that never wait for a restart (vmconfig_hotplug_pending in PVE/QemuServer.pm and PVE/LXC/Config.pm).
 # For the others, only Proxmox can tell, and only afterwards.
-_COMMON = {"description", "hookscript", "onboot", "protection", "startup", "tags"}
+_COMMON = {"description", "hookscript", "onboot", "pool", "protection", "startup", "tags"}
 _AT_ONCE = {"qemu": {*_COMMON, "name"}, "lxc": {*_COMMON, "hostname", "cores", "memory", "swap"}}
 
 
@@ -31,6 +31,8 @@ def of_change(change: Change, kind: str, parts: Sequence[Part]) -> Iterator[str]
     if change.action == "delete" or change.to_set.get("template") or detached:
         yield DESTROYS
     if present.raw["running"] and (_stops(change, present, kind) or any(_disconnects(*one) for one in devices)):
+        yield INTERRUPTS
+    if pool_membership.find_left_pool(change):
         yield INTERRUPTS
     if moving.targets(change, parts):
         yield MOVES_DATA

@@ -47,8 +47,11 @@ class ExistingGuests(Guest):
         return parse_property_string(text, part.short)
 
     def inventory_value(self, items: Sequence[Item]) -> Any:
-        """An inventory that somebody has gathered does not start and stop guests, and outlasts a maintenance."""
-        found = [{name: value for name, value in one.items() if name != "running"} for one in items]
+        """An inventory that somebody has gathered does not start and stop guests, and outlasts a maintenance.
+
+        Its pools list their guests.
+        """
+        found = [{name: value for name, value in one.items() if name not in ("running", "pool")} for one in items]
         for one in (one for one in found if isinstance(one.get("tags"), list)):
             one["tags"] = own_tags(one["tags"])
             if not one["tags"]:
@@ -92,6 +95,7 @@ class ExistingGuests(Guest):
         for row in (one for one in found if one not in away):
             settings = self._followed(api, row, running, starts)
             if settings is not None:
+                settings["pool"] = row.get("pool")
                 self.amend(api, settings)
                 yield settings
 

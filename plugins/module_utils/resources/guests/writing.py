@@ -29,6 +29,7 @@ from . import (
     lock_timeouts,
     moving,
     passwords,
+    pool_membership,
     rewriting,
     settling,
 )
@@ -84,6 +85,7 @@ class GuestWriter(GuestGoal):
             "restart",
             "template",
             "source",
+            "pool",
         }
         return [name for name in names if name not in own]
 
@@ -131,7 +133,7 @@ class GuestWriter(GuestGoal):
         path = f"/nodes/{self._node(api, change)}/{self.type}"
         plain = {name: form[name] for name in self.plain(form)}
         mark = self.mark(change.goal.values, form.get("description"))
-        api.post(path, vmid=change.key, **(plain | mark), **self.new_devices(change))
+        api.post(path, vmid=change.key, pool=form.get("pool"), **(plain | mark), **self.new_devices(change))
         if change.to_set.get("running"):
             self.switch(api, f"{path}/{change.key}", True)
             if mark:
@@ -175,6 +177,7 @@ class GuestWriter(GuestGoal):
         is_unfinished = self._unfinished(change.goal.values, change.present.values)
         # the mark of an unfinished guest goes last
         self._write_settings(api, path, change, form, postponed=["description"] if is_unfinished else [])
+        pool_membership.write_pool(api, change)
         outdated = self.write_raw(api, change)
         path = self._switch_or_restart(api, path, change, outdated=outdated)
         if is_unfinished:

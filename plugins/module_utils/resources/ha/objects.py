@@ -26,6 +26,7 @@ from ...core.wait import Deadline
 from .. import versions
 from ..cluster import Guest, Node
 from ..jobs import ReplicationJob
+from ..member_lists import NOTE, MemberList
 from ..relations import failover
 from ..relations.state import State
 from . import affinity
@@ -219,6 +220,7 @@ class HaRule(_OnNodes):
     notes = (
         "On an upgraded cluster, Proxmox migrates HA groups to rules named C(ha-group-GROUP) as soon as all nodes run Proxmox VE"
         " 9. Until then, it does not accept rules.",
+        NOTE.format("resources"),
     )
     examples = """
 - name: Keep two databases apart, on nodes with fast disks
@@ -231,6 +233,7 @@ class HaRule(_OnNodes):
 
     path = "/cluster/ha/rules"
     reported = ("order", "errors")
+    member_lists = (MemberList("resources", ["ha_resource"], may_be_empty=False),)
     key = Field("rule", "Name of the rule.", **_ID)
     discriminator = Field(
         "type",

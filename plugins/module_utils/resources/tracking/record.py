@@ -2,18 +2,23 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What each inventory declares and once declared. These files only produce notes, so nothing depends on them."""
+"""What each inventory declares and once declared. Without these files, a run removes less, but does not fail."""
 
 from __future__ import annotations
 
 import json
+import re
 import zlib
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from copy import deepcopy
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any
 
-from ...core.errors import ProxmoxError
+from ...core.errors import InputError, ProxmoxError
 from ...node.files import write
+from ...node.machine import MARKS, Machine
+from .revisions import Revision
 
 # pmxcfs allows 1 MiB for a file
 MOST_BYTES = 512 * 1024
@@ -21,6 +26,24 @@ MOST_INVENTORIES = 16
 _MOST_SOURCES = 32
 # By kind, the identity of each object with its mark
 Objects = dict[str, dict[str, str]]
+# By kind, identity and option, the members of a list
+Members = dict[str, dict[str, dict[str, list[str]]]]
+SERVER = "server"
+_PRIVATE = "/etc/pve/priv"
+# The kinds whose lists of members release 0.5.0 applied without recording them
+_WITH_MEMBERS = ("pool", "user", "backup_job", "ha_rule")
+
+
+def find_directory(scope: str) -> Path | None:
+    """Return None without the cluster file system, whose mount point has to stay empty."""
+    machine = Machine()
+    if not re.fullmatch(r"\w[\w.-]*", scope):
+        raise InputError(f"`{scope}` is not a usable name")
+    if scope == SERVER:
+        return machine.path(f"{MARKS}/declared")
+    if machine.lstat(_PRIVATE) is None:
+        return None
+    return machine.path(f"{_PRIVATE}/baremetal-proxmox-declared/{scope}")
 
 
 def mark(name: object) -> str:
@@ -34,12 +57,19 @@ def _pairs(objects: Objects) -> set[tuple[str, str]]:
 
 @dataclass
 class Record:
-    """One inventory. C(name) is empty unless the user has set one. C(sources): digests of the places where it was seen."""
+    """One inventory. C(name) is empty unless the user has set one. C(sources): digests of the places where it was seen.
+
+    C(without_members): by kind, the objects that release 0.5.0 has recorded, until a run records their members.
+    C(revisions): the commits that were applied, without those that a later one contains.
+    """
 
     name: str = ""
     sources: list[str] = field(default_factory=list)
     declared: Objects = field(default_factory=dict)
     former: Objects = field(default_factory=dict)
+    members: Members = field(default_factory=dict)
+    without_members: dict[str, list[str]] = field(default_factory=dict)
+    revisions: list[Revision] = field(default_factory=list)
 
     @classmethod
     def parse(cls, text: str) -> Record:
@@ -49,13 +79,49 @@ class Record:
             record = cls(str(data["name"]), list(data["sources"]))
             for own, stored in ((record.declared, data["declared"]), (record.former, data["former"])):
                 own.update({kind: {**marks} for kind, marks in stored.items()})
-        except (AttributeError, KeyError, TypeError, RecursionError):
+            record._parse_members(data)
+            for one in data.get("revisions", ()):
+                texts = (str(one["person"]), str(one["place"]))
+                record.revisions.append(
+                    Revision(str(one["commit"]), int(one["time"]), *texts, bool(one["uncommitted"]))
+                )
+        except (AttributeError, KeyError, TypeError, OverflowError, RecursionError):
             raise ValueError("unexpected content") from None
         return record
 
+    def _parse_members(self, data: Mapping[str, Any]) -> None:
+        if "members" not in data:
+            self.without_members = {kind: sorted(self.declared.get(kind, ())) for kind in _WITH_MEMBERS}
+            return
+        for kind, identities in data.get("without_members", {}).items():
+            self.without_members[kind] = list(map(str, identities))
+        for kind, items in data["members"].items():
+            self.members[kind] = {}
+            for identity, options in items.items():
+                self.members[kind][identity] = {option: list(map(str, names)) for option, names in options.items()}
+
+    def add_members(self, applied: Members) -> bool:
+        """Replace the members of these items, and return whether any member is new."""
+        has_new = False
+        for kind, items in applied.items():
+            recorded = self.members.setdefault(kind, {})
+            for identity, options in items.items():
+                earlier = recorded.get(identity, {})
+                has_new |= any(set(names) - set(earlier.get(option, ())) for option, names in options.items())
+                recorded[identity] = {option: names for option, names in options.items() if names}
+            self.without_members[kind] = sorted(set(self.without_members.get(kind, ())) - items.keys())
+        return has_new
+
+    def drop_unknown_members(self) -> None:
+        """Forget the members of objects that are neither declared nor tracked."""
+        for kind in self.members.keys() | self.without_members.keys():
+            known = {*self.declared.get(kind, ()), *self.former.get(kind, ())}
+            self.members[kind] = {name: lists for name, lists in self.members.get(kind, {}).items() if name in known}
+            self.without_members[kind] = sorted(known.intersection(self.without_members.get(kind, ())))
+
     def text(self) -> str:
         data = asdict(self)
-        for part in ("declared", "former"):
+        for part in ("declared", "former", "members", "without_members"):
             data[part] = {kind: marks for kind, marks in data[part].items() if marks}
         return json.dumps(data, separators=(",", ":"), sort_keys=True) + "\n"
 
@@ -64,7 +130,19 @@ class Record:
         for kind, now in declared.items():
             earlier = {**self.former.get(kind, {}), **self.declared.get(kind, {})}
             self.former[kind] = {identity: earlier[identity] for identity in earlier.keys() - now.keys()}
-            self.declared[kind] = now
+            self.declared[kind] = dict(now)
+
+    def list_lacking(self, declared: Objects) -> Objects:
+        """Return the declared objects that are not among the given ones. A kind that is not given lacks nothing."""
+        lacking = {}
+        for kind, now in declared.items():
+            marks = self.declared.get(kind, {})
+            if identities := marks.keys() - now.keys():
+                lacking[kind] = {identity: marks[identity] for identity in identities}
+        return lacking
+
+    def has_all(self, declared: Objects) -> bool:
+        return _pairs(declared) <= _pairs(self.declared)
 
     def likeness(self, declared: Objects) -> float:
         """Return the share of the smaller inventory that the other one has, too."""
@@ -73,7 +151,10 @@ class Record:
 
 
 class Shelf:
-    """The records in one directory. C(own) is that of this inventory, and C(others) are the rest."""
+    """The records in one directory. C(own) is that of this inventory, and C(others) are the rest.
+
+    C(stored): the own record as its file has it.
+    """
 
     def __init__(self, directory: Path, warn: Callable[[str], None]) -> None:
         self._warn = warn
@@ -81,7 +162,7 @@ class Shelf:
         self._files = [directory / f"{number}.json" for number in range(1, MOST_INVENTORIES + 1)]
         self._damaged: list[Path] = []
         self._file: Path | None = None
-        self._stored = ""
+        self.stored = Record()
         self.own = Record()
         self.others: dict[Path, Record] = {}
         for file in self._files:
@@ -105,7 +186,7 @@ class Shelf:
         self._file = self._match(name, source, declared)
         if self._file:
             self.own = self.others.pop(self._file)
-            self._stored = self.own.text()
+            self.stored = deepcopy(self.own)
         self.own.name = name
         if source not in self.own.sources and not name:
             self.own.sources = [*self.own.sources, source][-_MOST_SOURCES:]
@@ -119,20 +200,32 @@ class Shelf:
         unnamed = {file: record for file, record in self.others.items() if not record.name}
         seen_here = {file: record for file, record in unnamed.items() if source in record.sources}
         if name:
-            # an inventory keeps its record when it gets a name, but does not take that of a similar one
-            unnamed = seen_here
-        elif seen_here:
+            return self._match_before_naming(name, seen_here, declared)
+        if seen_here:
             return next(iter(seen_here))
         likeness = {file: record.likeness(declared) for file, record in unnamed.items()}
         best = max(likeness, key=likeness.__getitem__, default=None)
         return best if best and likeness[best] > 0.5 else None
+
+    def _match_before_naming(self, name: str, seen_here: Mapping[Path, Record], declared: Objects) -> Path | None:
+        """Extra variables make a second inventory at the same path. Only the same objects prove that it is the first one."""
+        for file, record in seen_here.items():
+            if record.has_all(declared) and not record.list_lacking(declared):
+                return file
+        for file in seen_here:
+            self._warn(
+                f"The inventory `{name}` gets a record of its own, because the inventory without a name at this path declares"
+                f" other objects. If both are the same inventory, delete {file}."
+            )
+        return None
 
     @property
     def outdated(self) -> bool:
         return bool(self._damaged) or self._has_changed()
 
     def _has_changed(self) -> bool:
-        return self.own.text() != self._stored and bool(self._file or _pairs(self.own.declared))
+        has_content = _pairs(self.own.declared) or self.own.members
+        return self.own.text() != self.stored.text() and bool(self._file or has_content)
 
     def save(self) -> None:
         """Write the record of this inventory, if it has changed."""
@@ -150,6 +243,9 @@ class Shelf:
     def _without_former(self) -> str:
         self.own.former = {}
         text = self.own.text()
+        if len(text) > MOST_BYTES:
+            self.own.members = {}
+            text = self.own.text()
         if len(text) > MOST_BYTES:
             raise ProxmoxError(f"the record would exceed {MOST_BYTES // 1024} KiB")
         self._warn("The record of this inventory is full. What it no longer declares is not tracked any more.")

@@ -6,21 +6,19 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import Any
 
-from ...core.errors import ConnectionLost, InputError, ProxmoxError
-from ...node.machine import MARKS, Machine
+from ...core.errors import ConnectionLost, ProxmoxError
 from ..batch import Connections
 from . import existing
-from .record import Objects, Shelf, mark
+from .memory import Memory
+from .record import SERVER, Members, Objects, Record, Shelf, find_directory, mark
+from .revisions import Checkout
 
 OPTION = {"type": "list", "elements": "dict", "default": []}
-SERVER = "server"
-_PRIVATE = "/etc/pve/priv"
+CLUSTER = "cluster"
 
 
 @dataclass
@@ -29,6 +27,7 @@ class Request:
 
     C(kinds) may be read on this host. For those in C(counted), the objects of others are wanted, too.
     C(accounted): by kind, what the inventory removes or derives from other variables. C(untracked): each as C(KIND IDENTITY).
+    C(checkout): the fields of a C(Checkout). C(members): those of an earlier C(Outcome), which had to wait for the approval.
     """
 
     scope: str
@@ -39,6 +38,8 @@ class Request:
     counted: Sequence[str] = ()
     accounted: Mapping[str, Sequence[str]] = field(default_factory=dict)
     untracked: Sequence[str] = ()
+    checkout: Mapping[str, Any] = field(default_factory=dict)
+    members: Members = field(default_factory=dict)
     write: bool = False
     # The run may still be refused, so only tell whether there is anything to write
     unapproved: bool = False
@@ -46,10 +47,15 @@ class Request:
 
 @dataclass
 class Outcome:
-    """C(undeclared): for the requests that do not write. C(unrecorded): the scopes that wait for the approval."""
+    """C(undeclared), C(behind): for the requests that do not write.
+
+    C(unrecorded): the scopes that wait for the approval. C(unrecorded_members): those of the cluster that wait with them.
+    """
 
     undeclared: list[dict[str, Any]] = field(default_factory=list)
+    behind: list[str] = field(default_factory=list)
     unrecorded: list[str] = field(default_factory=list)
+    unrecorded_members: Members = field(default_factory=dict)
 
 
 def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, may_write: bool) -> Outcome:
@@ -57,42 +63,71 @@ def track(connections: Connections, requests: Sequence[Mapping[str, Any]], *, ma
     for options in requests:
         request = Request(**options)
         try:
-            directory = _directory(request.scope)
-            if directory and not request.write:
-                found.undeclared += _Tracker(connections, request, directory).undeclared()
-            elif directory and may_write:
-                shelf = _Tracker(connections, request, directory).updated()
-                if not request.unapproved:
-                    shelf.save()
-                elif shelf.outdated:
-                    found.unrecorded.append(request.scope)
+            directory = find_directory(request.scope)
+            if directory is None or (request.write and not may_write):
+                continue
+            tracker = _Tracker(connections, request, Shelf(directory, connections.module.warn))
+            if not request.write:
+                found.undeclared += tracker.undeclared()
+                found.behind += tracker.describe_missing()
+            elif not request.unapproved:
+                tracker.updated().save()
+            elif tracker.updated().outdated:
+                found.unrecorded.append(request.scope)
+                found.unrecorded_members |= tracker.applied_members
         except (ProxmoxError, OSError) as error:
             connections.module.warn(f"Cannot track what the inventory declares: {error}")
     return found
 
 
-def _directory(scope: str) -> Path | None:
-    """Return None without the cluster file system, whose mount point has to stay empty."""
-    machine = Machine()
-    if not re.fullmatch(r"\w[\w.-]*", scope):
-        raise InputError(f"`{scope}` is not a usable name")
-    if scope == SERVER:
-        return machine.path(f"{MARKS}/declared")
-    if machine.lstat(_PRIVATE) is None:
-        return None
-    return machine.path(f"{_PRIVATE}/baremetal-proxmox-declared/{scope}")
+def recall(connections: Connections, requests: Sequence[Mapping[str, Any]]) -> None:
+    """Give the modules of this call the record of the cluster, or else that of the backup server. C(track) reports faults."""
+    by_scope = {options["scope"]: options for options in requests}
+    options = by_scope.get(CLUSTER) or by_scope.get(SERVER)
+    if options is None:
+        return
+    request = Request(**options)
+    try:
+        directory = find_directory(request.scope)
+        if directory is None:
+            return
+        tracker = _Tracker(connections, request, Shelf(directory, lambda _text: None))
+    except (ProxmoxError, OSError):
+        connections.memory = Memory(Record())
+        return
+    connections.memory = tracker.make_memory()
+    if request.write:
+        for text in tracker.describe_missing():
+            connections.module.warn(text)
 
 
 class _Tracker:
-    def __init__(self, connections: Connections, request: Request, directory: Path) -> None:
+    def __init__(self, connections: Connections, request: Request, shelf: Shelf) -> None:
         self._connections = connections
         self._request = request
-        self._shelf = Shelf(directory, connections.module.warn)
+        self._shelf = shelf
         self._shelf.select(request.name, request.source, request.declared)
         self._former = self._shelf.own.former
+        self._checkout = Checkout(**request.checkout)
+        self._missing = self._checkout.list_missing(shelf.stored.revisions)
+        self._lacking = shelf.stored.list_lacking(request.declared)
         for label in request.untracked:
             kind, _space, identity = label.partition(" ")
             self._former.get(kind, {}).pop(identity, None)
+            self._lacking.get(kind, {}).pop(identity, None)
+
+    def describe_missing(self) -> list[str]:
+        return [revision.describe_absence() for revision in self._missing]
+
+    def make_memory(self) -> Memory:
+        return Memory(self._shelf.stored, self._shelf.others.values(), self._lacking if self._missing else None)
+
+    @property
+    def applied_members(self) -> Members:
+        if self._request.scope != CLUSTER:
+            return {}
+        memory = self._connections.memory
+        return self._request.members or (memory.applied if memory else {})
 
     def updated(self) -> Shelf:
         """Forget what is gone, so that a later object with its name belongs to whoever creates it."""
@@ -100,7 +135,23 @@ class _Tracker:
             former = self._former[kind]
             for identity in former.keys() - {one.identity for one in objects}:
                 del former[identity]
+        own, stored = self._shelf.own, self._shelf.stored
+        lacks_objects = bool(self._missing) and self._restore_lacking()
+        adds = own.add_members(self.applied_members) or not stored.has_all(self._request.declared)
+        own.drop_unknown_members()
+        memory = self._connections.memory if self._request.scope == CLUSTER else None
+        lacks_nothing = not lacks_objects and (memory is None or memory.lists_all_members())
+        own.revisions = self._checkout.update_revisions(stored.revisions, adds=adds, lacks_nothing=lacks_nothing)
         return self._shelf
+
+    def _restore_lacking(self) -> bool:
+        """A checkout that is behind has not dropped the objects that it lacks. Return whether any of them still exists."""
+        is_lacking = False
+        for kind, marks in self._lacking.items():
+            for identity in marks.keys() & self._former[kind].keys():
+                self._shelf.own.declared[kind][identity] = self._former[kind].pop(identity)
+                is_lacking = True
+        return is_lacking
 
     def undeclared(self) -> Iterator[dict[str, Any]]:
         for kind, objects in self._existing():
@@ -117,7 +168,8 @@ class _Tracker:
                         "id": one.identity,
                         "name": one.name,
                         "keys": one.head,
-                        "former": is_former,
+                        "former": is_former and not self._missing,
+                        "newer": is_former and bool(self._missing),
                         "shared": shared,
                     }
 

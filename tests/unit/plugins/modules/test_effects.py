@@ -28,7 +28,7 @@ def lines(monkeypatch):
         found[:] = with_effects(result)
         return result
 
-    monkeypatch.setattr(errors, "run", lambda module, main: run(module, lambda one: watched(main, one)))
+    monkeypatch.setattr(errors, "run", lambda module, main, *_rest: run(module, lambda one: watched(main, one)))
     return found
 
 

@@ -35,7 +35,7 @@ def effects(monkeypatch):
         found[:] = map(effects_of, result["changes"])
         return result
 
-    monkeypatch.setattr(errors, "run", lambda module, main: run(module, lambda one: watched(main(one))))
+    monkeypatch.setattr(errors, "run", lambda module, main, *_rest: run(module, lambda one: watched(main(one))))
     return found
 
 

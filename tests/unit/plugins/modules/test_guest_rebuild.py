@@ -551,3 +551,12 @@ def test_old_confirmation_does_not_point_at_the_next_guest(site, lines):
     message = site.module(VirtualMachine, **lines)["msg"]
     assert "`app2` is gone or renamed, and another guest `shop` now has its VMID. Delete the old lines" in message
     assert ("310 shop" in message, site.writes) == (False, [])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("pool", ["next", None])
+def test_rebuilt_guest_gets_the_pool_of_its_entry(site, pool):
+    site.in_service(VM)
+    site.call("POST", "/pools", poolid="next")
+    site.converge(asked(VM, pool=pool))
+    assert [row.get("pool") for row in site.call("GET", "/cluster/resources", type="vm")] == [pool]

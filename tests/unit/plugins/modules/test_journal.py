@@ -23,7 +23,7 @@ def test_nothing_is_logged(module, arguments, monkeypatch):
     logged = []
     monkeypatch.setattr("syslog.syslog", lambda *message: logged.append(message))
     monkeypatch.setattr(basic, "has_journal", False, raising=False)
-    monkeypatch.setattr(errors, "run", lambda ansible_module, _work: ansible_module.log("done"))
+    monkeypatch.setattr(errors, "run", lambda ansible_module, *_work: ansible_module.log("done"))
     # Ansible always says so, and it counts more than what the module says
     with patch_module_args({**arguments, "_ansible_no_log": False}):
         module.main()

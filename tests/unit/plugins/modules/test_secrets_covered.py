@@ -86,7 +86,7 @@ def test_a_canary_is_found_plain_and_in_base64() -> None:
 def _run(call: canaries.Call, arguments: Mapping[str, Any], monkeypatch: Any, capfd: Any) -> str:
     """What the module prints. Nothing is asked: it is either no good, or the end of the test."""
     if call.where == "node":
-        monkeypatch.setattr(errors, "run", lambda module, _main: module.exit_json(changed=False))
+        monkeypatch.setattr(errors, "run", lambda module, *_main: module.exit_json(changed=False))
     connection = {} if call.where == "node" else {"api_host": "127.0.0.1", "api_port": 1, "api_timeout": 1}
     login = {} if call.where == "node" else {"api_token_id": "a@pve!b", "api_token_secret": "not so secret"}
     module = importlib.import_module(f"ansible_collections.baremetal.proxmox.plugins.modules.{call.module}")

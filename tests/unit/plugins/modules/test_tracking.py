@@ -25,7 +25,7 @@ class Site:
         self.file = root / "etc/pve/priv/baremetal-proxmox-declared/cluster/1.json"
         self.monkeypatch = monkeypatch
         (root / "etc/pve/priv").mkdir(parents=True)
-        monkeypatch.setattr(tracker, "Machine", lambda: Machine(root))
+        monkeypatch.setattr(record, "Machine", lambda: Machine(root))
 
     def send(self, request, check=False):
         found = []
@@ -126,7 +126,9 @@ def test_copies_share_a_record_and_other_inventories_do_not(site):
     assert site.former("/copy", **users("max")) == ["eva@pve"]
     assert site.former("/other", **users("ida")) == ["tom@pve"]
     assert site.former("/similar", pve_inventory_name="lab", **users("max")) == []
+    site.run("/a", pve_inventory_name="main", **users("eva", "max"))
     site.run("/a", pve_inventory_name="main", **users("max"))
+    assert not site.file.with_name("3.json").exists()
     assert site.former("/anywhere", pve_inventory_name="main") == ["eva@pve", "max@pve"]
 
 

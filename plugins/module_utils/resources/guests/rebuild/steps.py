@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ....api import guest_locks
 from ....api.connection import Api
@@ -59,6 +59,8 @@ class Steps:
             problem = f"a task has died, and left it locked ({guest.raw['lock']})."
             raise ProxmoxError(problem, hint=f"Unlock and remove guest {vmid} on {node}.")
         if rebuild.entry.untied:
+            if "pool" in item.values:
+                ties = replace(ties, pool="")
             tied.restore(ties, guest)
             rebuild.entry.untied = False
             rebuild.entry.write(self.survey.journal, vmid)

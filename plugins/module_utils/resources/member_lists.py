@@ -1,0 +1,28 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Options that list members, to which people also add by hand. See tracking/memory.py for what C(merged) does with them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+NOTE = (
+    "With O(state=merged), O(config[].{}) keeps the members that somebody else has added. It only loses those that an earlier"
+    " run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members."
+)
+
+
+@dataclass(frozen=True)
+class MemberList:
+    """C(kinds): under which the record of an inventory has these members as objects.
+
+    C(may_be_empty): otherwise, an empty list unsets the option. C(grants_access): every run warns of unlisted members.
+    """
+
+    option: str
+    kinds: Sequence[str] = ()
+    may_be_empty: bool = True
+    grants_access: bool = False

@@ -1,0 +1,249 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lists of members to which other people add, and guests that name their pool."""
+
+import json
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.pools import Pool
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.users import User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaRule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob
+from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison, recheck
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.team_site import STEP, Team, vms
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_absent_items import (  # noqa: F401
+    errors,
+)
+
+LOSSES = "loses the backup job prod, the role PVEVMAdmin of robot@pve"
+
+
+def prod(*vmids, **more):
+    return {
+        "pve_guest_vms": vms(120, 130),
+        "pve_access_users": [{"userid": "robot@pve"}],
+        "pve_access_pools": [{"poolid": "prod", "vms": list(vmids)}],
+        "pve_access_acls": [{"path": "/pool/prod", "ugid": "robot@pve", "roleid": "PVEVMAdmin"}],
+        "pve_backup_jobs": [{"id": "prod", "storage": "local", "pool": "prod", "schedule": "12:00"}],
+        **more,
+    }
+
+
+@pytest.fixture
+def team(tmp_path, monkeypatch):
+    return Team(tmp_path, monkeypatch)
+
+
+@pytest.fixture
+def shared(team):
+    team.site(prod(120, 130))
+    team.create_by_hand(200, pool="prod")
+    return team
+
+
+def as_written_by_0_5_0(file):
+    data = json.loads(file.read_text())
+    file.write_text(json.dumps({key: data[key] for key in ("name", "sources", "declared", "former")}))
+
+
+def test_guest_of_somebody_else_stays(shared):
+    assert (shared.site(prod(120, 130), check=True), shared.site(prod(120, 130))) == ([], [])
+    assert "does not list" not in shared.warned
+    assert shared.site(prod()) == ["update pool prod: vms -120 -130"]
+    assert shared.pools() == {120: None, 130: None, 200: "prod"}
+
+
+def test_guest_that_was_listed_leaves_once(shared):
+    assert f"! pool prod vms 120, 130, 200 → 120, 200 (interrupts) guest 130 {LOSSES}" in shared.plan(prod(120))
+    shared.site(prod(120), only=["guest"])
+    assert shared.site(prod(120)) == ["update pool prod: vms -130"]
+    assert f"guest 130 {LOSSES}" in shared.warned
+    shared.call("PUT", "/pools", poolid="prod", vms="130")
+    assert shared.site(prod(120)) == []
+
+
+@pytest.mark.parametrize("state", ["replaced", "overridden"])
+def test_other_states_remove_it_with_a_mark(shared, state):
+    inventory = prod(120, 130, pve_access_state=state)
+    assert f"(interrupts) guest 200 {LOSSES}" in shared.plan(inventory)
+    assert shared.site(inventory) == ["update pool prod: vms -200"]
+
+
+def test_record_of_0_5_0_only_lets_own_guests_leave(shared):
+    as_written_by_0_5_0(shared.record)
+    shared.site(prod(120), only=["guest"])
+    assert shared.site(prod(120)) == ["update pool prod: vms -130"]
+    assert "does not list 200, but that is kept" in shared.warned
+
+
+def test_nothing_leaves_without_a_record(shared):
+    shared.record.write_text('{"name": "", "sources": [], "declared": {}, "former": {}, "members": 1}')
+    assert shared.site(prod(120)) == []
+    assert "does not list 130, 200, but that is kept" in shared.warned
+
+
+def test_member_that_another_inventory_lists_stays(shared):
+    shared.site({"pve_inventory_name": "lab", "pve_access_pools": [{"poolid": "prod", "vms": [130]}]})
+    assert shared.site(prod(120)) == []
+
+
+def test_guest_moves_to_the_only_pool_that_lists_it(shared):
+    pools = [{"poolid": "prod", "vms": [120, 130]}, {"poolid": "test", "vms": [200]}]
+    shared.site(prod(pve_access_pools=pools))
+    assert shared.pools()[200] == "test"
+
+
+def test_move_out_of_an_unlisted_pool_is_marked(shared):
+    inventory = {"pve_access_pools": [{"poolid": "test", "vms": [200], "allow_move": True}]}
+    assert f"! create pool test guest 200 {LOSSES}" in shared.plan(inventory)
+    assert shared.site(inventory) == ["create pool test: vms +200"]
+
+
+def test_removal_of_a_pool_names_its_guests(shared):
+    inventory = {"pve_access_pools": [{"poolid": "prod", "state": "absent"}]}
+    assert f"guest 120, guest 130, guest 200 {LOSSES.replace('loses', 'lose')}" in shared.plan(inventory)
+    assert shared.site(inventory) == ["delete pool prod: vms -120 -130 -200"]
+
+
+def test_guest_that_is_added_during_the_run_stays(shared, monkeypatch):
+    shared.create_by_hand(201)
+    monkeypatch.setattr(Pool, "ready", lambda *_arguments: shared.call("PUT", "/pools", poolid="prod", vms="201"))
+    shared.site(prod(120))
+    assert shared.pools()[201] == "prod"
+
+
+def test_second_comparison_of_an_approved_run_keeps_members(shared):
+    host, call = shared.describe(prod(120, 130))
+    again = recheck.call_for(host.run, STEP, tracking.recorded(host, STEP, call))
+    planned = shared.run_module(planned_changes, **{**again.arguments, "wait": False})["planned"]
+    assert [one["change"] for one in planned if one["kind"] == "change"] == []
+
+
+def test_members_are_recorded_after_an_approval(shared, monkeypatch):
+    host, call = shared.describe(prod(120, 130, 200))
+    request = {**tracking.recording(host, tracking.CLUSTER, []), "unapproved": True}
+    compared = shared.run_module(planned_changes, steps=[comparison.entry_for(STEP, call)], tracking=[request])
+    assert shared.site(prod(120, 130), check=True) == []
+    monkeypatch.setattr(comparison, "describe", lambda _host: ([], []))
+    (record,) = comparison.record(shared.describe(prod(120, 130, 200, __pve_compared=compared))[0])
+    shared.run_module(planned_changes, **record.arguments)
+    assert shared.site(prod(120, 130)) == ["update pool prod: vms -200"]
+
+
+RULE = {"rule": "near", "type": "node-affinity", "nodes": ["pve1"]}
+LISTS = [
+    (Pool, {"poolid": "a"}, "storage", ["local", "spare", "far"], "/pools", {"poolid": "a", "storage": "far"}),
+    (User, {"userid": "eva@pve"}, "groups", ["a", "b", "c"], "/access/users/eva@pve", {"groups": "a,b,c"}),
+    (BackupJob, {"id": "job", "schedule": "12:00"}, "vmid", [101, 102, 103], "/cluster/backup/job", None),
+    (HaRule, RULE, "resources", ["vm:101", "vm:102", "vm:103"], "/cluster/ha/rules/near", None),
+]
+
+
+@pytest.mark.parametrize(("resource", "item", "option", "members", "path", "addition"), LISTS)
+def test_task_only_removes_what_it_has_listed(team, monkeypatch, resource, item, option, members, path, addition):
+    monkeypatch.setattr(HaRule, "ready", lambda *_arguments: None)
+    team.call("POST", "/storage", storage="far", type="dir", path="/var/lib/vz")
+    for vmid, group in zip((101, 102, 103), "abc", strict=True):
+        team.create_by_hand(vmid)
+        team.call("POST", "/cluster/ha/resources", sid=f"vm:{vmid}", state="ignored")
+        team.call("POST", "/access/groups", groupid=group)
+    team.apply(resource, {**item, option: members[:2]})
+    kind = {"type": "node-affinity"} if resource is HaRule else {}
+    team.call("PUT", path, **(addition or {option: ",".join(map(str, members)), **kind}))
+    config = {resource.module: {"config": [{**item, option: members[:1]}]}}
+    result = team.run_module(resources, config=config)
+    assert result["done"][0].endswith(f": {option} -{members[1]}")
+    assert ("does not list" in str(result["warnings"])) == (resource is User)
+    assert team.apply(resource, {**item, option: members[:1]}) == []
+    assert team.apply(resource, {**item, option: members[:1]}, state="replaced") != []
+
+
+def test_backup_job_still_changes_how_it_selects_guests(team):
+    team.call("POST", "/cluster/backup", id="job", schedule="12:00", vmid="101")
+    team.apply(BackupJob, {"id": "job", "all": True, "vmid": []})
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("state", ["merged", "replaced", "overridden"])
+def test_guests_name_a_pool_of_the_same_run(team, state):
+    inventory = {
+        "pve_access_state": state,
+        "pve_access_pools": [{"poolid": "a/b", "comment": "Web", "vms": [120]}, {"poolid": "a"}],
+        "pve_guest_defaults": {"pool": "a/b", "storage": "local", "running": False},
+        "pve_guest_vms": vms(120),
+        "pve_guests": [
+            {"name": "base", "kind": "vm", "vmid": 800, "template": True, "disk": "1G", "pool": "a"},
+            {"name": "app", "kind": "vm", "vmid": 140, "clone": 800},
+        ],
+    }
+    team.plan(inventory)
+    assert {one["kind"] for one in team.lines} == {"change"}
+    team.site(inventory)
+    assert team.pools() == {120: "a/b", 140: "a/b", 800: "a"}
+    assert (team.site(inventory), team.site(inventory, only=["access"])) == ([], [])
+
+
+@pytest.mark.parametrize("listed", [[], [130]])
+def test_existing_guest_moves_from_the_list_to_its_own_pool(shared, listed):
+    pools = [{"poolid": "prod", "vms": [120]}, {"poolid": "test", "vms": listed}]
+    inventory = prod(pve_access_pools=pools, pve_guest_vms=[*vms(120), *vms(130, pool="test")])
+    assert f"pool prod → test (interrupts) the guest leaves the pool prod, and {LOSSES}" in shared.plan(inventory)
+    assert [one["change"] for one in shared.lines] == ["update vm 130: pool", "create pool test"]
+    assert shared.site(inventory) == ["create pool test", "update vm 130: pool prod -> test"]
+    assert shared.site(inventory) == []
+
+
+def test_pool_that_a_guest_names_is_not_removed_as_unlisted(team):
+    team.call("POST", "/pools", poolid="theirs")
+    team.site({"pve_guest_vms": vms(120, pool="theirs"), "pve_access_pools": [], "pve_access_state": "overridden"})
+    assert team.pools() == {120: "theirs"}
+
+
+@pytest.mark.parametrize(
+    ("pool", "sentence"),
+    [
+        ({"poolid": "b", "vms": [120]}, "vms: lists guest 120, which has pool: a"),
+        ({"poolid": "a", "state": "absent"}, "cannot be absent, because guest 120 names this pool"),
+    ],
+)
+def test_conflict_stops_the_validation_and_the_run(team, errors, pool, sentence):  # noqa: F811
+    inventory = {"pve_guest_vms": vms(120, pool="a"), "pve_access_pools": [pool]}
+    assert sentence in str(errors(**inventory))
+    assert sentence in team.attempt(inventory)["msg"]
+    assert team.writes == []
+
+
+@pytest.mark.parametrize(("pool", "sentence"), [("prdo", "did you mean `prod`"), ("", "Use null"), ("a b", "pool name")])
+def test_wrong_pool_creates_nothing(shared, pool, sentence):
+    assert sentence in shared.module(VirtualMachine, config=vms(139) + vms(140, pool=pool))["msg"]
+    assert shared.writes == []
+
+
+def test_only_null_takes_a_guest_out_of_its_pool(shared):
+    shared.apply(VirtualMachine, *vms(200), state="replaced")
+    assert shared.pools()[200] == "prod"
+    assert shared.apply(VirtualMachine, *vms(200, pool=None)) == [
+        ("/pools", {"poolid": "prod", "vms": "200", "delete": "1"})
+    ]
+
+
+def test_container_is_created_in_its_pool(shared):
+    template = shared.root / "var/lib/vz/template/cache/os.tar.zst"
+    template.parent.mkdir(parents=True, exist_ok=True)
+    template.write_text("os")
+    shared.call("PUT", "/storage/local", content="images,rootdir,vztmpl")
+    item = {"vmid": 150, "ostemplate": "local:vztmpl/os.tar.zst", "rootfs": {"storage": "local"}, "pool": "prod"}
+    shared.apply(Container, item)
+    assert shared.pools()[150] == "prod"
+
+
+def test_gathered_guests_leave_their_membership_to_the_pools(shared):
+    gathered = shared.module(VirtualMachine, state="gathered")["gathered"]
+    assert [one["pool"] for one in gathered] == ["prod"] * 3
+    assert "prod" not in str(VirtualMachine().inventory_value(gathered))
