@@ -24,6 +24,9 @@ notes:
     one, C(subsystem_id) of a PCI device have to match. M(baremetal.proxmox.node_facts) returns them.
   - Directories have to exist on the node that the module runs on.
   - O(state=overridden) keeps mappings that a guest uses, with a warning.
+  - With O(state=merged), O(config[].map) keeps the members that somebody else has added. It only loses those that an earlier
+    run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members.
+  - The entries of one node in O(config[].map) count as one member.
 options:
   config:
     description: List of hardware mappings. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

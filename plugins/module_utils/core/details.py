@@ -94,11 +94,22 @@ def _describe_values(name: str, old: object, new: object) -> str:
 def _describe_members(name: str, old: object, new: object) -> str:
     if not (isinstance(old, list) and isinstance(new, list)):
         return ""
-    removed, added = _subtract(old, new), _subtract(new, old)
+    removed, added = _name_members(_subtract(old, new)), _name_members(_subtract(new, old))
     if not all(_may_show(name, member) for member in removed + added):
         return ""
     words = [f"-{member}" for member in removed] + [f"+{member}" for member in added]
     return _join_first(words, MOST_MEMBERS, " ")
+
+
+def _name_members(members: list[object]) -> list[object]:
+    """The member of an IP set is known by its address, and that of a hardware mapping by its node."""
+    names = []
+    for member in members:
+        if isinstance(member, Mapping):
+            names.append(member.get("cidr") or member.get("node") or member)
+        else:
+            names.append(member)
+    return names
 
 
 def _describe_keys(name: str, old: object, new: object) -> str:

@@ -20,6 +20,7 @@ from ..core.kinds import BOOL, INT, STR, array, properties
 from ..core.resource import Field, Item, Reference, Resource, Variant
 from . import cluster, in_use
 from .cluster import Node
+from .member_lists import NOTE, MemberList
 
 # Lower case, as the kernel writes it: Proxmox compares the texts when a guest starts
 _DEVICE = r"[0-9a-f]{4}:[0-9a-f]{4}"
@@ -73,6 +74,8 @@ class HardwareMapping(Resource):
         " has one, C(subsystem_id) of a PCI device have to match. M(baremetal.proxmox.node_facts) returns them.",
         "Directories have to exist on the node that the module runs on.",
         "O(state=overridden) keeps mappings that a guest uses, with a warning.",
+        NOTE.format("map"),
+        "The entries of one node in O(config[].map) count as one member.",
     )
     examples = """
 - name: Map a GPU of two nodes, a license dongle and a shared directory
@@ -101,6 +104,7 @@ class HardwareMapping(Resource):
 """
 
     path = "/cluster/mapping/{type}"
+    member_lists = (MemberList("map", key="node", may_be_empty=False),)
     key = Field(
         "id",
         "ID of the mapping.",

@@ -6,8 +6,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 NOTE = (
     "With O(state=merged), O(config[].{}) keeps the members that somebody else has added. It only loses those that an earlier"
@@ -20,9 +21,22 @@ class MemberList:
     """C(kinds): under which the record of an inventory has these members as objects.
 
     C(may_be_empty): otherwise, an empty list unsets the option. C(grants_access): every run warns of unlisted members.
+    C(key): what identifies a member that is a dictionary.
     """
 
     option: str
     kinds: Sequence[str] = ()
     may_be_empty: bool = True
     grants_access: bool = False
+    key: str = ""
+
+    def name_member(self, member: Any) -> str:
+        return str(member.get(self.key)) if self.key else str(member)
+
+    def read_entries(self, values: Mapping[str, Any]) -> list[Any]:
+        """Return the members in the values of an item. A value that could not be read has none."""
+        entries = values.get(self.option)
+        return entries if isinstance(entries, list) else []
+
+    def read_names(self, values: Mapping[str, Any]) -> set[str]:
+        return set(map(self.name_member, self.read_entries(values)))

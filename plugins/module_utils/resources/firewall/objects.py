@@ -22,6 +22,7 @@ from ...core.kinds import STR, Kind
 from ...core.parsers import read_address
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from .. import cluster
+from ..member_lists import NOTE, MemberList
 from ..sdn.objects import Vnet
 from . import existing, icmp, members, reorder, rules
 from .lockout import CLUSTER, FirewallResource, rules_of
@@ -248,6 +249,7 @@ class IpSet(_Collection):
         " Members of V(blacklist) cannot reach anything.",
         "New members are added before others are removed.",
         "An IP set that a firewall rule uses is not removed.",
+        NOTE.format("members"),
         LOCKOUT_NOTE,
     )
     examples = """
@@ -262,12 +264,13 @@ class IpSet(_Collection):
 """
 
     path = f"{CLUSTER}/ipset"
+    member_lists = (MemberList("members", key="cidr", grants_access=True),)
     key = Field("name", "Name of the IP set, in lower case.", pattern=rf"(?=.{{2,64}}$){LOWER}", meaning=LOWER_MEANING)
     fields = (
         Field("comment", "Comment."),
         Field(
             "members",
-            "All members of the IP set, each with a C(cidr), and optionally C(nomatch) and a C(comment).",
+            "Members of the IP set, each with a C(cidr), and optionally C(nomatch) and a C(comment).",
             # each member is a call of its own
             Kind(
                 "members",

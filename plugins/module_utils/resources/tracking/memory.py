@@ -15,9 +15,8 @@ from copy import deepcopy
 from dataclasses import replace
 
 from ...core.changes import Present, Wanted
-from ...core.findings import listed
-from ...core.grouping import collecting
-from ...core.resource import Resource
+from ...core.grouping import collecting, some
+from ...core.resource import Item, Resource
 from ..member_lists import MemberList
 from .record import Members, Objects, Record
 
@@ -50,17 +49,19 @@ class Memory:
         items = []
         with collecting(show) as warn:
             for item in wanted:
+                current = present[item.key].values if item.key in present else {}
                 values = dict(item.values)
                 for members in resource.member_lists:
-                    unlisted = self._observe(resource.module, item, members, present.get(item.key))
+                    unlisted = self._observe(resource.module, item, members, current)
                     if not (unlisted and _is_managed(members, item, state)):
                         continue
                     staying, reason = self._choose_staying(resource.module, item, members, unlisted, state)
-                    if staying:
-                        together = [*(values.get(members.option) or ()), *staying]
+                    kept = [entry for entry in members.read_entries(current) if members.name_member(entry) in staying]
+                    if kept:
+                        together = members.read_entries(values) + kept
                         values[members.option] = resource.field(members.option).kind.read(together)
-                    if staying and reason:
-                        problem = f"does not list {listed(sorted(staying))}, but that is kept {reason}"
+                    if kept and reason:
+                        problem = f"does not list {some(sorted(staying))}, but that is kept {reason}"
                         warn(item.finding(members.option, problem, warning=True))
                 items.append(replace(item, values=values))
         return items
@@ -70,15 +71,16 @@ class Memory:
         lacking = (self._lacking or {}).get(resource.module, {})
         kept = sorted(lacking.keys() & unlisted)
         if kept:
-            warn(f"The {resource.plural} {listed(kept)} are not listed, but kept {_BEHIND}.")
+            warn(f"The {resource.plural} {some(kept)} are not listed, but kept {_BEHIND}.")
         return kept
 
     def forget_departed(self, resource: Resource, present: Mapping[str, Present]) -> None:
         """After the changes: a member that has left belongs to whoever adds it again."""
         for identity, options in self.applied.get(resource.module, {}).items():
-            for option, members in options.items():
-                known = self._listed[resource.module, identity, option] | _read_members(present.get(identity), option)
-                options[option] = sorted(known.intersection(members))
+            current = present[identity].values if identity in present else {}
+            for members in resource.member_lists:
+                known = self._listed[resource.module, identity, members.option] | members.read_names(current)
+                options[members.option] = sorted(known.intersection(options[members.option]))
 
     def lists_all_members(self) -> bool:
         """Return whether this run has listed every member that the record has."""
@@ -89,11 +91,11 @@ class Memory:
                         return False
         return True
 
-    def _observe(self, kind: str, item: Wanted, members: MemberList, present: Present | None) -> set[str]:
+    def _observe(self, kind: str, item: Wanted, members: MemberList, current: Item) -> set[str]:
         """Note what the item lists, and return the existing members that it does not list."""
         option = members.option
-        named = set(map(str, item.values.get(option) or ()))
-        unlisted = _read_members(present, option) - named
+        named = members.read_names(item.values)
+        unlisted = members.read_names(current) - named
         self._listed[kind, item.key, option] = named
         dropped = unlisted & self._list_earlier_members(kind, item, members)
         self.applied.setdefault(kind, {}).setdefault(item.key, {})[option] = sorted(named | dropped)
@@ -135,8 +137,3 @@ def _is_managed(members: MemberList, item: Wanted, state: str) -> bool:
     if item.values.get(members.option):
         return True
     return members.may_be_empty and (members.option in item.values or state != "merged")
-
-
-def _read_members(present: Present | None, option: str) -> set[str]:
-    members = present.values.get(option) if present else None
-    return set(map(str, members)) if isinstance(members, list) else set()

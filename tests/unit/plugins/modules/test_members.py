@@ -9,10 +9,12 @@ import json
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.pools import Pool
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.access.users import User
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.firewall.objects import IpSet
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaRule
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import BackupJob
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.mappings import HardwareMapping
 from ansible_collections.baremetal.proxmox.plugins.modules import planned_changes, resources
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import tracking
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import comparison, recheck
@@ -219,7 +221,9 @@ def test_conflict_stops_the_validation_and_the_run(team, errors, pool, sentence)
     assert team.writes == []
 
 
-@pytest.mark.parametrize(("pool", "sentence"), [("prdo", "did you mean `prod`"), ("", "Use null"), ("a b", "pool name")])
+@pytest.mark.parametrize(
+    ("pool", "sentence"), [("prdo", "did you mean `prod`"), ("", "Use null"), ("a b", "pool name")]
+)
 def test_wrong_pool_creates_nothing(shared, pool, sentence):
     assert sentence in shared.module(VirtualMachine, config=vms(139) + vms(140, pool=pool))["msg"]
     assert shared.writes == []
@@ -247,3 +251,25 @@ def test_gathered_guests_leave_their_membership_to_the_pools(shared):
     gathered = shared.module(VirtualMachine, state="gathered")["gathered"]
     assert [one["pool"] for one in gathered] == ["prod"] * 3
     assert "prod" not in str(VirtualMachine().inventory_value(gathered))
+
+
+def test_ip_set_keeps_the_address_of_somebody_else(team):
+    def office(*numbers):
+        return {"name": "office", "members": [{"cidr": f"192.0.2.{number}"} for number in numbers]}
+
+    team.apply(IpSet, office(1, 2))
+    team.call("POST", "/cluster/firewall/ipset/office", cidr="192.0.2.3", nomatch="1", comment="Printer")
+    assert len(team.apply(IpSet, office(1))) == 1
+    assert team.result["done"] == ["update firewall_ipset office: members -192.0.2.2"]
+    assert "does not list 192.0.2.3" in str(team.result["warnings"])
+
+
+def test_mapping_keeps_the_node_of_somebody_else(team):
+    def dongle(*nodes):
+        return {"id": "dongle", "type": "usb", "map": [{"node": node, "id": "0529:0001"} for node in nodes]}
+
+    team.apply(HardwareMapping, dongle("pve1", "pve2"))
+    entries = [f"node=pve{number},id=0529:0001" for number in (1, 2, 3)]
+    team.call("PUT", "/cluster/mapping/usb/dongle", map=entries)
+    team.apply(HardwareMapping, dongle("pve1"))
+    assert team.result["done"] == ["update hardware_mapping usb:dongle: map -pve2"]
