@@ -28,7 +28,7 @@ _MOST_SOURCES = 32
 Objects = dict[str, dict[str, str]]
 # By kind, identity and option, the members of a list
 Members = dict[str, dict[str, dict[str, list[str]]]]
-SERVER = "server"
+SERVER, TASKS = "server", "tasks"
 _PRIVATE = "/etc/pve/priv"
 # The kinds whose lists of members release 0.5.0 applied without recording them
 _WITH_MEMBERS = ("pool", "user", "backup_job", "ha_rule")
@@ -43,6 +43,8 @@ def find_directory(scope: str) -> Path | None:
         return machine.path(f"{MARKS}/declared")
     if machine.lstat(_PRIVATE) is None:
         return None
+    if scope == TASKS:
+        return machine.path(f"{_PRIVATE}/baremetal-proxmox-members")
     return machine.path(f"{_PRIVATE}/baremetal-proxmox-declared/{scope}")
 
 

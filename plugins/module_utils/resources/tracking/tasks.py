@@ -14,9 +14,7 @@ from ...api.connection import Api
 from ...core.errors import ProxmoxError
 from ...core.options import Options
 from .memory import Memory
-from .record import Record, Shelf, find_directory
-
-_SCOPE = "tasks"
+from .record import TASKS, Record, Shelf, find_directory
 
 
 def run_task(runner: Any, module: Options, api: Api, wanted: Any) -> Any:
@@ -51,11 +49,11 @@ def remembering_members(module: Options) -> Iterator[Memory | None]:
 
 
 def _open_shelf(warn: Callable[[str], None]) -> Shelf | None:
-    directory = find_directory(_SCOPE)
+    directory = find_directory(TASKS)
     if directory is None:
         return None
     shelf = Shelf(directory, warn)
-    shelf.select(_SCOPE, "", {})
+    shelf.select(TASKS, "", {})
     return shelf
 
 

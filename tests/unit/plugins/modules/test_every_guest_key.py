@@ -78,6 +78,7 @@ TRACED = {
     "packages": (["nginx"], "^inside .*nginx"),
     "password": ("s3cr3t", "^call .*s3cr3t"),
     "pci": ({"hostpci0": "01:00"}, "^hostpci0: .*01:00"),
+    "pool": ("prod", "^pools .*'prod'"),
     "rootfs": ({"storage": "tank"}, "^rootfs: tank:"),
     "running": (True, "^runs True"),
     "smbios1": ({"serial": "A1"}, "^smbios1: .*serial=A1"),
@@ -235,6 +236,7 @@ def trace(estate, situation):
     lines = [f"{key}: {value}" for key, value in config.items()] + [f"call {write}" for write in estate.writes]
     lines += [f"on {estate.node_of(100)}", f"runs {estate.runs(100)}"]
     lines += [f"inside {estate.described.hosts([])}", f"firewall {system.entry.firewall}"]
+    lines.append(f"pools {[row.get('pool') for row in estate.call('GET', '/cluster/resources', type='vm')]}")
     return "\n".join(lines)
 
 
@@ -243,6 +245,7 @@ def trace(estate, situation):
 def test_key_takes_effect_or_is_named(tmp_path, monkeypatch, situation):
     kind, key = situation.kind, situation.key
     estate = Estate(tmp_path, monkeypatch)
+    estate.call("POST", "/pools", poolid="prod")
     estate.write("nodes/pve1/lxc/903.conf", estate.read("nodes/pve1/lxc/902.conf").replace("902", "903"))
     entry = {"name": "app", "kind": kind, "vmid": 100, **ORIGINS[kind][situation.origin], **NEEDS.get(key, {})}
     if situation.preset:
