@@ -20,7 +20,7 @@ from .configuration import Configuration, Context, Setting
 from .kernel_settings import DAEMON_RELOAD
 from .machine import Machine, require_root
 from .packages import ensure
-from .settings import time_zone
+from .time_zones import time_zone
 
 if TYPE_CHECKING:
     from ..core.options import Options

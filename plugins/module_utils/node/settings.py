@@ -20,16 +20,16 @@ from ..core.errors import InputError, ProxmoxError
 from . import kernel_pin
 from .boot import KernelParameters
 from .commands import Command
-from .configuration import HEADER, Configuration, Context, Refresh, RuntimeChange, Setting, Symlink, read_content
+from .configuration import HEADER, Configuration, Context, Refresh, RuntimeChange, Setting, Symlink
 from .kernel_settings import MODULE, kernel_parameters, loaded_modules, module_options, no_swap, sysctl, zfs_arc
 from .machine import Machine, require_root, resolve
+from .time_zones import time_zone
 
 if TYPE_CHECKING:
     from ..core.options import Options
 
 HOSTS = "/etc/hosts"
 CLOUD = "/etc/cloud/cloud.cfg.d"
-ZONES = "/usr/share/zoneinfo"
 CHRONY = "/etc/chrony/chrony.conf"
 CHRONY_SOURCES = "/etc/chrony/sources.d/baremetal-proxmox.sources"
 # debian/pve-ha-manager.default of pve-ha-manager, read by watchdog-mux.service
@@ -43,7 +43,6 @@ RESTART_ISCSID = Refresh("iscsid", Command(("systemctl", "try-restart", "iscsid.
 RELOAD_MULTIPATH = Refresh("multipath", Command(("systemctl", "reload-or-restart", "multipathd.service")))
 
 # also used by the validation of the inventory
-ZONE = re.compile(r"[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*")
 # RFC 7143, 4.2.7
 INITIATOR_NAME = re.compile(r"iqn\.\d{4}-\d{2}\.[a-z0-9.-]+(:[a-z0-9.:-]+)?|eui\.[0-9A-F]{16}|naa\.([0-9A-F]{16}){1,2}")
 WWID = re.compile(r"[A-Za-z0-9][\w.:+-]*")
@@ -147,20 +146,6 @@ def _hosts(text: str, fqdn: str, address: str, names: set[str]) -> str:
     if own not in known:
         lines.insert(next(place for place, words in enumerate(known) if words[:1] == ["127.0.0.1"]) + 1, " ".join(own))
     return "".join(f"{line}\n" for line in lines)
-
-
-def time_zone(name: str, on: Context) -> Iterable[Setting]:
-    """The same files as from timedatectl, which PVE/Systemd.pm calls."""
-    if not ZONE.fullmatch(name) or not (on.machine.path(f"{ZONES}/{name}").is_file() or on.early):
-        raise InputError(f"timezone: no time zone '{name}' in {ZONES}.")
-    path = "/etc/localtime"
-    found = read_content(on.machine, path)
-    same = isinstance(found, Symlink) and found.target.partition("/zoneinfo/")[2] == name
-    files: dict[str, str | Symlink | None] = {path: found if same else Symlink(f"{ZONES}/{name}")}
-    # Debian 13 no longer has this file
-    if on.machine.lstat("/etc/timezone"):
-        files["/etc/timezone"] = f"{name}\n"
-    yield Setting("timezone", files)
 
 
 def ntp_servers(servers: Sequence[str], on: Context) -> Iterable[Setting]:

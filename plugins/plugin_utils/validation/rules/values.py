@@ -15,7 +15,7 @@ from ....module_utils.core import identifiers
 from ....module_utils.core.errors import InputError
 from ....module_utils.core.findings import Finding, did_you_mean
 from ....module_utils.network.interfaces.checks import MTU
-from ....module_utils.node import boot, kernel_pin, kernel_settings, settings
+from ....module_utils.node import boot, kernel_pin, kernel_settings, settings, time_zones
 from ...common.ip import address
 from ...report.checks import problem as query_problem
 from ..inventory import Host, Inventory
@@ -34,7 +34,7 @@ _WATCHDOG = re.compile(rf"(?!(ipmi|none)$){kernel_settings.MODULE.pattern}")
 
 # Form of each value, or of each item of a list
 _FORMS: tuple[tuple[str, re.Pattern[str], str], ...] = (
-    ("pve_host_timezone", settings.ZONE, "a time zone such as Europe/Vienna"),
+    ("pve_host_timezone", time_zones.ZONE, "a time zone such as Europe/Vienna"),
     ("pve_host_watchdog", _WATCHDOG, "the name of a kernel module such as ipmi_watchdog"),
     ("pve_host_modules", kernel_settings.MODULE, "the name of a kernel module"),
     ("pve_host_module_blacklist", kernel_settings.MODULE, "the name of a kernel module"),
@@ -57,7 +57,7 @@ _FORMS: tuple[tuple[str, re.Pattern[str], str], ...] = (
     ("pve_power_ceph_accept", _CHECK, "a health check such as OSD_DOWN"),
     ("pve_host_kernel", kernel_pin.VERSION, kernel_pin.MEANING),
     ("pbs_server_kernel", kernel_pin.VERSION, kernel_pin.MEANING),
-    ("pbs_server_timezone", settings.ZONE, "a time zone such as Europe/Vienna"),
+    ("pbs_server_timezone", time_zones.ZONE, "a time zone such as Europe/Vienna"),
     (
         "pbs_server_ntp_servers",
         kernel_settings.ONE_LINE,
@@ -129,7 +129,7 @@ def zones(inventory: Inventory) -> Iterator[Finding]:
     known = zoneinfo.available_timezones()
     for host, role in _roles(inventory) if known else ():
         zone = host.get(f"{role}_timezone")
-        if zone and settings.ZONE.fullmatch(zone) and zone not in known:
+        if zone and time_zones.ZONE.fullmatch(zone) and zone not in known:
             problem = f"no time zone `{zone}` on the controller{did_you_mean(zone, known)}"
             yield host.place(f"{role}_timezone").finding(problem, warning=True)
 
