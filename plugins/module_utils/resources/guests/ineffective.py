@@ -90,12 +90,30 @@ def _container_login(outlook: Outlook) -> Iterator[Finding]:
 
 def _memory(outlook: Outlook) -> Iterator[Finding]:
     wanted = outlook.item.values.get("memory")
-    if wanted is None or wanted == outlook.after.get("memory", _MEMORY):
+    if wanted is None or _is_default_for_new_copies(outlook, "memory"):
+        return
+    if wanted == outlook.after.get("memory", _MEMORY):
+        yield from _less_memory_than_source(outlook, wanted)
         return
     reason = "an existing clone or imported VM keeps its own"
     if outlook.new:
         reason = "it does not fit the balloon or the NUMA nodes of the source"
     yield from outlook.without_effect("memory", reason, "Set memory in the entry")
+
+
+def _is_default_for_new_copies(outlook: Outlook, path: str) -> bool:
+    """Return whether a value comes from C(pve_guest_defaults), and the guest is an existing clone or imported VM."""
+    is_copy = bool(outlook.item.values.get("clone") or outlook.item.values.get("source"))
+    return is_copy and not outlook.new and outlook.written.is_default(path)
+
+
+def _less_memory_than_source(outlook: Outlook, memory: int) -> Iterator[Finding]:
+    if not (outlook.new and outlook.before and outlook.written.is_default("memory")):
+        return
+    inherited = outlook.before.get("memory", _MEMORY)
+    if isinstance(inherited, int) and memory < inherited:
+        problem = f"the new guest gets {memory} MiB from pve_guest_defaults, although its source has {inherited} MiB"
+        yield outlook.item.finding("memory", problem, "Set memory in the entry", warning=True)
 
 
 def _storage_of_guest(outlook: Outlook, parts: Sequence[Part]) -> Iterator[Finding]:
@@ -142,5 +160,7 @@ def _volume(outlook: Outlook, place: str, wanted: Entry, actual: Entry) -> Itera
 
 def _initial_size(outlook: Outlook, path: str, size: str, actual: Entry) -> Iterator[Finding]:
     """A larger volume meets it, and so does one without a limit."""
+    if _is_default_for_new_copies(outlook, path):
+        return
     if 0 < number_of_bytes(actual.get("size", "0G")) < number_of_bytes(size):
         yield from outlook.without_effect(path, "this volume only gets it when it is created", "Set disk in the entry")

@@ -110,9 +110,19 @@ def test_refused_before_the_copy_exists(estate, entry, error):
 def test_default_sizes_leave_an_existing_clone_alone(estate, entry):
     estate.converge(entry)
     outcome = estate.play(entry, defaults=SIZES)
-    assert outcome.changes == ()
-    for key in SIZES:
-        assert f"{key}: the value in pve_guest_defaults has no effect" in outcome.said
+    assert (outcome.changes, outcome.said) == ((), "")
+
+
+@pytest.mark.parametrize("entry", [CLONE, BOX_CLONE, VM | {"source": "local:import/one.ova"}])
+def test_default_memory_below_that_of_the_source_is_reported_at_creation(estate, entry):
+    (said,) = estate.converge(entry, defaults={"memory": 256}).splitlines()
+    assert "memory: the new guest gets 256 MiB from pve_guest_defaults, although its source has" in said
+    assert int(estate.config(100)["memory"]) == 256
+    assert estate.play(entry, defaults={"memory": 256}).said == ""
+
+
+def test_own_memory_below_that_of_the_source_is_not_reported(estate):
+    assert estate.converge(CLONE | {"memory": 256}, defaults={"memory": 300}) == ""
 
 
 @pytest.mark.parametrize(
