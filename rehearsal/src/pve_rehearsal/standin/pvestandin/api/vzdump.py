@@ -12,6 +12,7 @@ from ..backups import directory, dump, stores
 from ..errors import Failure, not_implemented
 from ..permissions import Permissions
 from ..registry import Context, endpoint
+from ..storage import imports
 from ..text import split_list, truth
 from . import backup
 
@@ -73,6 +74,8 @@ def _volume(ctx: Context, params: dict[str, Any]) -> str:
 
 @endpoint("GET", f"{_STORAGE}/content/{{volume}}")
 def attributes(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
+    if ":import/" in params["volume"]:
+        return imports.describe(params["volume"])
     store, name = stores.find(_volume(ctx, params))
     return store.attributes(name)
 

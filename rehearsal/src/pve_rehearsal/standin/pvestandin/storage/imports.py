@@ -28,6 +28,8 @@ _PROCESSORS, _MEMORY, _NETWORK, _DISK = "3", "4", "10", "17"
 _CONTROLLERS = {"5": "ide", "6": "scsi", "20": "sata"}
 _LINUX = {"36", "93", "94", "95", "96", "100", "101"}
 """Systems by CIM_OperatingSystem."""
+UNKNOWN_GIB = 2
+"""The size of a disk whose image is not copied."""
 
 
 def copy(source: str, volume: str) -> int | None:
@@ -47,6 +49,14 @@ def copy(source: str, volume: str) -> int | None:
             target.unlink(missing_ok=True)
             raise Failure(f"cannot import from '{source}' - {failure}") from failure
     return int(info["virtual-size"])
+
+
+def describe(volume: str) -> dict[str, Any]:
+    """Return what volume_size_info of PVE/Storage.pm says about a placeholder. Other volumes have no reliable size here."""
+    if not _is_placeholder(volume):
+        raise not_implemented("GET", f"/nodes/{paths.node_name()}/storage/{volume.partition(':')[0]}/content/{volume}")
+    file = _file(volume)
+    return {"path": str(file), "size": UNKNOWN_GIB << 30, "used": len(placeholders.CONTENT), "format": file.suffix[1:]}
 
 
 def _is_placeholder(source: str) -> bool:
