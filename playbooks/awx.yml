@@ -84,6 +84,8 @@
         credential: "{{ awx_project_credential | default(omit) }}"
         scm_update_on_launch: true
         default_environment: "{{ awx_project }}"
+      # the module does not mask a login or a query in the URL
+      no_log: "{{ awx_project_url is search('^https?://[^/]*@|[?]') }}"
 
     - name: Take the inventory from the project
       when: __awx_synced

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -12,8 +13,9 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..module_utils.core import installed, lasting
+from ..module_utils.core import installed, lasting, url_secrets
 from ..module_utils.core.identifiers import has_dot_segment
+from ..module_utils.gather import confidential
 from ..module_utils.node.files import write
 from ..plugin_utils.gather import inventory_files as inventory
 from ..plugin_utils.gather import new_inventory, project, route, source
@@ -31,6 +33,9 @@ SPEC = {
     "collection_url": {"type": "str", "default": ""},
     "collection_version": {"type": "str", "default": "HEAD"},
 }
+
+# In a line of YAML: all after the key header, or after a name that only a header has
+_HEADER = re.compile(r"(\b(?:headers?|Authorization|Cookie|[A-Z]\w*(?:-\w+)+):) \S.*")
 
 
 class ActionModule(ActionBase):
@@ -158,7 +163,19 @@ def _require_overwritable(directory: Path, existing: list[str], arguments: dict[
 
 
 def _diff(file: Path, before: str | None, after: str) -> dict[str, str]:
-    return {"before_header": str(file), "after_header": str(file), "before": before or "", "after": after}
+    before = _without_url_secrets(before or "", after)
+    return {"before_header": str(file), "after_header": str(file), "before": before, "after": after}
+
+
+def _without_url_secrets(before: str, after: str) -> str:
+    """Mask the lines of an overwritten file that are not gathered again."""
+    staying = set(after.splitlines(keepends=True))
+    lines = []
+    for line in before.splitlines(keepends=True):
+        if line not in staying:
+            line = _HEADER.sub(rf"\1 {url_secrets.STARS}", url_secrets.mask_paths(line))
+        lines.append(line)
+    return "".join(lines)
 
 
 def _project(arguments: dict[str, Any]) -> dict[str, str]:
@@ -224,7 +241,18 @@ def _machine(name: str, variables: Any, arguments: dict[str, Any]) -> inventory.
         )
     secret = [one for one in inventory.CONNECTION_SECRETS if one in variables]
     connection = _connection(variables, arguments)
-    return inventory.Machine(name, found, connection, secret, _known(variables, arguments["keep"]))
+    kept = _known(variables, arguments["keep"])
+    for variable, value in list(kept.items()):
+        if _has_url_secret(variable, value):
+            del kept[variable]
+            found["notes"].append({"scope": "host", "text": f"{variable}: {confidential.REASON}"})
+    return inventory.Machine(name, found, connection, secret, kept)
+
+
+def _has_url_secret(variable: str, value: object) -> bool:
+    items = value if isinstance(value, list) else [value]
+    dictionaries = [item for item in items if isinstance(item, dict)]
+    return any(map(confidential.find_options, [{variable: value}, *dictionaries]))
 
 
 def _data(value: Any) -> Any:

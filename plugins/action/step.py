@@ -11,6 +11,7 @@ from ansible.executor import module_common
 
 from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
+from ..module_utils.core.url_secrets import mask_values, stars
 from ..plugin_utils.common import repeats
 from ..plugin_utils.common.turns import TakesTurns
 from ..plugin_utils.history.actions import Recorded
@@ -41,6 +42,8 @@ class ActionModule(RecordsSteps):
         except AnsibleConnectionFailure:
             self.record_outcome(run, {"unreachable": True})
             raise
+        for key in result.keys() & {"msg", "notes"}:
+            result[key] = mask_values(result[key], stars)
         self.record_outcome(run, result)
         return result
 

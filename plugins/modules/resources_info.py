@@ -47,6 +47,8 @@ differences:
     - C(kind) is V(changed) or V(added) for a setting, V(removed) or V(new) for an item, or V(other).
     - C(path) leads to the setting. C(found) and C(wanted) have the whole option in which it starts.
     - For V(new), C(found) has the item, and for V(other) an explanation.
+    - For V(new), C(left_out) has a sentence for each part that an inventory cannot or must not have. If that is the whole item,
+      C(found) is null.
   returned: success
   type: list
   elements: dict

@@ -26,6 +26,7 @@ from ..cluster.membership import parse_json
 from ..core import wording
 from ..core.errors import ApiError, ConnectionLost, InputError, ProxmoxError, Timeout
 from ..core.findings import missing
+from ..core.url_secrets import mask_paths
 from ..core.wait import Deadline
 from ..node.commands import Command, value
 from ..node.files import write
@@ -112,7 +113,8 @@ class Proof:
         try:
             self.client.post(f"{self.place.api}/targets/{name}/test")
         except (ApiError, ConnectionLost) as error:
-            return getattr(error, "reason", None) or str(error)
+            # Proxmox quotes the URL of a webhook
+            return mask_paths(getattr(error, "reason", None) or str(error))
         if kind != "sendmail" or self.remote or not self.machine.lstat(mail.MAIN):
             return None
         return self._undelivered(

@@ -21,6 +21,8 @@ from .repeated import Repeated
 from .resource import Field, Item, Resource
 
 HIDDEN = "(secret)"
+# Before a change: a secret that is set, and one of which the API tells nothing
+PREVIOUS, UNREADABLE = "(set)", "(unknown)"
 
 
 @dataclass(frozen=True)
@@ -303,5 +305,15 @@ def outcome(resource: Resource, change: Change) -> tuple[Item, Item]:
     for name, value in change.to_set.items():
         one = resource.field(name)
         base[one.option] = HIDDEN if one.secret else value
+        if one.secret and change.present and change.action == "update":
+            before.update(_replaced_secret(resource, one, change.present))
     after = Present(change.key, change.label, base, {}).config(resource)
     return before, after
+
+
+def _replaced_secret(resource: Resource, secret: Field, present: Present) -> Item:
+    if resource.has_secret(secret, present.config(resource), present.raw):
+        return {secret.option: PREVIOUS}
+    if secret.marker or secret.readable:
+        return {}
+    return {secret.option: UNREADABLE}

@@ -10,6 +10,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from .url_secrets import mask_text, mask_values
+
 DESTROYS = "destroys"
 INTERRUPTS = "interrupts"
 MOVES_DATA = "moves data"
@@ -34,6 +36,11 @@ class Change:
     name: str = ""
     # for the reader of a plan. It may be a forecast, so an approval does not depend on it.
     summary: str = ""
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "subject", mask_text(self.subject))
+        object.__setattr__(self, "old", mask_values(self.old))
+        object.__setattr__(self, "new", mask_values(self.new))
 
     def __str__(self) -> str:
         what = " ".join(filter(None, (self.action, self.subject)))

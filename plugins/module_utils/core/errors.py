@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from .effects import Change
 from .findings import Finding
+from .url_secrets import mask_values, stars
 from .wording import with_done
 
 if TYPE_CHECKING:
@@ -196,10 +197,21 @@ def run(
     try:
         result = main(module)
     except ProxmoxError as error:
-        module.fail_json(**with_done(error.fail_args(), describe))
+        module.fail_json(**mask_values(with_done(error.fail_args(), describe), stars))
     except OSError as error:
         if error.errno is None:
             raise
         module.fail_json(**FileError(error).fail_args())
     else:
-        module.exit_json(**with_done(result, describe))
+        module.exit_json(**_without_url_secrets(with_done(result, describe)))
+
+
+def _without_url_secrets(result: dict[str, Any]) -> dict[str, Any]:
+    """Mask what describes a change. The other keys are data that somebody has asked for, such as C(gathered)."""
+    for key in result.keys() & {"before", "after", "changes", "diff"}:
+        result[key] = mask_values(result[key])
+    for key in result.keys() & {"msg", "stdout", "stderr", "warned"}:
+        result[key] = mask_values(result[key], stars)
+    if isinstance(result.get("modules"), dict):
+        result["modules"] = {name: _without_url_secrets(dict(part)) for name, part in result["modules"].items()}
+    return result

@@ -11,6 +11,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
+from .url_secrets import mask_refused, mask_text, mask_values, stars
+
 _LONGEST = 80
 # What other products call the same thing
 _SYNONYMS = {"ram": "memory", "cpus": "cores", "hostname": "name", "ip": "address", "gw": "gateway"}
@@ -64,6 +66,8 @@ class Invalid(ValueError):
 
 
 def expected(what: str, value: Any, hint: str = "") -> Invalid:
+    if isinstance(value, str):
+        value = mask_refused(value)
     return Invalid(f"expected {what}, found {show(value)}", hint)
 
 
@@ -71,7 +75,9 @@ def show(value: Any) -> str:
     """A value in a sentence."""
     if isinstance(value, bool):
         return str(value).lower()
-    text = str(value).replace("\n", " ")
+    if isinstance(value, (dict, list)):
+        value = mask_values(value, stars)
+    text = mask_text(str(value)).replace("\n", " ")
     text = text if len(text) <= _LONGEST else f"{text[:_LONGEST]}…"
     return f"'{text}'" if isinstance(value, str) else text
 

@@ -26,6 +26,7 @@ from urllib.parse import quote
 from ansible.module_utils.basic import AnsibleModule
 
 from .parsers import tidied
+from .url_secrets import STARS, is_url_key, mask_text, mask_values, stars, webhook_secrets
 
 HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
 # A shorter text of a wrong shape may be anywhere, and is not masked wherever it is
@@ -62,10 +63,14 @@ class Module(AnsibleModule):
         super().exit_json(**self._masked(result))
 
     def fail_json(self, msg: object, **result: Any) -> None:
-        super().fail_json(**self._masked({**result, "msg": str(msg) if isinstance(msg, BaseException) else msg}))
+        result["msg"] = str(msg) if isinstance(msg, BaseException) else msg
+        quoted = {secret for secret in webhook_secrets(self.params) if not is_word(secret)}
+        for key in result.keys() & {"msg", "problems"}:
+            result[key] = masked_inside(mask_values(result[key], stars), quoted, STARS)
+        super().fail_json(**self._masked(result))
 
     def _masked(self, kwargs: dict[str, Any]) -> dict[str, Any]:
-        kwargs.setdefault("invocation", {"module_args": shown(self.masked_spec, self.params)})
+        kwargs.setdefault("invocation", {"module_args": mask_values(shown(self.masked_spec, self.params), stars)})
         # Ansible would replace these inside other words as well
         words = {secret for secret in self.no_log_values if is_word(secret)}
         self.no_log_values -= words
@@ -79,7 +84,7 @@ class Module(AnsibleModule):
 
     def warn(self, warning: str, **options: Any) -> None:
         """Ansible adds warnings to the result after it is masked."""
-        super().warn(masked(warning, self.no_log_values, HIDDEN), **options)
+        super().warn(masked(mask_text(warning), self.no_log_values, HIDDEN), **options)
 
 
 def _spellings(secret: str) -> set[str]:
@@ -144,6 +149,10 @@ def _option(spec: Spec, name: Any) -> Mapping[str, Any]:
 
 def has_secrets(spec: Spec) -> bool:
     return any(option.get("no_log") or has_secrets(option.get("options") or {}) for option in spec.values())
+
+
+def has_urls(spec: Spec) -> bool:
+    return any(is_url_key(name) or has_urls(option.get("options") or {}) for name, option in spec.items())
 
 
 def _texts(value: Any) -> Iterator[str]:

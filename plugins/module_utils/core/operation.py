@@ -49,7 +49,7 @@ class Operation(ABC):
     def run(self) -> None:
         spec = {**self.arguments, **self.connection}
         options = {"argument_spec": spec, "supports_check_mode": True, **self.relations}
-        secret = masking.has_secrets(spec)
+        secret = masking.has_secrets(spec) or masking.has_urls(spec)
         # a comparison is sent without it (shipping/subjects.py)
         from .history import recorder
 

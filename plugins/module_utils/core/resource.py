@@ -20,6 +20,7 @@ from urllib.parse import quote
 from .effects import DESTROYS
 from .findings import Finding, Invalid, expected, listed, missing
 from .kinds import STR, Kind, option_name
+from .url_secrets import is_header_key, is_url_key, mask_url
 
 _SOUNDS_SECRET = re.compile("key|pass|secret|token")
 # What PVE::Tools::encode_text writes as %XX, octet by octet
@@ -135,9 +136,16 @@ class Field:
         try:
             return self._read(value)
         except Invalid:
-            if not self.secret:
+            is_url = is_url_key(self.option) and bool(self.meaning)
+            if is_url and isinstance(value, str) and not self.secret:
+                raise expected(str(self.meaning), mask_url(value, with_path=True)) from None
+            if not (self.secret or is_url or is_header_key(self.option)):
                 raise
-            raise Invalid(f"expected {self.meaning or 'a valid value'}, found a value that is not shown") from None
+            raise Invalid(f"expected {self.meaning or self._shape}, found a value that is not shown") from None
+
+    @property
+    def _shape(self) -> str:
+        return "a dictionary" if is_header_key(self.option) else "a valid value"
 
     def _read(self, value: Any) -> Any:
         result = self.kind.read(value)

@@ -12,6 +12,7 @@ from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from typing import Any
 
 from .effects import Change, Declared, Values, ordered
+from .url_secrets import mask_values
 
 Result = Mapping[str, Any]
 RUNNING_SYSTEM = "settings to the running system"
@@ -51,6 +52,8 @@ def settings(
     # of some there is only one, which is called like its kind
     subject = name if name.replace(" ", "_") == kind else f"{kind} {name}".strip()
     options = (*values.get("set", ()), *values.get("unset", ())) if action == "update" else ()
+    # only the whole item says whether it is a webhook
+    sides = mask_values(sides[0]), mask_values(sides[1])
     known = {**sides[1], **sides[0]}
     title = str(known.get("name") or known.get("hostname") or "") if "vmid" in known else ""
     return Declared(values, Change(action, subject, ordered(effects), *_differing(*sides), options, title, summary))

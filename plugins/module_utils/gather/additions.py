@@ -7,56 +7,94 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 
+from ..api.connection import Api
 from ..core.changes import Present, Wanted, read_present
+from ..core.findings import listed
 from ..core.resource import Item, Resource
 from ..resources.guests.common import ManagedGuest
-from ..resources.guests.drained import own_tags
+from . import guest_additions
+from .guest_additions import GuestComparison, Keys
 
-# The keys of a device that Proxmox or the modules choose
-_FILLED_IN = {"hwaddr", "macaddr", "model", "type", "name", "format", "size", "storage", "volume", "backup", "media"}
+
+@dataclass(frozen=True)
+class Addition:
+    """C(obstacle): why it cannot be written to the inventory."""
+
+    path: Keys
+    obstacle: str = ""
 
 
 def settings(resource: Resource, present: Present) -> Item:
-    """Return the values without the tags that the maintenance of a node gives its guests."""
-    if isinstance(resource, ManagedGuest) and "tags" in present.values:
-        return {**present.values, "tags": own_tags(present.values["tags"]) or None}
-    return present.values
+    return guest_additions.settings(present) if isinstance(resource, ManagedGuest) else present.values
 
 
-def paths(resource: Resource, item: Wanted, everything: Mapping[str, Present]) -> Iterator[tuple[str, ...]]:
+def find(api: Api, resource: Resource, item: Wanted, everything: Mapping[str, Present]) -> Iterator[Addition]:
     present = everything[item.key]
-    variant = resource.variants[present.label]
-    original = everything.get(str(item.values.get("clone"))) or read_present(resource, resource.fresh).get(item.key)
-    devices = {part.option for part in resource.parts} if isinstance(resource, ManagedGuest) else set()
-    if isinstance(resource, ManagedGuest) and resource.copied(item.values) and not original:
-        # any setting may be that of its source
+    if names := present.unknown.get(""):
+        yield Addition((), f"this collection does not support {listed(names)}")
+    if isinstance(resource, ManagedGuest):
+        source = everything.get(str(item.values.get("clone")))
+        yield from _of_guest(GuestComparison(api, resource, item, present, source))
         return
-    inherited = original.values if original else {}
-    initial = item.values.get("create_only") or ()
-    for option, value in settings(resource, present).items():
+    yield from map(Addition, _paths(resource, item, present))
+    yield from _secrets(resource, item, present)
+
+
+def _of_guest(comparison: GuestComparison) -> Iterator[Addition]:
+    guest, present, source = comparison.guest, comparison.present, comparison.source
+    if comparison.lacks_source:
+        yield Addition((), "only the settings in the inventory are compared, because any other may be from its source")
+        return
+    for path in dict.fromkeys(comparison.paths()):
+        if _is_missing_device(guest, present, path):
+            yield Addition(path, "not on the cluster, although a new guest would get it")
+        else:
+            yield Addition(path)
+    for secret in _secrets(guest, comparison.item, present):
+        option = secret.path[0]
+        is_inherited = source is not None and bool(source.raw.get(guest.field(option).name))
+        if not (is_inherited or comparison.is_from_image(option)):
+            yield secret
+
+
+def _is_missing_device(guest: ManagedGuest, present: Present, path: Keys) -> bool:
+    for part in guest.parts:
+        if part.option == path[0] and len(path) == (1 if part.single else 2):
+            slot = part.slot if part.single else path[1]
+            return slot not in part.by_slot(present.values.get(part.option))
+    return False
+
+
+def _secrets(resource: Resource, item: Wanted, present: Present) -> Iterator[Addition]:
+    for one in resource.fields:
+        is_told = (one.marker or one.readable) and not one.hides
+        if (
+            is_told
+            and one.option not in item.values
+            and resource.has_secret(one, present.config(resource), present.raw)
+        ):
+            yield Addition((one.option,), "only on the cluster, but secrets are not taken over")
+
+
+def _paths(resource: Resource, item: Wanted, present: Present) -> Iterator[Keys]:
+    variant = resource.variants[present.label]
+    fresh = read_present(resource, resource.fresh).get(item.key)
+    inherited = fresh.values if fresh else {}
+    for option, value in present.values.items():
         one, stated = resource.field(option), item.values.get(option)
         if value in (None, stated, inherited.get(option)) or one.transient or one.once:
             continue
-        if option in devices:
-            yield from _of_devices((option,), stated or {}, value, inherited.get(option) or {})
-        elif one.generated and one.default is None:
+        if one.generated and one.default is None:
             continue
-        elif option not in item.values:
+        if option not in item.values:
             if value != resource.default(variant, one):
                 yield (option,)
-        elif option in initial or _has_more_entries(value, stated):
+        elif _has_more_entries(value, stated):
             yield (option,)
 
 
 def _has_more_entries(value: object, stated: object) -> bool:
     """Such as the rules of a firewall."""
     return isinstance(value, list) and isinstance(stated, list) and len(value) > len(stated)
-
-
-def _of_devices(path: tuple[str, ...], stated: Item, found: Item, inherited: Item) -> Iterator[tuple[str, ...]]:
-    for key, value in found.items():
-        if isinstance(value, dict) and stated.get(key):
-            yield from _of_devices((*path, key), stated[key], value, inherited.get(key) or {})
-        elif key not in {*stated, *inherited, *_FILLED_IN}:
-            yield (*path, key)

@@ -19,7 +19,7 @@ from ..core.resource import Item, Resource
 from ..resources import postponing
 from ..resources.batch import Batch, Part
 from ..resources.guests.common import ManagedGuest
-from . import additions
+from . import additions, confidential
 from .resources import adoptable
 
 Keys = tuple[str, ...]
@@ -29,7 +29,8 @@ Keys = tuple[str, ...]
 class Difference:
     """C(path): the keys that lead to a value inside the item. C(found), C(wanted): the whole option in which the path starts.
 
-    For a new item, C(found) is that item. For the kind C(other), it is a sentence.
+    For a new item, C(found) is that item, if any of it can be adopted, and C(left_out) explains the rest.
+    For the kind C(other), it is a sentence.
     """
 
     variable: str
@@ -38,6 +39,7 @@ class Difference:
     path: Sequence[str] = field(default_factory=tuple)
     found: Any = None
     wanted: Any = None
+    left_out: Sequence[str] = field(default_factory=list)
 
     @property
     def value(self) -> Any:
@@ -82,21 +84,26 @@ def _of_list(part: Part, api: Api, resource: Resource, items: Sequence[Wanted]) 
         else:
             yield Difference(variable, item.key, "removed")
     planner = Planner(resource, part.params["state"], lambda: api.client.version)
-    for item in resource.settle(api, staying):
-        yield from _of_item(planner, item, present)
+    settled = resource.settle(api, staying)
+    sources = {str(item.values["clone"]) for item in settled if item.values.get("clone")}
+    if not sources <= present.keys():
+        present = read_present(resource, resource.rows(api)) | present
+    for item in settled:
+        yield from _of_item(api, planner, item, present)
     if not resource.single and resource.part != "files":
         listed = {*(item.key for item in items), *(part.params.get("keep") or ())}
         yield from _new(api, resource, listed)
 
 
 def _new(api: Api, resource: Resource, listed: set[str]) -> Iterator[Difference]:
-    items = adoptable(api, resource)
+    nodes = {}
     if isinstance(resource, ManagedGuest):
         nodes = {str(row["vmid"]): row["node"] for row in api.get("/cluster/resources", type="vm")}
-        items = [{**item, "node": nodes.get(str(item["vmid"]))} for item in resource.inventory_value(items)]
-    for item in items:
-        if (key := identity(resource, item)) not in listed:
-            yield Difference(_variable(resource), key, "new", found=item)
+    for key, item, notes in adoptable(api, resource, listed):
+        new = Difference(_variable(resource), key, "new", found=item, left_out=notes)
+        if item and isinstance(resource, ManagedGuest):
+            new = replace(new, found={**resource.inventory_value([item])[0], "node": nodes.get(key)})
+        yield new
 
 
 def identity(resource: Resource, item: Item) -> str:
@@ -106,7 +113,7 @@ def identity(resource: Resource, item: Item) -> str:
     return resource.identity(label, str(key), scopes)
 
 
-def _of_item(planner: Planner, item: Wanted, everything: Mapping[str, Present]) -> Iterator[Difference]:
+def _of_item(api: Api, planner: Planner, item: Wanted, everything: Mapping[str, Present]) -> Iterator[Difference]:
     resource, present = planner.resource, everything[item.key]
     about = Difference(_variable(resource), item.key, "other")
     if not present.known(resource) or item.label not in (None, present.label):
@@ -118,13 +125,24 @@ def _of_item(planner: Planner, item: Wanted, everything: Mapping[str, Present]) 
     except Refused as error:
         yield replace(about, found=error.findings[0].problem)
         return
-    added = [path for path in additions.paths(resource, item, everything) if not _overlaps(path, changed)]
+    added = []
+    for addition in additions.find(api, resource, item, everything):
+        if addition.path and _overlaps(addition.path, changed):
+            continue
+        if addition.obstacle:
+            yield replace(about, path=addition.path, found=addition.obstacle)
+        else:
+            added.append(addition.path)
+    withheld = set(confidential.find_options(present.config(resource)))
+    withheld.update(confidential.find_options({**resource.head(item.key, present.label), **item.values}))
     hidden = {resource.field(one.hides).option for one in resource.fields if one.hides and one.option in item.values}
     for path in (*changed, *added):
         option = path[0]
         if resource.field(option).secret or option in hidden or resource.part == "files":
             if path in changed:
                 yield replace(about, path=path[:1], found="secrets and files are not taken over")
+        elif option in withheld:
+            yield replace(about, path=path, found=f"differs, but {confidential.REASON}")
         elif option in present.unknown:
             yield replace(about, path=path, found=f"this collection does not support {present.unknown_names}")
         else:

@@ -16,6 +16,7 @@ from typing import Any
 
 from ..cluster.membership import Membership
 from ..cluster.running import resolve
+from ..core import url_secrets
 from ..core.errors import ProxmoxError
 from ..network.nics import devices
 from ..network.node import PENDING, NodeNetwork
@@ -24,6 +25,7 @@ from ..node import settings as _settings
 from ..node.boot import boot_loader, name_of
 from ..node.configuration import Configuration, Symlink, read_content
 from ..node.machine import Machine
+from . import confidential
 from .interfaces import adoptable
 from .resources import Found
 
@@ -219,7 +221,12 @@ def _repository(
         name = "none"
     if name == "none" or (strange and name != "enterprise"):
         seen = "; ".join(f"{uri} {suite} {' '.join(sorted(parts))}" for uri, suite, parts in [*own, *strange]) or "none"
+        seen = url_secrets.mask_text(seen)
         found.notes.append(f"{role}_repository: expected one of Proxmox's, found {seen}; apt's files are left alone")
+        found.add(f"{role}_repository", "none")
+        return None
+    if confidential.find_options({"url": own[0][0]}):
+        found.notes.append(f"{role}_repository_url: {confidential.REASON}; apt's files are left alone")
         found.add(f"{role}_repository", "none")
         return None
     # the role's default
@@ -241,6 +248,10 @@ def _ceph_repository(entries: Sequence[Entry], host: str, release: str | None, f
         found.add("pve_ceph_repository", "manual")
         return
     found.add("pve_ceph_release", line[1])
+    if confidential.find_options({"url": uri}):
+        found.notes.append(f"pve_ceph_repository_url: {confidential.REASON}; apt's files are left alone")
+        found.add("pve_ceph_repository", "manual")
+        return
     if name != host:
         found.add("pve_ceph_repository", name)
     if uri != CEPH_REPOSITORIES[name] + line[1]:

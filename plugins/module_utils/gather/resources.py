@@ -6,21 +6,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from ..core.changes import Present, read_present
+from ..core.kinds import option_name
 from ..core.resource import Item, Resource
 from ..resources.all import RESOURCES
 from ..resources.cluster import Node
 from ..resources.ha.objects import HaGroup, HaResource, HaRule
-from . import conflicts, firewall, ha
+from . import confidential, conflicts, firewall, ha
 from .screening import Screen, unsupported
 
 # Guests and firewalls have rules of their own for what Proxmox has accepted
 _UNSCREENED = ("pve_guest_", "pve_firewall_")
 # a directory may have thousands of users
 _MOST_NAMES = 10
+_INTO_VAULT = "Add it yourself, with the secret in the vault"
 
 
 @dataclass
@@ -46,20 +49,28 @@ def read(api: Any, part: str, found: Found) -> Found:
     screen = Screen(api, found.notes)
     for resource in of(part):
         if resource.known_in(api.client.version):
-            found.add(resource.variable, resource.inventory_value(_items(api, resource, found, screen)))
+            present = read_present(resource, resource.rows(api))
+            found.add(resource.variable, resource.inventory_value(_items(resource, present, found, screen)))
             found.notes += [f"{resource.variable}: {one}" for one in resource.unreadable(api)]
     return found
 
 
-def adoptable(api: Any, resource: Resource) -> list[Item]:
-    """Return the items that a gathered inventory would list."""
-    return _items(api, resource, Found(), Screen(api, []))
+def adoptable(api: Any, resource: Resource, listed: Container[str]) -> Iterator[tuple[str, Item | None, list[str]]]:
+    """Yield the key of each item that is not listed, what a gathered inventory would have of it, and the notes on the rest."""
+    found = Found()
+    screen = Screen(api, found.notes)
+    for key, one in sorted(read_present(resource, resource.rows(api)).items()):
+        if key in listed or resource.not_adopted(one.raw):
+            continue
+        found.notes.clear()
+        items = _items(resource, {key: one}, found, screen)
+        if items or found.notes:
+            yield key, next(iter(items), None), list(found.notes)
 
 
-def _items(api: Any, resource: Resource, found: Found, screen: Screen) -> list[Item]:
+def _items(resource: Resource, present: Mapping[str, Present], found: Found, screen: Screen) -> list[Item]:
     items: list[Item] = []
     fresh = read_present(resource, resource.fresh)
-    present = read_present(resource, resource.rows(api))
     others: dict[str, list[str]] = {}
     for one in (present[key] for key in sorted(present)):
         what = f"{resource.variable}: {resource.name} '{one.key}'"
@@ -81,6 +92,13 @@ def _items(api: Any, resource: Resource, found: Found, screen: Screen) -> list[I
             if not item:
                 continue
         variant = resource.variants[one.label]
+        withheld = confidential.find_options(item)
+        if set(withheld) & set(map(option_name, variant.needed)):
+            found.notes.append(f"{what} as a whole: {confidential.REASON}. {_INTO_VAULT}")
+            continue
+        for option in withheld:
+            found.notes.append(f"{what}: {option}: {confidential.REASON}. {_INTO_VAULT}")
+            del item[option]
         secrets = [
             secret.option
             for secret in resource.fields

@@ -13,6 +13,7 @@ from functools import lru_cache
 from typing import Any
 
 from ...module_utils.core.findings import Finding, did_you_mean
+from ...module_utils.core.url_secrets import is_header_key, is_url_key, mask_refused, mask_url
 
 HIDDEN = "a hidden value"
 # If all hosts have a finding, they are listed up to this number
@@ -41,7 +42,11 @@ class Place:
 
     def wrong(self, expected: str, value: Any, hint: str = "") -> Finding:
         """For a value that is not what the variable takes."""
-        return self.finding(f"expected {expected}, found {show(value, secret=self.secret)}", hint)
+        key = self.path.rpartition(".")[2]
+        if is_url_key(key) and isinstance(value, str):
+            value = mask_url(value, with_path=key == "url")
+        secret = self.secret or is_header_key(key)
+        return self.finding(f"expected {expected}, found {show(value, secret=secret)}", hint)
 
 
 def missing_reference(
@@ -93,6 +98,7 @@ def show(value: Any, *, secret: bool = False) -> str:
     if isinstance(value, bool):
         return str(value).lower()
     if isinstance(value, str):
+        value = mask_refused(value)
         text = value if len(value) <= _LONGEST else value[:_LONGEST] + "…"
         return "'" + text.replace("\n", " ") + "'"
     return str(value)

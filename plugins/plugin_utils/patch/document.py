@@ -19,7 +19,9 @@ import yaml
 from yaml.composer import Composer
 from yaml.resolver import Resolver
 
+from ...module_utils.core import url_secrets
 from ...module_utils.core.kinds import option_name
+from ...module_utils.gather import confidential
 from ..common.findings import looks_secret
 
 TEMPLATE = re.compile(r"{[{%#]|^#jinja2:")
@@ -201,6 +203,26 @@ def _plain_secrets(root: yaml.Node, secrets: Collection[str]) -> Iterator[yaml.N
             for key, value in node.value:
                 if looks_secret(str(key.value)) and _may_be_secret(value):
                     yield value
+            yield from _url_secrets(node)
+
+
+def _url_secrets(mapping: yaml.MappingNode) -> Iterator[yaml.Node]:
+    """Yield the URLs and headers that have a password or a token in them."""
+    nodes = {str(key.value): value for key, value in mapping.value}
+    item: dict[str, object] = {}
+    for key, node in nodes.items():
+        if isinstance(node, yaml.MappingNode) and url_secrets.is_header_key(key):
+            item[key] = {str(name.value): _literal_text(value) for name, value in node.value}
+        else:
+            item[key] = _literal_text(node)
+    return (nodes[key] for key in confidential.find_options(item))
+
+
+def _literal_text(node: yaml.Node) -> str:
+    """Return a scalar in which Ansible's templates look like Proxmox's references to secrets."""
+    if not isinstance(node, yaml.ScalarNode) or node.tag.startswith("!vault"):
+        return ""
+    return re.sub(r"\{\{.*?\}\}|\{%.*?%\}", "{{ secrets.value }}", node.value)
 
 
 def _may_be_secret(node: yaml.Node) -> bool:

@@ -54,6 +54,9 @@ class Draft:
             if found.kind == "new" and not self._is_adopted(found):
                 self.undeclared.append(f"{BY_VARIABLE[found.variable].name} {found.key}")
                 continue
+            self.kept += found.left_out
+            if found.kind == "new" and found.found is None:
+                continue
             if any(mask in str(difference.found) for mask in _MASKS):
                 difference = Difference(found.variable, found.key, "other", found="it contains a secret")
             try:
@@ -63,6 +66,7 @@ class Draft:
                 state = "differs" if "vault" in str(kept) else self._state(difference)
                 reason = str(kept) if difference.kind == "other" else f"{state}, but {kept}"
                 self.kept.append(f"{kept.where}: {name}: {reason}")
+        items.finish()
 
     @property
     def root(self) -> Path:

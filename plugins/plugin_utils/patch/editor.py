@@ -73,6 +73,13 @@ class Editor:
         for parent, spot in members:
             self._members[parent.node].removed.add(children(parent.node).index(spot.node))
 
+    def remove_if_emptied(self, spot: Spot) -> None:
+        """Remove a mapping with its key if it loses all members, and gains none."""
+        members = self._members.get(spot.node)
+        if members and not members.keys and len(members.removed) == len(spot.node.value):
+            self.remove(spot)
+            del self._members[spot.node]
+
     def insert(self, spot: Spot, position: int, values: Sequence[object]) -> None:
         elements = self._growing(spot, position).elements[position]
         # hosts that share a list each ask for it

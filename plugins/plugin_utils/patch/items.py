@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
@@ -30,6 +31,10 @@ from .sources import Sources
 
 BY_VARIABLE = {one.variable or one.module: one for one in RESOURCES}
 _PLACEMENT_KEYS = {"resources": "guests", "nodes": "nodes", "comment": "comment"}
+# For these, a value in the entry replaces only that value of pve_guest_defaults
+_SIZES = ("memory", "disk")
+# If such a table is empty, the guest does not get its first interface either
+_TABLES = ("networks", "ipconfig")
 _DERIVED = "it follows from other variables"
 
 
@@ -50,6 +55,7 @@ class Items:
         self.site = replace(site, defaults=read_defaults(site.defaults))
         self._positions: dict[str, dict[str, int]] = {}
         self._new: dict[str, list[object]] = {}
+        self._shrunk: list[Spot] = []
 
     def as_written(self, difference: Difference) -> tuple[str, Difference]:
         """Return the name of the item, and the difference in its terms."""
@@ -81,6 +87,13 @@ class Items:
         if target.entry:
             return self._of_guest(resource, target, difference)
         return self._set(resource, target, difference)
+
+    def finish(self) -> None:
+        """Remove the tables of interfaces that have lost their last entry."""
+        for table in self._shrunk:
+            # otherwise, the next patch lists the first interface
+            with suppress(Kept):
+                self.editor(table).remove_if_emptied(table)
 
     @cached_property
     def _guests(self) -> dict[str, tuple[int, Entry]]:
@@ -149,13 +162,16 @@ class Items:
                 target.spot.require_all_literal()
                 raise Kept(str(target.spot), _DERIVED)
             return self._set(resource, Target(firewall, target.written["firewall"]), difference)
-        self._require_own(target, [key])
+        if key not in _SIZES:
+            self._require_own(target, [key])
         if key == "address" and target.written.get(key) == NETBOX:
             raise Kept(str(target.spot), "it comes from NetBox")
         if key in ("features", "agent") and key not in target.written:
             # the key replaces that of the preset
             difference = replace(difference, path=(key,))
         spot = self._set(resource, target, difference, null=key in {*NETWORK, *self.site.defaults})
+        if key in _TABLES and difference.found and (table := target.spot.get(key)):
+            self._shrunk.append(table)
         if key in ("address", "vlan") and "vmid" not in target.written:
             # the rule in pve_guest_vmid would now derive another one
             self.editor(spot).new_keys(target.spot)["vmid"] = int(difference.key)

@@ -34,6 +34,9 @@ _EMPTY: dict[str, object] = {"ssh_keys": [], "packages": [], "disks": {}, "mount
 def translated(difference: Difference, entry: Entry, written: Mapping[str, Any]) -> Difference:
     """Return the difference with the key and the form that the entry uses."""
     path, value = tuple(difference.path), difference.value
+    if path[-1] == "storage" and difference.kind == "added":
+        # the key storage is for all volumes of the guest
+        return difference
     key = entry.written_as.get(".".join(path), "").removeprefix(DEFAULTS)
     if not key and at(written, path[:-1]) is None:
         key = _SHORT[entry.kind].get(path[:-1], {}).get(path[-1], "")

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +26,9 @@ from .model import Call, Phase, Problem, Work
 
 PHASE = Phase("patch", hosts="machines", compared=False)
 _LISTS = {one.module for one in RESOURCES if one.part == "cluster" and one.variable and not one.single} - {"sdn"}
+# Without the lists in which the backup storages of a cluster have objects of their own
+_SERVER_LISTS = {one.module for one in RESOURCES if one.part == "backup_server" and one.variable and not one.single}
+_SERVER_LISTS -= {"pbs_acl", "pbs_namespace", "pbs_prune_job", "pbs_token", "pbs_user"}
 _OF_CEPH = ("ceph_crush_rule", "ceph_pool", "ceph_fs")
 # Other roles and variables set these, so they are no additions by hand
 _ELSEWHERE = {
@@ -52,10 +55,7 @@ def _of_cluster(host: Host) -> dict[str, Any]:
     for kind in guest.KINDS:
         config[kind]["offline"] = "skip"
     config = dict(removals.added(host, config))
-    # an empty list finds the new objects, and the state keeps its module from being skipped
-    for name in _LISTS:
-        if not config.get(name, {}).get("config"):
-            config[name] = {**config.get(name, {}), "config": [], "state": "replaced"}
+    _add_empty_lists(config, _LISTS)
     config["sdn"] = {name: [] for name in SDN_LISTS} | config["sdn"]
     config["ha"] = {
         option: [*values.get(f"pve_ha_{option}", ()), *values.absent(f"pve_ha_{option}")]
@@ -63,6 +63,13 @@ def _of_cluster(host: Host) -> dict[str, Any]:
     }
     config["ha"]["state"] = values["pve_ha_state"] if config["ha"]["guests"] else "replaced"
     return config
+
+
+def _add_empty_lists(config: dict[str, Any], modules: Iterable[str]) -> None:
+    """An empty list finds the new objects, and the state keeps its module from being skipped."""
+    for name in modules:
+        if not config.get(name, {}).get("config"):
+            config[name] = {**config.get(name, {}), "config": [], "state": "replaced"}
 
 
 def _answering(host: Host) -> list[str]:
@@ -115,6 +122,7 @@ def read(host: Host) -> Work:
         lists = resources.lists(host, "pbs_server")
         alerts.make_room(host, lists, alerts.OF_SERVER)
         config |= removals.added(host, lists)
+        _add_empty_lists(config, _SERVER_LISTS)
     yield Call({"config": config})
 
 
@@ -164,7 +172,7 @@ def write(host: Host) -> Work:
         yield Problem(f"{kept.where}: {kept}, so it was not written. Move the secret into the vault.")
         return
     if not text:
-        lines.append("The patch is empty.")
+        lines.append("None of this is in the patch." if lines else "The patch is empty.")
     elif host.run.check_mode:
         lines.append("Check mode does not write the patch.")
     else:

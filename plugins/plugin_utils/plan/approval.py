@@ -11,11 +11,12 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ...module_utils.core.errors import InputError
+from ...module_utils.core.url_secrets import mask_values
 from ..phases import guest, guest_system, inner_servers, server_guest
 from ..phases.context import Host
 from ..phases.registry import STEPS
 from ..validation import handover
-from . import artifacts, former
+from . import artifacts, former, mismatch
 from .approval_rules import GUEST_SYSTEM, RULES, SERVER_GUEST, SET_UP, ApprovedPlan
 from .lines import Line, complete
 from .page import page
@@ -44,7 +45,12 @@ def refusal(host: Host, lines: Sequence[Line]) -> list[str]:
         heading = (
             "The project has another commit than in the plan, so its hooks may do other things. Nothing was changed."
         )
-    return [heading, *page(extra), PLAN_AGAIN] if extra else []
+    return [heading, *explained(host, extra, lines), PLAN_AGAIN] if extra else []
+
+
+def explained(host: Host, extra: Sequence[Line], lines: Sequence[Line]) -> list[str]:
+    """Return the page of the refused lines, and the values in which they differ from approved ones."""
+    return [*page(extra), *mismatch.describe(extra, ApprovedPlan(_read(host, lines)))]
 
 
 def _outdated(host: Host, one: Line) -> bool:
@@ -76,7 +82,13 @@ def _read(host: Host, now: Sequence[Line]) -> list[Line]:
         found = None
     if not isinstance(found, list) or not all(map(_is_line, found)):
         raise InputError(f"{source} is not a plan.", hint="Write one with plan.yml and -e pve_plan_file=FILE.")
-    return list(map(complete, found))
+    return [_with_masks(complete(one)) for one in found]
+
+
+def _with_masks(one: Line) -> Line:
+    """The plan of an earlier release has the secrets of URLs and headers in clear."""
+    webhook = "notification_target webhook:" in one["subject"]
+    return {**one, "old": mask_values(one["old"], webhook=webhook), "new": mask_values(one["new"], webhook=webhook)}
 
 
 def _is_line(one: object) -> bool:

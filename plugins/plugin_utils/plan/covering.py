@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ...module_utils.core.changes import HIDDEN
 from ...module_utils.resources.guests import creation
 from ..phases.registry import STEPS
 from .lines import Line
@@ -76,7 +77,12 @@ def _is_part_of_change(approved: Line, now: Line) -> bool:
     """A resumed run may change fewer settings, but each from its approved old value to its approved new one."""
     unset = now["old"].keys() - now["new"].keys()
     may_unset = approved["old"].keys() - approved["new"].keys()
-    return unset <= may_unset and _within(now["new"], approved["new"]) and _within(now["old"], approved["old"])
+    return unset <= may_unset and _within(now["new"], approved["new"]) and _within(known_values(now), approved["old"])
+
+
+def known_values(now: Line) -> dict[str, object]:
+    """Return the old values without replaced secrets, which the plan of an earlier release does not mention."""
+    return {key: value for key, value in now["old"].items() if now["new"].get(key) != HIDDEN}
 
 
 def _without_mark(one: Line) -> Line:

@@ -10,7 +10,6 @@ from ..phases.context import Data, Run
 from ..phases.model import Call, Step
 from . import approval, comparison
 from .lines import complete
-from .page import page
 
 STEP = comparison.PHASE.steps["compare.check"]
 
@@ -36,4 +35,4 @@ def refusal(run: Run, step: Step, call: Call, answer: Data) -> list[str]:
     if not extra:
         return []
     heading = f"{approval.VARIABLE}: the approved plan does not have the following, so the run stops here."
-    return [heading, *page(extra), approval.PLAN_AGAIN]
+    return [heading, *approval.explained(run.own, extra, lines), approval.PLAN_AGAIN]

@@ -21,6 +21,7 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils.core.errors import Refused
 from ...module_utils.core.findings import Finding, Invalid
 from ...module_utils.core.masking import masked
+from ...module_utils.core.url_secrets import mask_paths, mask_text
 from ..common.findings import HIDDEN, Place, looks_secret
 from . import presence
 from .answers import as_typed
@@ -137,6 +138,7 @@ class Values(Mapping[str, Any]):
                 found = Reading(findings=(error.finding.inside(name),))
             except AnsibleError as error:
                 reason = " ".join(str(error.message).split()).rstrip(".")
+                reason = mask_paths(reason)
                 # the rest depends on where Python's stack was full
                 reason = re.sub(r"(?<=recursion depth exceeded).*", "", reason)
                 hint = _FROM_INVENTORY if _RELATIVE_FILE.search(reason) else ""
@@ -238,5 +240,6 @@ class Values(Mapping[str, Any]):
 
 
 def without_secrets(finding: Finding, hidden: Collection[str]) -> Finding:
-    problem, hint, general = (masked(text, hidden, HIDDEN) for text in (finding.problem, finding.hint, finding.general))
+    texts = map(mask_text, (finding.problem, finding.hint, finding.general))
+    problem, hint, general = (masked(text, hidden, HIDDEN) for text in texts)
     return replace(finding, problem=problem, hint=hint, general=general)

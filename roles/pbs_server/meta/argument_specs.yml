@@ -46,6 +46,7 @@ argument_specs:
           For C(playbooks/install.yml): ISO image of Proxmox Backup Server on the controller.
       pbs_server_media:
         type: str
+        no_log: true
         version_added: 0.3.0
         description: URL of the prepared image, for a BMC that cannot fetch it from the controller. See C(pve_install_media).
       pbs_server_subscription_key:

@@ -105,6 +105,9 @@ class GuestSnippet(Resource):
         if item.get("storage"):
             yield Reference("storage", Storage, str(item["storage"]))
 
+    def has_secret(self, secret: Field, item: Item, row: Mapping[str, Any]) -> bool:
+        return bool(row["copies"])
+
     def consent(self, key: str, row: Mapping[str, Any]) -> str:
         return _volume(key)
 

@@ -82,6 +82,16 @@ def test_a_host_that_is_off_is_left_out(monkeypatch: pytest.MonkeyPatch, tmp_pat
     assert list(yaml.safe_load((tmp_path / "hosts.yml").read_text())["all"]["children"]["pve"]["hosts"]) == ["pve2"]
 
 
+def test_secret_in_a_kept_url_is_neither_copied_nor_shown() -> None:
+    urls = {"pve_host_keyring_url": "https://me:canary@mirror.invalid/key", "pbs_server_keyring_url": "https://a/key"}
+    variables = {"found": {"inventory": machine("pve1").found}, **urls}
+    found = inventory_files._machine("pve1", variables, {"found": "found", "keep": list(urls)})
+    assert list(found.kept) == ["pbs_server_keyring_url"]
+    assert found.found["notes"][-1]["text"].startswith("pve_host_keyring_url: ")
+    before = "- url: https://chat.invalid/canary\n  header:\n    X-Key: canary\n- header: {Room: canary}\n"
+    assert "canary" not in str(inventory_files._diff(Path("pve.yml"), before, ""))
+
+
 def test_an_existing_inventory_does_not_lose_it(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     gather(monkeypatch, tmp_path, ["pve1", "pve2"])
     with pytest.raises(AnsibleActionFail, match="would lose pve1"):

@@ -158,6 +158,7 @@ def test_plan_is_empty_after_the_patch(example, seed, tmp_path, monkeypatch):
         item = "|".join(map(re.escape, team.names_of(change["item"])))
         for option in (*change.get("set", ()), *change.get("unset", ())):
             assert re.search(rf"\.yml:\d+: \w+\[({item})\]\.{option.replace('networks', 'vlan')}: ", named), change
+    assert "[by-hand]" not in team.patch("all")
     assert trial._errors(inventory, {}, DataLoader()) == set()
     assert comments(inventory) == before
     assert host_of(inventory).values["pve_guests"][-1]["disk"] == "1G"
@@ -178,7 +179,9 @@ def test_all_kinds_of_resources(release, tmp_path, monkeypatch):
     output = apply_patch(cluster.api, inventory, file)
     assert "outdated" not in inventory.read_text(), output
     assert cluster.converge(test_inventory.plain(DataLoader().load(inventory.read_text()))["pve"]["vars"]) == []
-    assert apply_patch(cluster.api, inventory, file).endswith("The patch is empty.")
+    output = apply_patch(cluster.api, inventory, file)
+    assert file.read_text() == ""
+    assert re.fullmatch(r"Only on the cluster.*(\n  .*)+\nNone of this is in the patch\.", output)
 
 
 BEFORE = """\

@@ -86,7 +86,7 @@ def replaced(text, name="pve.yml"):
     ("before", "after"),
     [
         ("a:\told\t# why\n", "a:\tnew\t# why\n"),
-        ("{url: https://example.org/?q=1, a: old}", "{url: https://example.org/?q=1, a: new}"),
+        ("{link: https://example.org/?q=1, a: old}", "{link: https://example.org/?q=1, a: new}"),
         ("\ufeffa: old\nb: 1\n", "\ufeffa: new\nb: 1\n"),
         ("b: 😀 größe\r\na: old\r\n", "b: 😀 größe\r\na: new\r\n"),
         ("a: >-  # why\n  one\n  two\n\n# next\n", "a: new  # why\n\n# next\n"),

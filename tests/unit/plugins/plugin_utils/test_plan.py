@@ -28,6 +28,19 @@ def run(**variables):
     return Run({"inventory_hostname": "pve1", "groups": {}, **variables}, DataLoader())
 
 
+def test_refusal_names_the_values_that_differ():
+    approved = vm("create", new={"cores": 2, "disks": {"scsi0": {"size": "10G"}}})
+    now = vm("create", new={"cores": 2, "memory": 256, "disks": {"scsi0": {"size": "30G"}}})
+    assert approval.refusal(run(proxmox_plan=[approved]).own, [now])[-4:-1] == [
+        "Values that differ from the approved plan:",
+        "  vm 200: memory would be 256 (approved: unset)",
+        '  vm 200: disks.scsi0.size would be "30G" (approved: "10G")',
+    ]
+    approved, now = (vm(old={"cores": cores}, new={"cores": 4}) for cores in (1, 2))
+    said = approval.refusal(run(proxmox_plan=[approved]).own, [now])
+    assert "  vm 200: cores is now 2 (when it was planned: 1)" in said
+
+
 def test_page_shows_values_in_80_columns():
     lines = [
         vm(old={"memory": 8192, "onboot": False}, new={"memory": 4096, "onboot": True}, effects=("interrupts",)),

@@ -311,6 +311,23 @@ def test_test_repository_of_another_release_is_left_alone(host: Host, monkeypatc
     assert found.variables == {"pve_host_repository": "none"}
 
 
+@pytest.mark.parametrize("login", ["me:canary@mirror.invalid", "mirror.invalid/?key=canary&path="])
+@pytest.mark.parametrize(("role", "unmanaged"), [("pve_host", "none"), ("pve_ceph", "manual")])
+def test_mirror_with_a_secret_is_left_alone(
+    host: Host, monkeypatch: pytest.MonkeyPatch, login: str, role: str, unmanaged: str
+) -> None:
+    url = f"https://{login}/pve" if role == "pve_host" else OFFICIAL
+    host.put("/etc/apt/sources.list.d/proxmox.sources", PVE.format(url, "pve-no-subscription"))
+    ceph = PVE.format(f"https://{login}/debian/ceph-squid", "no-subscription")
+    host.put("/etc/apt/sources.list.d/ceph.sources", ceph)
+    monkeypatch.setattr(host.machine, "packages", dict.fromkeys)
+    about = {"debian": {"release": "trixie"}, "cpu": {"vendor": "GenuineIntel", "virtual": True}, "container": False}
+    gather_host.repositories(host.machine, about, found := Found())
+    assert found.variables[f"{role}_repository"] == unmanaged
+    assert f"{role}_repository_url: a URL or a header may contain" in str(found.notes)
+    assert "canary" not in str(found)
+
+
 def test_outdated_addresses_of_the_name() -> None:
     about = {"hostname": "oak", "fqdn": "oak", "resolves_to": ["192.0.2.9", "192.0.2.11"], "addresses": ["192.0.2.11"]}
     found = Found()
