@@ -24,7 +24,8 @@ from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeo
 from ..core.findings import Finding, listed
 from ..node.machine import Machine
 from . import btrfs, luns, mount_unit, takeover, zpool, zpool_import
-from .file_systems import CONSENTS, DATASTORE_SPEC, MOUNTS, NODE_MOUNTS, STORAGE_SPEC, FileSystem, check, unusable
+from .file_systems import CONSENTS, DATASTORE_SPEC, STORAGE_SPEC, FileSystem, check, unusable
+from .mount_points import MOUNTS, NODE_MOUNTS
 
 if TYPE_CHECKING:
     from ..core.options import Options

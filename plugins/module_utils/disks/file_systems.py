@@ -15,6 +15,7 @@ from ..ceph.osd.disks import Disk, Disks
 from ..core import wording
 from ..core.effects import Declared
 from ..core.findings import Finding, listed
+from .mount_points import MOUNTS, NODE_MOUNTS
 
 # The least number of disks (create_zpool in zfs.rs, PVE/API2/Disks/ZFS.pm). raid10 takes pairs.
 RAID = {
@@ -39,8 +40,6 @@ CONSENTS = ("allow_import", "force_import", "allow_extend")
 TOOLS = {"btrfs": "btrfs-progs", "xfs": "xfsprogs", "zfs": "zfsutils-linux"}
 # Devices of a ZFS pool that do not hold its data, by option
 CLASSES = ("log", "cache", "special")
-# Of Proxmox Backup Server and Proxmox VE
-MOUNTS, NODE_MOUNTS = "/mnt/datastore", "/mnt/pve"
 _DEVICES = {"type": "list", "elements": "path"}
 _NAMED = {
     "name": {"type": "str", "required": True},

@@ -24,7 +24,8 @@ from ..node.files import write
 from ..node.hardware.disks import is_on_san
 from ..node.machine import Machine
 from . import zpool_import
-from .file_systems import MOUNTS, FileSystem
+from .file_systems import FileSystem
+from .mount_points import MOUNTS
 
 UNITS = "/etc/systemd/system"
 # A read-only mount would still replay the journal

@@ -19,7 +19,8 @@ from ..node.commands import Command
 from ..node.machine import Machine
 from ..node.zfs import Member, guid, members, vdevs
 from .boot_disk import MARK, BootDisk
-from .file_systems import NODE_MOUNTS, FileSystem, unusable
+from .file_systems import FileSystem, unusable
+from .mount_points import NODE_MOUNTS
 from .zpool_extension import Attachment, Extension, NewVdev
 
 # Options, and what C(zpool status) calls their devices

@@ -15,7 +15,8 @@ from ..ceph.osd.disks import Disks
 from ..core.errors import Refused
 from ..core.findings import Invalid
 from ..disks import converge
-from ..disks.file_systems import DATASTORE_SPEC, MOUNTS, FileSystem
+from ..disks.file_systems import DATASTORE_SPEC, FileSystem
+from ..disks.mount_points import MOUNTS
 from ..node import fstab, zfs
 from . import storage
 from .resources import Found

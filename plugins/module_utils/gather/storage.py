@@ -20,7 +20,8 @@ from ..core.errors import ApiError, Refused
 from ..core.findings import Invalid, listed
 from ..disks import converge as local_storage
 from ..disks import shared_lvm
-from ..disks.file_systems import CLASSES, NODE_MOUNTS, STRIPED, TOOLS, FileSystem
+from ..disks.file_systems import CLASSES, STRIPED, TOOLS, FileSystem
+from ..disks.mount_points import NODE_MOUNTS
 from ..disks.zpool import SECTIONS
 from ..node import zfs
 from ..node.hardware import san, sysfs

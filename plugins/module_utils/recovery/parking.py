@@ -15,7 +15,7 @@ import shutil
 from pathlib import Path
 
 from ..api.connection import Api
-from ..disks.file_systems import MOUNTS
+from ..disks.mount_points import MOUNTS
 from ..node.machine import Machine
 from ..resources.pbs.contents import Group, Snapshot
 

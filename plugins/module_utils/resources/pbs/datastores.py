@@ -20,7 +20,7 @@ from ...core.errors import ApiError
 from ...core.findings import Finding, Invalid, expected, listed
 from ...core.kinds import BOOL, CALENDAR, PATH, Kind, one_of, properties, read_bool, within
 from ...core.resource import Field, Item, Reference, Resource
-from ...disks.file_systems import MOUNTS
+from ...disks.mount_points import MOUNTS
 from . import contents
 from .common import COMMENT, ID, NAMESPACE, USERID, BackupServerResource, too_new
 from .settings import S3Endpoint

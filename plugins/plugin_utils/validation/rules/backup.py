@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils.core.findings import Finding, did_you_mean, listed
-from ....module_utils.disks.file_systems import MOUNTS
+from ....module_utils.disks.mount_points import MOUNTS
 from ...backups import storages as backups
 from ...backups.stagger import InvalidWindow, Window, spread
 from ...common.findings import Place
