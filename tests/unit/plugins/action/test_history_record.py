@@ -8,7 +8,7 @@ import signal
 import subprocess
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.history.origin import checkout
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.checkout import read_head
 from site_playbook import ROOT
 
 PLAYBOOK = """
@@ -94,12 +94,12 @@ def test_commit_and_tree(tmp_path, monkeypatch):
     monkeypatch.setenv("GIT_CEILING_DIRECTORIES", str(tmp_path.parent))
     inventory = tmp_path / "inventory"
     inventory.mkdir()
-    assert checkout(inventory) == {}
+    assert read_head(inventory) == {}
     git = ["git", "-C", tmp_path, "-c", "user.name=test", "-c", "user.email=test@example.org"]
     subprocess.run([*git, "init", "-q"], check=True)
     subprocess.run([*git, "commit", "-qm", "empty", "--allow-empty"], check=True)
     (tmp_path / "report.html").touch()
     commit = subprocess.check_output([*git, "rev-parse", "HEAD"], text=True).strip()
-    assert checkout(inventory) == {"commit": commit, "tree": "clean"}
+    assert read_head(inventory) == {"commit": commit, "tree": "clean"}
     (inventory / "more.yml").touch()
-    assert checkout(inventory)["tree"] == "dirty"
+    assert read_head(inventory)["tree"] == "dirty"
