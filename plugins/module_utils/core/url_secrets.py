@@ -87,6 +87,9 @@ def mask_refused(text: str) -> str:
     """Return a refused value for a message. It may be a URL in the wrong place, or one with a space in its password."""
     if re.match(r"\s*['\"]?\w+://", text):
         return mask_url(text, with_path=True)
+    if re.match(r"sha\d+:", text):
+        # the URL of a checksum is not that of a webhook
+        return mask_text(text)
     return mask_paths(text)
 
 
