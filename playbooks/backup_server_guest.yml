@@ -19,6 +19,12 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+
     - name: Check that the run may create guests
       baremetal.proxmox.step: {name: server_guest.check}
       run_once: true

@@ -42,5 +42,6 @@
 
     - name: Record the end of the run
       baremetal.proxmox.history_record:
+      delegate_to: "{{ lookup('baremetal.proxmox.decided', 'members.speaker') }}"
       run_once: true
       when: __pve_site is undefined

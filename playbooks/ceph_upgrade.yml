@@ -14,6 +14,12 @@
     # The whole group, regardless of --limit
     pve_ceph_members: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
   tasks:
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+
     - name: Upgrade Ceph to another release
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_ceph

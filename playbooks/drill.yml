@@ -11,6 +11,12 @@
   strategy: ansible.builtin.linear
   tags: [drill]
   tasks:
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+
     - name: Run the drills
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_drill
@@ -28,6 +34,10 @@
   strategy: ansible.builtin.linear
   tags: [drill]
   tasks:
+    - name: Continue without the hosts that have not joined
+      ansible.builtin.meta: end_host
+      when: lookup('baremetal.proxmox.due', 'members.leaves')
+
     - name: Fail if a drill has failed
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_drill

@@ -13,6 +13,12 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+
     - name: Run the hooks before the phase
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'before_resources.tasks') }}"

@@ -18,6 +18,12 @@
         tasks_from: phase
       when: __pve_site is undefined
 
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+
     - name: Run the hooks before the phase
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'before_guest_system.tasks') }}"
@@ -38,6 +44,10 @@
   strategy: ansible.builtin.linear
   tags: [guest]
   tasks:
+    - name: Continue without the hosts that have not joined
+      ansible.builtin.meta: end_host
+      when: lookup('baremetal.proxmox.due', 'members.leaves')
+
     - name: Add the running guests as hosts
       ansible.builtin.import_role:
         name: baremetal.proxmox.pve_guest

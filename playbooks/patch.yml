@@ -15,6 +15,12 @@
   strategy: ansible.builtin.linear
   tags: [patch]
   tasks:
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+
     - name: Compare the hosts and write the patch
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_patch

@@ -9,4 +9,5 @@
   tasks:
     - name: Record the end of the run
       baremetal.proxmox.history_record:
+      delegate_to: "{{ lookup('baremetal.proxmox.decided', 'members.speaker') }}"
       run_once: true

@@ -78,6 +78,14 @@
       run_once: true
       tags: [backup]
 
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+        apply: {tags: [always]}
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+      tags: [always]
+
     - name: Run the hooks before the phase
       ansible.builtin.include_tasks:
         file: "{{ __pve_hook.file }}"

@@ -59,6 +59,12 @@
   tags: [always, restore]
   vars: *site
   tasks:
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_restore

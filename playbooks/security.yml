@@ -10,6 +10,7 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [security]
+  vars: {__pve_per_host: true}
   tasks:
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
@@ -24,6 +25,12 @@
         name: baremetal.proxmox.pve_validate
         tasks_from: phase
       when: __pve_site is undefined
+
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
 
     - name: Run the hooks before the phase
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"

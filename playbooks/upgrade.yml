@@ -10,7 +10,14 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [upgrade]
+  vars: &per_host {__pve_per_host: true}
   tasks:
+    - name: Leave out hosts that have not joined the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: members
+      when: lookup('baremetal.proxmox.due', 'members.unknown')
+
     - name: Lock the cluster
       baremetal.proxmox.cluster_gate:
         state: locked
@@ -57,7 +64,12 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [upgrade]
+  vars: *per_host
   tasks:
+    - name: Continue without the hosts that have not joined
+      ansible.builtin.meta: end_host
+      when: lookup('baremetal.proxmox.due', 'members.leaves')
+
     - name: Run the hooks before the upgrade of the node
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"
       loop: "{{ query('baremetal.proxmox.decided', 'before_upgrade_node.tasks') }}"
@@ -80,7 +92,12 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tags: [upgrade]
+  vars: *per_host
   tasks:
+    - name: Continue without the hosts that have not joined
+      ansible.builtin.meta: end_host
+      when: lookup('baremetal.proxmox.due', 'members.leaves')
+
     - name: Unlock the cluster
       baremetal.proxmox.cluster_gate:
         state: unlocked

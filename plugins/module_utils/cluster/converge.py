@@ -66,9 +66,8 @@ def converge(module: Options) -> dict[str, Any]:
     given = params["peer"]
     undefined = given is not None and not given["address"]
     if module.check_mode and (undefined or not machine.has_proxmox):
-        module.warn(
-            f"{machine.hostname}: this is a prediction, because the cluster '{wanted.name}' does not exist yet."
-        )
+        reason = f"it has not contacted the cluster '{wanted.name}'" if given else "Proxmox VE is not installed yet"
+        module.warn(f"{machine.hostname}: this is a prediction, because {reason}.")
         return _result(wanted, Action.JOIN if given else Action.CREATE, before, before, changed=True, members=[])
     if undefined:
         raise errors.InputError("peer: address is required.")

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.core.parsers import tidied
+from . import members
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -29,4 +30,5 @@ def reach(_host: Host) -> Work:
 def parts(host: Host) -> list[str]:
     """One node is enough to read the cluster-wide configuration."""
     nodes = [name for name in options(host)["groups"].get("pve", ()) if name in host.run.play]
+    nodes.sort(key=lambda name: name in members.membership(host).outsiders)
     return ["host", "backup_server", *(["cluster"] if [host.name] == nodes[:1] else [])]

@@ -20,7 +20,7 @@ from ..patch import unified
 from ..patch.document import Kept
 from ..patch.draft import Draft
 from ..patch.sources import Sources
-from . import alerts, guest, removals, resources, selection, storage
+from . import alerts, guest, members, removals, resources, selection, storage
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -160,6 +160,7 @@ def write(host: Host) -> Work:
         "In the patch:": draft.taken,
         "Not in the patch:": draft.kept,
         "Only on the cluster. To add them, list them in pve_patch_adopt, or set it to all:": draft.undeclared,
+        "Not compared, because they are not members of the cluster:": members.left_out(host),
         "Not compared, because they do not answer:": sorted(set(host.run.play) - set(_answering(host))),
     }
     lines = []

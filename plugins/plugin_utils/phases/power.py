@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ...module_utils.core.effects import Change
 from ...module_utils.core.findings import listed
-from . import debian, install
+from . import debian, install, members
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
@@ -23,7 +23,8 @@ _STILL = "__pve_power_still"
 
 
 def _nodes(host: Host) -> list[Host]:
-    return [host.run.host(name) for name in host.run.nodes if name not in host.values["pve_power_offline"]]
+    absent = [*host.values["pve_power_offline"], *members.left_out(host)]
+    return [host.run.host(name) for name in host.run.nodes if name not in absent]
 
 
 def _is_node(host: Host) -> bool:

@@ -96,6 +96,8 @@ REGISTERED = {
     "__pve_install_neighbors",
     "__pve_install_offer",
     "__pve_install_ssh_name",
+    "__pve_members_others",
+    "__pve_members_read",
     "__pve_network_change",
     "__pve_network_plan",
     "__pve_others",

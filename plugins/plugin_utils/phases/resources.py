@@ -14,11 +14,11 @@ from ansible.release import __version__
 
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
-from . import alerts, backup, certificate, firewall, guest, ha, removals, removed_guests, selection, storage
+from . import alerts, backup, certificate, firewall, guest, ha, members, removals, removed_guests, selection, storage
 from .context import Data, Host
 from .guest_pools import pick_guest_pools
 from .joining_nodes import list_unknown_files
-from .model import Call, Phase, Unknown, Work
+from .model import Call, Phase, Problem, Unknown, Work
 
 
 def lists(host: Host, role: str, *, of_node: bool = False) -> dict[str, dict[str, Any]]:
@@ -111,9 +111,13 @@ def _owner(host: Host) -> str:
     return str(host.name if shared else host.run.in_order(host.values["pve_access_members"])[0])
 
 
+def _is_owner_away(host: Host) -> bool:
+    return _owner(host) in (*host.run.postponed, *members.membership(host).outsiders)
+
+
 @CLUSTER.decision
 def keeper(host: Host) -> str:
-    return host.name if _owner(host) in host.run.postponed else _owner(host)
+    return host.name if _is_owner_away(host) else _owner(host)
 
 
 @CLUSTER.decision
@@ -125,6 +129,17 @@ def shows_secrets(host: Host, variable: str) -> bool:
     """Without secret_file, the result has the secrets of new tokens. Since ansible-core 2.17.6, the module hides them itself."""
     old = LooseVersion(__version__) < LooseVersion("2.17.6")
     return bool(old) and not all(one.get("secret_file") for one in host.values.get(variable, ()))
+
+
+def _without_tokens(host: Host) -> Work:
+    """A new token's secret would end up on another node, and a token that should go would stay in a run that succeeds."""
+    if host.run.check_mode:
+        yield Unknown(f"the API tokens, whose files are on {_owner(host)}")
+    else:
+        yield Problem(
+            f"{_owner(host)}: pve_access_tokens: this host keeps the files of the tokens, but is not a member of the cluster."
+            " Run site.yml without tags to join it, or set pve_cluster_first_node to a member."
+        )
 
 
 @CLUSTER.step("resources", once=True, leaf=True)
@@ -140,8 +155,10 @@ def cluster(host: Host) -> Work:
     config = dict(_selected(host, parts))
     yield from removed_guests.still_named(host, config)
     yield from list_unknown_files(host, config)
-    if "token" in config and _owner(host) in host.run.postponed:
-        del config["token"]
+    if "token" in config and _is_owner_away(host):
+        tokens = config.pop("token")
+        if tokens.get("config") and _owner(host) not in host.run.postponed:
+            yield from _without_tokens(host)
     elif host.run.planning and "token" in config and keeper(host) != host.name:
         del config["token"]
         yield Unknown(f"the API tokens, whose files are on {keeper(host)}")

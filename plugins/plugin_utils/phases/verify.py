@@ -21,6 +21,7 @@ from ...module_utils.node.answer import CephInfo, NodeInfo
 from ..ceph.findings import examine_ceph
 from ..ceph.layout import Daemons
 from ..ceph.status import first_answer
+from ..cluster.members import select_speakers
 from ..common import repeats
 from ..common.runs import this_run
 from ..report import access, ages, checks, undeclared
@@ -94,7 +95,9 @@ def _answering(host: Host) -> list[str]:
 
 
 def _source(host: Host) -> Host:
-    return host.run.host((_answering(host) or list(_nodes(host)))[0])
+    speakers = select_speakers(_nodes(host), host.values["pve_verify_cluster_name"])
+    answering = [name for name in _answering(host) if name in speakers]
+    return host.run.host((answering or list(speakers) or list(_nodes(host)))[0])
 
 
 def _readings(host: Host) -> Readings:

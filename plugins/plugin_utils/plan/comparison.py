@@ -15,12 +15,14 @@ from ansible.errors import AnsibleError
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.node import shutdown_record
+from ..cluster.members import select_speakers
 from ..common import awx, repeats
 from ..phases import (
     debian,
     guest,
     guest_system,
     inner_servers,
+    members,
     registry,
     resources,
     selection,
@@ -38,6 +40,7 @@ _CREATING = ("create", "recreate", "rebuild")
 PHASE = Phase("compare")
 _COMPARED = "__pve_compared"
 POSTPONE = "postpone"
+_OF_CLUSTER = "the settings of the whole cluster, because no member is part of this run"
 _API = {"nodes": ("pve-cluster", "pvedaemon", "pveproxy"), "servers": ("proxmox-backup", "proxmox-backup-proxy")}
 _TAGS = {tag for step in registry.STEPS.values() for tag in step.phase.tags or [step.phase.name]}
 
@@ -136,7 +139,16 @@ def others(host: Host) -> Work:
 
 def _first(run: Run) -> Host | None:
     """The node on which the steps for the whole cluster are compared."""
-    return next((run.host(name) for name in run.nodes if name in run.play and run.host(name).node), None)
+    nodes = {name: run.host(name).node for name in run.nodes if name in run.play}
+    for name in select_speakers(nodes, members.cluster_name(run.own)):
+        return run.host(name)
+    return None
+
+
+def _is_outside(host: Host) -> bool:
+    """With --limit, the only members may be nodes that are not compared."""
+    nodes = {name: host.run.host(name).node for name in host.run.nodes}
+    return bool(host.node) and host.name not in select_speakers(nodes, members.cluster_name(host))
 
 
 @PHASE.step("guest_address", reads=True)
@@ -183,6 +195,9 @@ def describe(host: Host, *, only_hooks: bool = False) -> tuple[list[Line], list[
             continue
         own = host is first if step.once else step.phase.hosts in kinds
         source = host if own else first if step.delegates else None
+        if own and step.once and step.module and _is_outside(host):
+            lines.append(remark(step, host.name, _OF_CLUSTER, "unknown"))
+            continue
         for one in _work(step, source) if source else ():
             if isinstance(one, Call) and one.changes is None and own and one.on and one.on not in run.play:
                 if step.anywhere and host.node["ceph"]["answers"]:

@@ -17,6 +17,7 @@ from ...module_utils.health.table import Examination
 from ...module_utils.node import notify_worker
 from ...module_utils.node.answer import NodeInfo
 from ...module_utils.sdn import readings as sdn
+from ..cluster.members import select_speakers
 
 
 def examine_cluster(
@@ -40,7 +41,7 @@ def examine_cluster(
             examination.judge(reading, host, node["hostname"])
         if node["proxmox"]["installed"]:
             releases[host] = node["proxmox"]["release"]
-    _examine_ha(examination, answered, ha_guests)
+    _examine_ha(examination, select_speakers(answered, cluster_name), ha_guests)
     examination.judge(Releases(releases))
 
 

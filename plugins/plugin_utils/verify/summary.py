@@ -12,6 +12,7 @@ from ...module_utils.health.rows.machine import certificate
 from ...module_utils.node.answer import CephInfo, NodeInfo
 from ..ceph.status import first_answer
 from ..ceph.summary import ceph_summary
+from ..cluster.members import select_speakers
 
 
 def _links(node: NodeInfo) -> list[str]:
@@ -41,7 +42,8 @@ def summary_lines(nodes: Mapping[str, NodeInfo], cephs: Mapping[str, CephInfo]) 
     known = {host: node for host, node in nodes.items() if node and node["proxmox"]["installed"]}
     if not known:
         return ["No Proxmox VE node yet."]
-    first = next(iter(known.values()))
+    speakers = select_speakers(known)
+    first = next(iter(speakers.values()))
     cluster = first["cluster"]
     lines = []
     if cluster["member"]:
@@ -61,7 +63,7 @@ def summary_lines(nodes: Mapping[str, NodeInfo], cephs: Mapping[str, CephInfo]) 
         lines += _links(node)
     answer = first_answer(cephs.values())
     lines += ceph_summary(answer) if answer else []
-    lines += _storages(known)
+    lines += _storages(speakers)
     lines += [
         f"ZFS      {pool['pool']} on {node['hostname']}: {pool['state']}, {pool['scan'] or 'never scrubbed'}"
         for node in known.values()

@@ -1,4 +1,10 @@
 ---
+- name: Require a member of the cluster as the first host
+  ansible.builtin.include_role:
+    name: baremetal.proxmox.pve_validate
+    tasks_from: first_member
+  when: lookup('baremetal.proxmox.due', 'members.first_unknown')
+
 - name: Check the backup configuration
   baremetal.proxmox.step: {name: backup.inventory}
   run_once: true

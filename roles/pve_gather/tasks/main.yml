@@ -4,6 +4,12 @@
   baremetal.proxmox.step: {name: gather.reach}
   any_errors_fatal: false
 
+- name: Find the members of the cluster
+  ansible.builtin.include_role:
+    name: baremetal.proxmox.pve_validate
+    tasks_from: membership
+  when: lookup('baremetal.proxmox.due', 'members.unknown')
+
 - name: Gather the configuration
   baremetal.proxmox.inventory_info:
     gather: "{{ __pve_gather_parts }}"

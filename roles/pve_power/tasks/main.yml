@@ -3,6 +3,12 @@
   baremetal.proxmox.step: {name: shutdown.request}
   run_once: true
 
+- name: Leave out hosts that have not joined the cluster
+  ansible.builtin.include_role:
+    name: baremetal.proxmox.pve_validate
+    tasks_from: members
+  when: lookup('baremetal.proxmox.due', 'members.unknown')
+
 - name: Find the hosts that are on
   baremetal.proxmox.step: {name: shutdown.survey}
   register: __pve_power_found

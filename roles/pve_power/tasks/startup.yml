@@ -19,6 +19,12 @@
   baremetal.proxmox.step: {name: startup.booted}
   register: __pve_power_found
 
+- name: Leave out hosts that have not joined the cluster
+  ansible.builtin.include_role:
+    name: baremetal.proxmox.pve_validate
+    tasks_from: members
+  when: lookup('baremetal.proxmox.due', 'members.unknown')
+
 - name: Wait for services and OSDs
   baremetal.proxmox.step: {name: startup.ready}
 
