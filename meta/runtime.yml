@@ -235,6 +235,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     node_facts:
       action_plugin: baremetal.proxmox.node_module
+    node_id_ranges:
+      action_plugin: baremetal.proxmox.node_module
     node_info:
       action_plugin: baremetal.proxmox.node_module
     node_maintenance:

@@ -17,7 +17,7 @@
     - name: Skip the phase if it has nothing to do
       ansible.builtin.meta: end_play
       when: >-
-        not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'sdn', 'resources',
+        not lookup('baremetal.proxmox.due', 'storage', 'backup', 'reservation', 'id_ranges', 'sdn', 'resources',
                    'release', 'node_options', 'firewall', 'file_backup', 'before_resources', 'after_resources')
       tags: [always]
 
@@ -83,7 +83,7 @@
         name: baremetal.proxmox.pve_validate
         tasks_from: members
         apply: {tags: [always]}
-      when: lookup('baremetal.proxmox.due', 'members.unknown')
+      when: __pve_phases | length > 0 and lookup('baremetal.proxmox.due', 'members.unknown')
       tags: [always]
 
     - name: Run the hooks before the phase
@@ -124,6 +124,10 @@
         tasks_from: reserve
         apply: {tags: [guest]}
       when: lookup('baremetal.proxmox.due', 'reservation.reserve')
+      tags: [guest]
+
+    - name: Grant the ID ranges that containers map
+      baremetal.proxmox.step: {name: id_ranges.grant}
       tags: [guest]
 
     - name: Prepare the nodes for SDN

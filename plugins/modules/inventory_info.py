@@ -111,6 +111,7 @@ def connect(module: AnsibleModule, product: Product) -> Client:
 @contextmanager
 def opened(module: AnsibleModule, product: Product, ceph: Ceph | None = None) -> Iterator[Api]:
     api = Api(connect(module, product), ceph)
+    api.only_compares = True
     api.user = asking(module.params)
     try:
         yield api

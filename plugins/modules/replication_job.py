@@ -19,7 +19,8 @@ extends_documentation_fragment:
   - baremetal.proxmox.connection
   - baremetal.proxmox.resource
 notes:
-  - Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that.
+  - Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that. A replica stays if
+    the guest's own node lacks any of its volumes.
   - When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. Later, the
     module warns if that node has neither the guest nor a replica of it.
 options:

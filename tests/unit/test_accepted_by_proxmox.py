@@ -79,3 +79,29 @@ def test_one_warning_for_newer_releases():
     assert list(untested({"a": "9.2.41", "b": "8.4.1", "new": None})) == []
     (warning,) = untested({"a": "9.2.11", "b": "9.10.0", "c": "10.0.1"})
     assert warning.startswith("Proxmox VE 10.0.1, 9.10.0 on b, c is newer than 9.3")
+
+
+CONTAINER = {"name": "media", "kind": "container", "vmid": 150, "storage": "local", "image": "local:vztmpl/os.tar.zst"}
+
+
+@pytest.mark.parametrize(
+    "mount",
+    [{"volume": "/srv/media", "mp": "/media"}, {"source": "/srv/media", "mp": "/media"}, "/srv/media,mp=/media"],
+    ids=["volume", "source", "text"],
+)
+def test_bind_mount_in_each_notation(validate, mount):
+    assert validate(pve_guests=[CONTAINER | {"mounts": {"mp0": mount}}]).errors == []
+
+
+def test_ha_resource_may_have_a_name_in_place_of_its_sid(validate):
+    verdict = validate(3, pve_ha_guests=[{"name": "vm:110"}, {"sid": "vm:111"}])
+    assert (verdict.errors, [one for one in verdict.warnings if "pve_verify_ha_guests" in one]) == ([], [])
+
+
+@pytest.mark.parametrize(("kind", "warned"), [("container", False), ("vm", True)])
+def test_only_a_container_gets_a_route_to_a_gateway_outside_its_subnet(validate, kind, warned):
+    image = {"image": "local:import/os.qcow2"} if kind == "vm" else {}
+    verdict = validate(
+        pve_guests=[CONTAINER | image | {"kind": kind, "address": "10.1.0.191/24", "gateway": "10.0.0.14"}]
+    )
+    assert (verdict.errors, any("10.0.0.14" in one for one in verdict.warnings)) == ([], warned)

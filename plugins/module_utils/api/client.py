@@ -19,11 +19,12 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Protocol
 from urllib.parse import quote, unquote
 
+from ..core import task_warnings
 from ..core.errors import ApiError, AuthError, ConnectionLost, InputError, ProxmoxError, TaskError, Timeout
 from ..core.http_secrets import header_value
 from ..core.identifiers import has_dot_segment
 from ..core.repeated import Repeated
-from ..core.wait import idle
+from ..core.wait import Pauses, idle
 from ..node.certificates import TrustError
 from ..node.machine import Machine
 from . import backup_server, session
@@ -98,6 +99,7 @@ class Client:
         self._version: tuple[int, ...] | None = None
         self._node: str | None = None
         self._answers: dict[tuple[str, str], Any] | None = None
+        self._pauses_seen = Pauses.count
         self.calls = 0
 
     @classmethod
@@ -160,7 +162,7 @@ class Client:
         return self._node
 
     def remember(self) -> None:
-        """Ask everything only once, in a run that changes nothing."""
+        """Ask everything only once, in a run that changes nothing. After any wait, everything is asked again."""
         self._answers = {}
 
     @contextlib.contextmanager
@@ -176,6 +178,9 @@ class Client:
     def get(self, path: str, /, **params: Any) -> Any:
         if self._answers is None or "/tasks" in path:
             return self.call("GET", path, params)
+        if self._pauses_seen != Pauses.count:
+            self._pauses_seen = Pauses.count
+            self._answers.clear()
         question = (path, repr(sorted(params.items())))
         if question not in self._answers:
             self._answers[question] = self.call("GET", path, params)
@@ -246,10 +251,13 @@ class Client:
             with idle():
                 time.sleep(pause)
         result = str(status.get("exitstatus", "no exit status"))
-        if result == "OK" or result.startswith("WARNINGS:"):
+        if result == "OK":
             return result
-        rows = self.get(f"{path}/log", start=0, limit=100000)
-        raise TaskError(upid, result, [str(row["t"]) for row in rows][-20:])
+        log = [str(row["t"]) for row in self.get(f"{path}/log", start=0, limit=100000)]
+        if result.startswith("WARNINGS:"):
+            task_warnings.note(upid, result, log)
+            return result
+        raise TaskError(upid, result, log[-20:])
 
     def close(self) -> None:
         self._transport.close()

@@ -10,8 +10,12 @@ from collections.abc import Callable, Collection, Mapping
 from typing import Any, Protocol
 
 from ..core.errors import NotInstalled, ProxmoxError, TaskError
+from ..core.wait import Deadline
 from .client import Client
 from .vm_lock import repeat_while_locked
+
+# How long a comparison waits for all busy guests together. The HA manager needs up to three rounds to start one.
+COMPARISON_SECONDS = 40
 
 
 class Monitors(Protocol):
@@ -54,6 +58,17 @@ class Api:
         # what the inventory has declared before, see resources/tracking/memory.py
         self.memory: Any = None
         self.on_ceph = on_ceph
+        # whether the run changes nothing
+        self.only_compares = False
+        self._comparison: Deadline | None = None
+
+    def deadline(self, seconds: float) -> Deadline:
+        """Return the deadline of a wait for a guest. In a comparison, all such waits share a short one."""
+        if not self.only_compares:
+            return Deadline(seconds)
+        if self._comparison is None:
+            self._comparison = Deadline(COMPARISON_SECONDS)
+        return self._comparison.within(seconds)
 
     @property
     def installed(self) -> bool:

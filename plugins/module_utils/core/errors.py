@@ -12,6 +12,7 @@ import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from . import task_warnings
 from .effects import Change
 from .findings import Finding
 from .url_secrets import mask_values, stars
@@ -194,8 +195,13 @@ def run(
     """
     # root's may be stricter, and other users read much of what modules and the programs that they start write
     os.umask(0o022)
+    task_warnings.take()
     try:
-        result = main(module)
+        try:
+            result = main(module)
+        finally:
+            for warning in task_warnings.take():
+                module.warn(warning)
     except ProxmoxError as error:
         module.fail_json(**mask_values(with_done(error.fail_args(), describe), stars))
     except OSError as error:

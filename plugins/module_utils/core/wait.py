@@ -18,6 +18,12 @@ from .errors import Timeout
 of_thread = threading.local()
 
 
+class Pauses:
+    """C(count): how often this process has waited for something. What it has read before is outdated by then."""
+
+    count = 0
+
+
 @contextlib.contextmanager
 def idle() -> Iterator[None]:
     """Let the other jobs run. The code inside must use nothing that they share."""
@@ -29,6 +35,7 @@ def idle() -> Iterator[None]:
     finally:
         if baton:
             baton.acquire()
+        Pauses.count += 1
 
 
 class Deadline:

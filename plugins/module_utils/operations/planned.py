@@ -24,6 +24,7 @@ NAMES = {
     "guest_system",
     "node_alerts",
     "node_base",
+    "node_id_ranges",
     "node_network",
     "node_sdn",
     "node_security",
@@ -92,6 +93,10 @@ def named(name: str) -> Operation:
         from .node_base import NodeBase
 
         return NodeBase()
+    if name == "node_id_ranges":
+        from .node_id_ranges import NodeIdRanges
+
+        return NodeIdRanges()
     if name == "node_network":
         from .node_network import NodeNetwork
 

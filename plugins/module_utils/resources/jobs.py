@@ -17,9 +17,10 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ..api.connection import Api
 from ..core.changes import Wanted
 from ..core.effects import DESTROYS
-from ..core.findings import Finding, Invalid, missing
+from ..core.findings import Finding, Invalid, listed, missing
 from ..core.kinds import (
     BOOL,
     CALENDAR,
@@ -43,7 +44,7 @@ from .member_lists import NOTE, MemberList
 from .relations import backup_jobs, failover
 from .relations.state import State
 from .replicas import Replicas, guest_of
-from .replication import eligibility
+from .replication import eligibility, last_copy
 from .replication.copies import Pools
 from .storage import Storage
 
@@ -242,7 +243,8 @@ class ReplicationJob(Resource):
     state_variable = "pve_datacenter_state"
     description = ("Creates, changes and removes the jobs that replicate the disks of guests to another node.",)
     notes = (
-        "Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that.",
+        "Proxmox removes a job, with its replicas, in the background. Its ID can be used again after that."
+        " A replica stays if the guest's own node lacks any of its volumes.",
         "When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. Later, the"
         " module warns if that node has neither the guest nor a replica of it.",
     )
@@ -308,9 +310,12 @@ class ReplicationJob(Resource):
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         for change in changes:
-            if change.action == "delete" and self._is_last_copy(api, change):
-                problem = f"its replica on {change.present.raw['target']} stays, because the guest's node is offline"
-                yield change.finding("", problem, "It may be the last copy of the guest", warning=True)
+            if change.action == "delete" and (reason := self._reason_to_keep(api, change)):
+                problem = f"its replica on {change.present.raw['target']} stays, because {reason}"
+                yield change.finding(
+                    "", problem, f"It may be the last copy of the guest. {last_copy.RESCUE}", warning=True
+                )
+            yield from self._endangered_volumes(api, change)
         made = [change for change in changes if change.action == "create"]
         if not made:
             return
@@ -340,12 +345,29 @@ class ReplicationJob(Resource):
                 yield change.finding("target", missing("node", target, nodes), pending=True, absent=f"node {target}")
 
     @staticmethod
-    def _is_last_copy(api: Any, change: Any) -> bool:
-        home = Replicas.read(api).homes.get(guest_of(change.key))
-        return home is not None and home not in Pools(api).online
+    def _reason_to_keep(api: Api, change: Any) -> str:
+        return last_copy.find_reason_to_keep(api, change.key, str(change.present.raw["target"]))
+
+    @staticmethod
+    def _endangered_volumes(api: Api, change: Any) -> Iterator[Finding]:
+        """A job that starts to run deletes the replicas of the volumes that its guest does not have."""
+        if change.action == "create" and not change.to_set.get("disable"):
+            target = str(change.to_set["target"])
+        elif change.action == "update" and "disable" in change.to_unset:
+            target = str(change.present.raw["target"])
+        else:
+            return
+        vmid = guest_of(change.key)
+        homes = {str(row["vmid"]): str(row["node"]) for row in api.get("/cluster/resources", type="vm")}
+        if vmid in homes and (volumes := last_copy.find_unique_volumes(api, int(vmid), homes[vmid], target)):
+            problem = f"the job may delete {listed(volumes)} on {target}, which {homes[vmid]} does not have"
+            hint = (
+                f"Set disable: true, or remove the data there with 'pvesm free' if it is not needed. {last_copy.RESCUE}"
+            )
+            yield change.finding("", problem, hint)
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
-        api.delete(self.address(change.key), keep=self._is_last_copy(api, change) or None)
+        api.delete(self.address(change.key), keep=bool(self._reason_to_keep(api, change)) or None)
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         return failover.of_replication(state, state.items(ReplicationJob), places)

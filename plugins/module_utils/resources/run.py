@@ -197,6 +197,7 @@ class ResourceModule:
         """C(ceph) is what C(monitors) returned."""
         api = self.access(client, ceph or None, on_ceph=ceph is not False)
         api.patience = self.resource.patience
+        api.only_compares = module.check_mode
         api.user = asking(module.params)
         api.host = module.params.get("api_host")
         api.password = module.params.get("api_password")

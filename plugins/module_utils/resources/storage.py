@@ -21,7 +21,7 @@ from ..core.kinds import BOOL, BWLIMIT, DIRECTORIES, FINGERPRINT, HOSTS, INT, JS
 from ..core.permission_cache import once_granted
 from ..core.resource import Field, Item, Reference, Resource, Variant
 from ..node import ceph_keys
-from . import cluster, content_types, in_use, multipath, retention, storage_keys
+from . import cluster, content_types, in_use, multipath, retention, storage_keys, storage_mounts
 from .cluster import Node
 from .versions import on_all_nodes
 
@@ -568,6 +568,7 @@ class Storage(Resource):
             updates = [change for change in changes if change.action == "update"]
             self.new_retention = {one.key for one in updates if "prune-backups" in (*one.to_set, *one.to_unset)}
         for change in changes:
+            yield from storage_mounts.warn_of_old_mounts(change)
             # only a module on a node can keep a copy of the key
             if change.absent and api.host and (reason := self.precious(change.present.raw)):
                 yield change.finding("", f"not removed, because {reason}")

@@ -81,9 +81,12 @@ def _volume(guest: Guest, own: Value, below: Mapping[str, Value]) -> Value | Opt
     """Return a disk or mount point on the storage of the guest. A size alone is enough. C(below): defaults for its keys."""
     if own.data is None:
         return own
+    if isinstance(own.data, str) and re.search("[/:=]", own.data):
+        # in Proxmox's own notation
+        return own
     if not isinstance(own.data, Mapping):
         own = own.becomes({"size": own.data})
-    if "source" in own.data:
+    if "source" in own.data or str(own.data.get("volume")).startswith("/"):
         return own
     if "media" not in own.data or (own.data["media"] == "disk" and not guest.copied):
         return Options.of(_storage(guest), below, own.parts())

@@ -12,6 +12,7 @@ from dataclasses import replace
 from ...module_utils.core.effects import DESTROYS, Change
 from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import Invalid
+from ...module_utils.node.subordinate_ids import list_id_maps
 from ..guests.connection import NETBOX
 from ..guests.firewalls import MODULE as FIREWALL
 from ..guests.firewalls import removed, vmid_of
@@ -25,6 +26,7 @@ from .model import Call, Phase, Problem, Work
 
 RESERVATION = Phase("reservation", tags=["guest"], title="resources")
 RELEASE = Phase("release", tags=["guest"], title="resources")
+ID_RANGES = Phase("id_ranges", tags=["guest"], title="resources")
 TEMPLATES = Phase("templates", tags=["guest"])
 KINDS = ("container", "vm")
 _RESERVED, _GATHERED = "__pve_guest_reserved", "__pve_guest_gathered"
@@ -147,6 +149,11 @@ def _rebuilding(host: Host) -> dict[str, object]:
     return dict(host.values.pick(allow_rebuild="pve_guest_rebuild", require_backup="pve_guest_remove_backup_max_age"))
 
 
+def ignored_volumes(host: Host) -> dict[str, object]:
+    guests = host.values.get("pve_guest_ignore_volumes")
+    return {"ignore_volumes": guests} if guests else {}
+
+
 def rebuilt(host: Host) -> list[int]:
     """The VMIDs of the VMs that this run has rebuilt."""
     made = host.result("__pve_guest_result") or host.result("pve_access_result")
@@ -182,7 +189,7 @@ def modules(host: Host) -> Data:
         protect_backups="pve_guest_protect_backups",
         workers="pve_guest_workers",
     )
-    how |= _skipping(host) | _rebuilding(host) | _limited_state(host)
+    how |= _skipping(host) | _rebuilding(host) | ignored_volumes(host) | _limited_state(host)
     guests = {
         kind: {
             "config": [*found.first[kind], *_limit(host).among(values[f"pve_guest_{kind}s"])],
@@ -244,6 +251,21 @@ def reserve(host: Host) -> Work:
         yield Call(changes=[Change(one["action"], f"guest_address {one['item']}") for one in found])
 
 
+@ID_RANGES.step("node_id_ranges", leaf=True)
+def grant(host: Host) -> Work:
+    """On every node, because a container may be migrated, recovered or restored to any of them."""
+    if host.values["pve_guest_state"] == "deleted":
+        return
+    found = items(host)
+    listed = _limit(host).among(host.values["pve_guest_containers"])
+    id_maps = []
+    for container in (*found.first["container"], *found.late["container"], *listed):
+        if container.get("state") != "absent":
+            id_maps += list_id_maps(container.get("lxc") or ())
+    if id_maps:
+        yield Call({"id_maps": list(dict.fromkeys(id_maps))})
+
+
 def _gather(guests: Sequence[Data], **options: str) -> Work:
     if guests:
         yield Call({"config": {kind: {"config": guests, "state": "gathered", **options} for kind in KINDS}})
@@ -301,6 +323,7 @@ def finish(host: Host) -> Work:
             host.values.pick(protect_backups="pve_guest_protect_backups", workers="pve_guest_workers")
             | _skipping(host)
             | _rebuilding(host)
+            | ignored_volumes(host)
         )
         guests = {kind: {"config": late[kind], **_written_as(items(host), kind), **how} for kind in KINDS}
         yield Call({"config": {**guests, **_firewalls(host, late)}})

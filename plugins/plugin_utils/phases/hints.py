@@ -19,6 +19,7 @@ SWITCHES = {
     "allow_rebuild": "pve_guest_rebuild",
     "allow_replace": "pve_restore_replace",
     "apply_pending": "pve_sdn_apply_pending",
+    "ignore_volumes": "pve_guest_ignore_volumes",
 }
 # The variable for allow_remove, by module
 REMOVALS = {

@@ -203,6 +203,7 @@ ORDER = (
     "backup.tests",
     "backup.cleanup",
     "reservation.reserve",
+    "id_ranges.grant",
     "sdn.prepare",
     "resources.cluster",
     "target_tests.cluster",

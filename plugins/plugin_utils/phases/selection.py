@@ -12,7 +12,17 @@ from .context import Host
 from .model import Phase
 
 _OF_GUESTS = {
-    *("reservation", "resources", "release", "templates", "guests", "guest_system", "file_accounts", "guest_files"),
+    *(
+        "reservation",
+        "id_ranges",
+        "resources",
+        "release",
+        "templates",
+        "guests",
+        "guest_system",
+        "file_accounts",
+        "guest_files",
+    ),
     *("before_guest_system", "after_guest_system", "compare", "outlook"),
 }
 

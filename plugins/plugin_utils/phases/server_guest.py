@@ -73,7 +73,11 @@ def create(host: Host) -> Work:
     for kind in guest.KINDS:
         # its pool comes with the other guests
         own = [_without_pool(one) for one in guest.items(host).first[kind] if str(one["vmid"]) in vmids]
-        config[kind] = {"config": own, "protect_backups": modules[kind]["protect_backups"]}
+        config[kind] = {
+            "config": own,
+            "protect_backups": modules[kind]["protect_backups"],
+            **guest.ignored_volumes(host),
+        }
     yield Call({"config": config})
 
 

@@ -13,4 +13,5 @@ pve_guest_firewall_state: merged
 pve_guest_state: merged
 pve_guest_remove: []
 pve_guest_rebuild: []
+pve_guest_ignore_volumes: []
 pve_guest_protect_backups: true

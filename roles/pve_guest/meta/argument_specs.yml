@@ -123,6 +123,14 @@ argument_specs:
         version_added: 0.5.0
         description: >-
           Guests that may be rebuilt, which destroys their data. List each guest by VMID and name, such as V(120 dns).
+      pve_guest_ignore_volumes:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.6.0
+        description: >-
+          New guests that may be created although their storage already has volumes with their VMID. List each guest by VMID and
+          name, such as V(120 dns).
       pve_guest_remove_backup_max_age:
         type: str
         description: >-

@@ -8,6 +8,9 @@
 - name: Reserve addresses in NetBox
   ansible.builtin.import_tasks: reserve.yml
 
+- name: Grant the ID ranges that containers map
+  baremetal.proxmox.step: {name: id_ranges.grant}
+
 - name: Configure guests
   baremetal.proxmox.step: {name: resources.cluster, only: [guest]}
   run_once: true

@@ -36,3 +36,4 @@
   ansible.builtin.debug:
     msg: "{{ __pve_verdict.summary }}"
   run_once: true
+  when: __pve_verdict.summary | length > 0

@@ -17,10 +17,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ...core.findings import Finding, did_you_mean, listed
+from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, SET, split_list
 from ...core.resource import Field, Item, Reference
 from ..member_lists import NOTE, MemberList
+from . import privileges
 from .common import ACL, EXPIRE, NAME, ROOT, USER, USERS, Emptied, caller
 from .directories import Directories, realm_of
 from .realms import Realm
@@ -166,9 +167,7 @@ class Role(Emptied):
         known = {name for row in rows if row["roleid"] == "Administrator" for name in row["privs"].split(",")}
         for change in changes:
             for name in sorted(set(change.to_set["privs"]) - known):
-                yield change.finding(
-                    "privs", f"this version of Proxmox VE has no privilege {name}{did_you_mean(name, known)}"
-                )
+                yield change.finding("privs", *privileges.describe_unknown(name, known))
 
     def _revoked(self, api: Any, changes: Sequence[Any]) -> Iterator[Finding]:
         entries = api.get(ACL) if changes else ()

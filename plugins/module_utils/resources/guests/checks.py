@@ -42,6 +42,7 @@ from .images import GuestImage, volume_id
 from .placement import Files, Placement
 from .review import Review
 from .startup import in_startup_order
+from .stray_volumes import StrayVolumes
 from .summary import of_new
 
 
@@ -128,6 +129,7 @@ class GuestChecks(GuestGoal):
         drained = DrainedNodes(api)
         for change in changes:
             yield from self._other_name(change)
+            yield from self._foreign_lock(change)
         for change in changes:
             if change.action != "delete":
                 yield from self._setting_problems(api, change, drained)
@@ -151,6 +153,19 @@ class GuestChecks(GuestGoal):
             yield change.finding("vmid", problem, f"To rename that {self.name}, set rename: true")
         if change.action == "delete" and change.goal.values.get(self.title) not in (None, name):
             yield change.finding("vmid", f"belongs to the {self.name} {name}", "Correct the VMID or the name")
+
+    def _foreign_lock(self, change: Change) -> Iterator[Finding]:
+        """Only a warning, because its task may end in time. The run waits for a backup, and a start resumes a hibernated VM."""
+        lock = change.present.raw["lock"] if change.present else None
+        if lock in (None, "backup"):
+            return
+        only_switches = change.action == "delete" or ({*change.to_set, *change.to_unset} == {"running"})
+        if lock == "suspended" and only_switches:
+            return
+        tool = "pct" if self.type == "lxc" else "qm"
+        problem = f"the {self.name} is locked ({lock}), so Proxmox refuses this change"
+        hint = f"Wait until its task has ended. If none is running, remove the lock with '{tool} unlock {change.key}'"
+        yield change.finding("", problem, hint, warning=True)
 
     def _setting_problems(self, api: Api, change: Change, drained: DrainedNodes) -> Iterator[Finding]:
         item = {**(change.present.values if change.present else {}), **change.to_set}
@@ -217,8 +232,13 @@ class GuestChecks(GuestGoal):
         for vmid, row in guests.items():
             if row["type"] == self.type:
                 own.add(vmid)
+        strays = StrayVolumes(api, rows)
         for change in new:
             yield from _taken_vmid(change, guests)
+            if change.key not in guests and change.key not in self.rebuilt:
+                storages = {storage for _place, storage in self.storages(self.predicted(change))}
+                name = str(change.goal.values.get(self.title) or "")
+                yield from strays.check(change, name, self._node(api, change), storages)
             if reason := drained.reasons.get(change.goal.values.get("node", "")):
                 yield change.finding("node", reason, "End the maintenance first, or choose another node")
             yield from self._missing_source(change, own, sources)

@@ -83,6 +83,16 @@ class ManagedGuest(GuestChecks, GuestWriter):
             "default": [],
             "version_added": "0.5.0",
         },
+        "ignore_volumes": {
+            "description": (
+                "New guests that may be created although their storage already has volumes with their VMID, each by VMID and"
+                " name, such as V(110 web). These volumes stay, and the guest does not use them."
+            ),
+            "type": "list",
+            "elements": "str",
+            "default": [],
+            "version_added": "0.6.0",
+        },
         "keep": {
             "description": "VMIDs that O(state=overridden) does not remove, because another task manages these guests.",
             "type": "list",

@@ -407,6 +407,8 @@ class Container(ManagedGuest):
                 yield change.finding("lxc", NEEDS_NODE)
             elif runs and not change.goal.values.get("restart"):
                 yield change.finding("lxc", "will only take effect after a restart", warning=True)
+            if not (api.host or (api.forecast and api.forecast.of_batch)):
+                yield from raw_lines.warn_of_missing_ranges(change)
         for change in (one for one in changes if one.action == "create" and not self.copied(one.goal.values)):
             for name in ("ostemplate", "rootfs"):
                 if not change.goal.values.get(name):

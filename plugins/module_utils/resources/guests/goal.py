@@ -52,6 +52,8 @@ class GuestGoal(GuestNeeds):
         self._given: dict[str, Any] = {}
         self._removed: set[str] = set()
         self._defined: DefinedStorages | None = None
+        # the VMIDs whose creation replaces a guest
+        self.rebuilt: Collection[str] = ()
         self.predecessors = guards.Predecessors()
 
     def named(self, api: Api, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:

@@ -17,6 +17,7 @@ from functools import partial
 from typing import TypeVar
 
 from ...api.connection import Api
+from ...core import task_warnings
 from ...core.errors import ApiError, InputError, TaskError
 from ..volume_ids import VolumeId
 from . import located
@@ -58,7 +59,7 @@ def _repeated(call: Callable[[], _Result]) -> _Result:
     return call()
 
 
-def _log(api: Api, upid: str) -> list[str]:
+def read_log(api: Api, upid: str) -> list[str]:
     rows = api.get(f"/nodes/{upid.split(':')[1]}/tasks/{upid}/log", start=0, limit=100000)
     return [str(row["t"]) for row in rows]
 
@@ -71,22 +72,14 @@ def free(api: Api, node: str, volume: str) -> None:
         raise InputError(error.message, hint=hint, changed=True) from error
 
 
-def remove_guest(api: Api, path: str, **params: bool) -> None:
-    """The removal of a container fails on a lock timeout. That of a VM succeeds, and leaves the volume.
-
-    Before the releases of July 2026, qemu-server does not even count that as a warning.
-    """
-    upid = _repeated(partial(api.delete, path, **params))
-    free_logged(api, str(upid))
-
-
 def free_logged(api: Api, upid: str) -> None:
     """Free the volumes that a removal or a migration had to leave on its node, and an aborted migration on its target."""
-    lines = _log(api, upid)
+    lines = read_log(api, upid)
     for line in lines:
         named = _NOT_FREED.search(line)
         if named and _TIMED_OUT.search(line):
             free(api, upid.split(":")[1], named[1])
+            task_warnings.withdraw(f"'{named[1]}'")
     _free_copies(api, upid, "\n".join(lines))
 
 
@@ -114,7 +107,7 @@ def has_only_left_volumes(api: Api, error: TaskError) -> bool:
     """Return whether a migration has succeeded, except that it timed out on freeing the originals."""
     if error.exitstatus != "migration problems":
         return False
-    for line in _log(api, error.fields["upid"]):
+    for line in read_log(api, error.fields["upid"]):
         is_summary = line.startswith("TASK ") or "migration finished with problems" in line
         is_timeout = _NOT_FREED.search(line) and _TIMED_OUT.search(line)
         if "ERROR" in line and not (is_summary or is_timeout):
@@ -124,13 +117,31 @@ def has_only_left_volumes(api: Api, error: TaskError) -> bool:
 
 def free_moved(api: Api, path: str, upid: str, original: str) -> None:
     """Free the original that a move with C(delete) had to leave. A container keeps it as an unused volume, a VM forgets it."""
-    if not any(_TIMED_OUT.search(line) for line in _log(api, upid)):
+    if not any(_TIMED_OUT.search(line) for line in read_log(api, upid)):
         return
     for slot, text in api.get(f"{path}/config").items():
         if slot.startswith("unused") and text == original:
             _repeated(partial(api.put, f"{path}/config", delete=slot))
             return
     free(api, located.node_in(path), original)
+
+
+def apply_pending(api: Api, path: str, earlier: Collection[str]) -> None:
+    """Send the settings again that a failed change of a VM has left pending. C(earlier): those that were pending before.
+
+    Proxmox stores each setting as pending, and only applies them after the last one (update_vm_api in PVE/API2/Qemu.pm).
+    """
+    settings, removed = {}, []
+    for row in api.get(f"{path}/pending"):
+        # the password comes back as stars
+        if row["key"] in (*earlier, "cipassword"):
+            continue
+        if row.get("delete"):
+            removed.append(row["key"])
+        elif "pending" in row:
+            settings[row["key"]] = row["pending"]
+    if settings or removed:
+        _repeated(partial(api.post, f"{path}/config", delete=removed or None, **settings))
 
 
 def finish_template(api: Api, path: str) -> None:

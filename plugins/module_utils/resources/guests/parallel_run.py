@@ -48,6 +48,9 @@ class ParallelGuests(ManyAtOnce):
                     lock_timeouts.free_logged(self.api, error.fields["upid"])
             workers.fewer(schedule.storage_locks(first))
             leftovers.free()
+            if first.present and cast("GuestChecks", self.resource).type == "qemu":
+                row = first.present.raw
+                lock_timeouts.apply_pending(self.api, f"/nodes/{row['location']}/qemu/{first.key}", row["waiting"])
             change = self._again(first)
         # a later attempt may only have completed the guest
         if attempts and first.action == "create" and int(first.key) not in self.api.results.get("created", ()):

@@ -11,12 +11,15 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from ...api.connection import Api
+from ...core.changes import Change
 from ...core.errors import InputError, ProxmoxError
-from ...core.findings import Invalid
+from ...core.findings import Finding, Invalid, listed
 from ...core.kinds import Kind, each
+from ...node import subordinate_ids
+from ...node.machine import Machine
 from .node_files import NodeFiles
 
 _TEXT = r"[^\x00-\x08\x0a-\x1f\x7f]*"
@@ -65,6 +68,15 @@ def environment(given: Sequence[str], present: str | None) -> str:
     for one in given:
         now = merged([one], now, "=")
     return "\0".join(now)
+
+
+def warn_of_missing_ranges(change: Change) -> Iterator[Finding]:
+    """Find the ID maps with which a container would not start on this node."""
+    id_maps = subordinate_ids.list_id_maps(change.to_set.get("lxc") or ())
+    for kind, path in subordinate_ids.FILES.items():
+        if missing := subordinate_ids.find_missing_lines(kind, id_maps, Machine().read(path) or ""):
+            problem = f"the container cannot start, because {path} lacks {listed(missing)}"
+            yield change.finding("lxc", problem, "Run the module node_id_ranges on all nodes", warning=True)
 
 
 def read(api: Api, node: str, vmid: str) -> list[str]:

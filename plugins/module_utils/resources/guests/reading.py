@@ -6,13 +6,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
 from ...api import guest_locks
 from ...api.connection import Api
-from ...core.errors import ApiError, ProxmoxError, TaskError
+from ...core.errors import ApiError, ProxmoxError, TaskError, Timeout
 from ...core.findings import Invalid
 from ...core.kinds import parse_property_string
 from ...core.resource import Item, Variant
@@ -38,6 +39,8 @@ class ExistingGuests(Guest):
     def __init__(self) -> None:
         self._rows: dict[str, Mapping[str, Any]] = {}
         self._notes: list[str] = []
+        # by VMID, why a comparison cannot tell the state of a guest
+        self.busy: dict[str, str] = {}
 
     def amend(self, api: Api, row: Item) -> None:
         """Completes a guest that has been read with what is special about its type."""
@@ -118,11 +121,23 @@ class ExistingGuests(Guest):
         if node not in running:
             running[node] = {str(one["vmid"]) for one in guest_locks.listed_as_running(api.client, node, self.type)}
         runs = vmid in running[node]
+        path = f"/nodes/{node}/{self.type}/{vmid}"
         if not runs and row.get("hastate") in settling.MOVING:
-            node, runs = settling.after_move(api, f"/nodes/{node}/{self.type}/{vmid}")
+            with self.unless_busy(api, vmid, "the HA manager is moving it"):
+                node, runs = settling.after_move(api, path)
         elif not runs and settling.will_start(row):
-            node, runs = settling.after_start(api, f"/nodes/{node}/{self.type}/{vmid}", starts)
+            node, runs = settling.after_start(api, path, api.deadline(starts.left))
         return self._settings(api, vmid, node) | {"vmid": vmid, "location": node, "running": runs}
+
+    @contextlib.contextmanager
+    def unless_busy(self, api: Api, vmid: str, reason: str) -> Iterator[None]:
+        """A comparison goes on without a guest that it has waited for in vain."""
+        try:
+            yield
+        except Timeout:
+            if not api.only_compares:
+                raise
+            self.busy[vmid] = reason
 
     def _settings(self, api: Api, vmid: str, node: str) -> Item:
         """The configuration with pending changes."""
@@ -183,10 +198,8 @@ class ExistingGuests(Guest):
         for task in api.get(f"/nodes/{node}/tasks", source="active"):
             # the task of a clone has the VMID of its source
             if not task.get("endtime") and (task["id"] == vmid or task["type"] in ("qmclone", "vzclone")):
-                try:
-                    api.client.task(task["upid"], api.patience)
-                except TaskError:
-                    continue
+                with contextlib.suppress(TaskError), self.unless_busy(api, vmid, "it is still being created"):
+                    api.client.task(task["upid"], api.deadline(api.patience).left)
         return list(api.get(path))
 
 

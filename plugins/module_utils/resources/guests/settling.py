@@ -67,7 +67,7 @@ def until_settled(api: Api, path: str, deadline: Deadline, *, started: bool = Fa
 
 def after_move(api: Api, path: str) -> tuple[str, bool]:
     """The node of a guest, and whether it runs, once the manager has moved it."""
-    path, status = current(api, until_settled(api, path, Deadline(api.patience), started=True))
+    path, status = current(api, until_settled(api, path, api.deadline(api.patience), started=True))
     return path.split("/")[2], status["status"] == "running"
 
 

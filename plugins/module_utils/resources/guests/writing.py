@@ -26,7 +26,6 @@ from ..replication.removal import ReplicaRemoval
 from . import (
     creation,
     located,
-    lock_timeouts,
     moving,
     passwords,
     pool_membership,
@@ -37,6 +36,7 @@ from .cloning import Cloning
 from .defined_storages import shared_storages
 from .fields import CREATION, Part
 from .goal import GuestGoal
+from .removal import remove_guest
 from .slots import Entry
 from .startup import Startup
 
@@ -245,7 +245,7 @@ class GuestWriter(GuestGoal):
                 self.warn(finding.inside(change.where))
         # freeing a large volume holds the lock of its storage for longer than another task waits
         with claimed(dict.fromkeys(self._freeing(api, change, located.node_in(path)), 1)):
-            lock_timeouts.remove_guest(api, path, purge=True)
+            remove_guest(api, path, purge=True)
 
     def _freeing(self, api: Api, change: Any, node: str) -> list[str]:
         shared = shared_storages(api)

@@ -14,6 +14,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
     node_files,
     owned_volumes,
     passwords,
+    raw_lines,
     records,
 )
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -44,7 +45,7 @@ class Cluster(StandIn):
         # the environment says which node answers, so only one can at a time
         serial = contextlib.nullcontext(SimpleNamespace(map=map))
         monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: serial)
-        for module in (node_files, passwords, owned_volumes, records):
+        for module in (node_files, passwords, owned_volumes, raw_lines, records):
             monkeypatch.setattr(module, "Machine", lambda: Machine(self.root))
 
     def set_offline(self, *offline):

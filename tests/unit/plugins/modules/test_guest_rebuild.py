@@ -560,3 +560,26 @@ def test_rebuilt_guest_gets_the_pool_of_its_entry(site, pool):
     site.call("POST", "/pools", poolid="next")
     site.converge(asked(VM, pool=pool))
     assert [row.get("pool") for row in site.call("GET", "/cluster/resources", type="vm")] == [pool]
+
+
+def switch_filter_on(site):
+    text = site.call("GET", f"{site.path(310)}/config")["net0"]
+    site.call("PUT", f"{site.path(310)}/config", net0=f"{text},firewall=1")
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_interface_stays_filtered(site, way):
+    site.in_service(WAYS[way])
+    switch_filter_on(site)
+    for file in site.pve.glob("nodes/*/*/*.conf"):
+        os.utime(file, (10**9, 10**9))
+    assert site.converge(WAYS[way] | {"rebuild": ASKED})["rebuilt"] == [310]
+    assert "firewall=1" in site.call("GET", f"{site.path(310)}/config")["net0"].split(",")
+
+
+def test_entry_can_switch_the_filter_off(site):
+    site.converge(VM)
+    switch_filter_on(site)
+    site.age()
+    site.converge(VM | {"rebuild": ASKED, "networks": {"net0": {"bridge": "vmbr0", "firewall": False}}})
+    assert "firewall=1" not in site.call("GET", f"{site.path(310)}/config")["net0"]

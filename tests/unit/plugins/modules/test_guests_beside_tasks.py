@@ -9,6 +9,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api import guest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_resources import run as run_batch
 from pvestandin import configs
 
 STORAGES = (
@@ -95,3 +96,75 @@ def test_move_to_a_shared_storage_names_the_original(node):
     node.write(FILE, "scsi0: local:340/vm-340-disk-0.raw,size=1G\n")
     node.apply(VirtualMachine, {"vmid": "340", "move_volumes": True, "disks": {"scsi0": {"storage": "nas"}}})
     assert "local:340/vm-340-disk-0.raw stays as an unused disk" in node.result["warnings"][0]
+
+
+@pytest.mark.parametrize("removes", [False, True])
+def test_check_mode_names_a_lock_that_fails_the_run(node, removes):
+    node.write("nodes/pve1/lxc/341.conf", "hostname: proxy\nlock: snapshot-delete\n")
+    arguments = {"config": [{"vmid": "341", "memory": 1024}]}
+    arguments |= {"state": "deleted", "allow_remove": ["341 proxy"]} if removes else {}
+    (warning,) = node.module(Container, check=True, **arguments)["warnings"]
+    assert "locked (snapshot-delete)" in warning and "pct unlock 341" in warning
+    assert node.module(Container, **arguments)["failed"]
+
+
+def test_lock_is_no_warning_without_a_change(node):
+    node.write("nodes/pve1/lxc/341.conf", "memory: 1024\nlock: snapshot-delete\n")
+    assert node.module(Container, config=[{"vmid": "341", "memory": 1024}], check=True)["warnings"] == []
+
+
+def let_ha_move(node, polls):
+    """Container 341 is off in the state relocate, until it has been asked for its status so often."""
+    node.write("nodes/pve1/lxc/341.conf", "hostname: web\n")
+    node.write("nodes/pve1/lxc/342.conf", "hostname: db\n")
+    send, asked = node.send, []
+
+    def moving(method, path, params, timeout):
+        answer = send(method, path, params, timeout)
+        if path == "/cluster/resources":
+            return [row | {"hastate": "relocate"} if row.get("vmid") == 341 else row for row in answer]
+        if path.endswith("/341/status/current"):
+            asked.append(path)
+            if len(asked) < polls:
+                return {"status": "stopped", "ha": {"managed": 1, "state": "relocate"}}
+            return {"status": "running", "ha": {"managed": 1, "state": "started"}}
+        return answer
+
+    node.send = moving
+    return asked
+
+
+def compare_both(node, monkeypatch):
+    config = {"container": {"config": [{"vmid": "341", "running": True}, {"vmid": "342", "cores": 2}]}}
+    return run_batch(node, config, monkeypatch, check=True)
+
+
+def test_comparison_sees_a_moving_guest_arrive(node, monkeypatch):
+    let_ha_move(node, 3)
+    result = compare_both(node, monkeypatch)
+    assert (result["warnings"], [one["item"] for one in result["modules"]["container"]["changes"]]) == ([], ["342"])
+
+
+def test_comparison_postpones_a_guest_that_keeps_moving(node, monkeypatch):
+    asked = let_ha_move(node, 10**9)
+    result = compare_both(node, monkeypatch)
+    assert result["warnings"] == ["container 341 is postponed, because the HA manager is moving it."]
+    assert [one["item"] for one in result["modules"]["container"]["changes"]] == ["342"]
+    assert 1 < len(asked) <= 60
+
+
+def test_comparison_postpones_a_guest_that_another_run_creates(node):
+    node.write(FILE, "lock: clone\n")
+    send, upid = node.send, "UPID:pve1:00000001:00000001:00000001:qmclone:800:root@pam:"
+
+    def cloning(method, path, params, timeout):
+        if path == "/nodes/pve1/tasks":
+            return [{"upid": upid, "id": "800", "type": "qmclone"}]
+        return {"status": "running"} if upid in path else send(method, path, params, timeout)
+
+    node.send = cloning
+    result = node.module(VirtualMachine, config=[{"vmid": "340", "cores": 2}], check=True)
+    assert (result["changed"], result["warnings"]) == (
+        False,
+        ["VM 340 is postponed, because it is still being created."],
+    )

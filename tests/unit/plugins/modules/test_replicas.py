@@ -416,3 +416,59 @@ def test_ha_names_a_failing_job(site):
     assert warnings(site.module(HaResource, config=[{"sid": "ct:120"}], check=True)) == ""
     break_job(site, 120)
     assert NO_BASE in warnings(site.module(HaResource, config=[{"sid": "ct:120"}], check=True))
+
+
+def lose_original(site):
+    """As after a failover to a node without a replica."""
+    send = site.send
+
+    def without_original(method, path, params, timeout):
+        return [] if path == "/nodes/pve1/storage/tank/content" else send(method, path, params, timeout)
+
+    site.send = without_original
+
+
+@pytest.mark.parametrize(
+    "removal",
+    [{"config": [{"id": "110-0", "state": "absent"}]}, {"config": [{"id": "120-0"}], "state": "overridden"}],
+    ids=["absent", "overridden"],
+)
+@pytest.mark.parametrize("target_online", [True, False])
+def test_removal_of_a_job_keeps_the_last_copy(site, removal, target_online):
+    lose_original(site)
+    set_online(site, "pve2", target_online)
+    assert f"stays, because pve1 does not have {DISK}" in warnings(site.module(ReplicationJob, check=True, **removal))
+    result = site.module(ReplicationJob, **removal)
+    assert f"its replica on pve2 stays, because pve1 does not have {DISK}" in warnings(result)
+    assert site.writes == [("DELETE", "/cluster/replication/110-0", {"keep": "1"})]
+    set_online(site, "pve2", True)
+    site.call("GET", "/nodes/pve1/replication")
+    assert list(replicas(110)) == [DISK]
+
+
+def test_removal_of_a_job_keeps_the_replica_of_an_earlier_guest(site):
+    site.call("DELETE", "/nodes/pve1/qemu/110", purge=1)
+    site.call("POST", "/nodes/pve1/qemu", vmid=110, name="web", scsi0="tank:1")
+    add_job(site, 110)
+    result = site.module(ReplicationJob, config=[{"id": "110-0"}], state="deleted")
+    assert "has never succeeded" in warnings(result)
+    assert site.writes == [("DELETE", "/cluster/replication/110-0", {"keep": "1"})]
+
+
+def test_removal_of_a_working_job_deletes_its_replica(site):
+    result = site.module(ReplicationJob, config=[{"id": "110-0"}], state="deleted")
+    assert (result["warnings"], site.writes) == ([], [("DELETE", "/cluster/replication/110-0", {})])
+
+
+@pytest.mark.parametrize("exists", [True, False], ids=["enabled", "created"])
+def test_no_job_starts_that_would_delete_the_last_copy(site, exists):
+    if exists:
+        site.call("PUT", "/cluster/replication/110-0", disable=1)
+    else:
+        site.call("DELETE", "/cluster/replication/110-0", force=1)
+    lose_original(site)
+    wanted = {"id": "110-0", "type": "local", "target": "pve2"}
+    result = site.module(ReplicationJob, config=[wanted | {"disable": False}])
+    assert (result["failed"], site.writes) == (True, [])
+    assert f"the job may delete {DISK} on pve2, which pve1 does not have" in result["msg"]
+    assert not site.module(ReplicationJob, config=[wanted | {"disable": True}])["failed"]

@@ -143,8 +143,8 @@ def test_tokens_are_not_managed_while_the_host_with_their_files_is_no_member():
 
 
 def compared_steps(name, play=NODES):
-    users = [{"userid": "carol@pve"}]
-    lines, entries = comparison.describe(run(REINSTALLED, name, play, variable=SEEN, pve_access_users=users).own)
+    variables = {"pve_access_users": [{"userid": "carol@pve"}], "ansible_run_tags": ["access"]}
+    lines, entries = comparison.describe(run(REINSTALLED, name, play, variable=SEEN, **variables).own)
     return [line["change"] for line in lines], {entry["id"] for entry in entries}
 
 

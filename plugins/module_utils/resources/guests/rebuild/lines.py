@@ -16,7 +16,9 @@ from ..goal import GuestGoal
 from .journal import Rebuild
 
 # Settings that the new guest gets without an option
-_FILLED_IN = re.compile(r"running|pool|boot|vmgenid|ostype|arch|smbios1\.uuid|.*\.(macaddr|hwaddr|size|format|ms_cert)")
+_FILLED_IN = re.compile(
+    r"running|pool|boot|vmgenid|ostype|arch|smbios1\.uuid|.*\.(macaddr|hwaddr|firewall|size|format|ms_cert)"
+)
 
 
 def declared(guest: GuestGoal, rebuild: Rebuild, creation: Change | None) -> effects.Declared:

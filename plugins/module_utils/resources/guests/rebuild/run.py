@@ -21,6 +21,7 @@ from ....core.findings import Finding
 from ....core.history import recording
 from ....core.options import Options
 from ....lease.lock import held
+from ... import postponing
 from ...cluster import Guest
 from ..origins import Origins
 from ..owned_volumes import OtherUsers
@@ -93,6 +94,7 @@ class GuestRun(ParallelGuests):
             findings += guards.existing_users(users, rebuild, leaving)
         judge(self.module, findings)
         self.api.doomed = doomed
+        self.resource.rebuilt = set(self._rebuilds)
 
     def _as_new(self, item: Wanted) -> Wanted:
         """Return the item of a guest that stays on its node, and that only the end of its rebuild starts."""
@@ -108,6 +110,15 @@ class GuestRun(ParallelGuests):
         """A guest that is rebuilt is not a missing one."""
         super()._without_postponed([item for item in wanted if item.key not in self._rebuilds])
         return [item for item in wanted if item.key not in self.later]
+
+    def _wanted_and_present(self, state: str, wanted: Sequence[Wanted]) -> tuple[Sequence[Wanted], dict[str, Present]]:
+        wanted, present = super()._wanted_and_present(state, wanted)
+        if state == "gathered":
+            return wanted, present
+        self.later |= self.resource.busy
+        for vmid, reason in self.resource.busy.items():
+            self.resource.warn(postponing.warning(self.resource, vmid, reason))
+        return [item for item in wanted if item.key not in self.later], present
 
     def _read(self) -> dict[str, Present]:
         self._present = found = super()._read()

@@ -13,9 +13,9 @@ from ....api.connection import Api
 from ....core.changes import Wanted, read_present
 from ....core.errors import ProxmoxError
 from .. import located, settling
-from ..lock_timeouts import remove_guest
 from ..origins import Origins
 from ..records import Build
+from ..removal import remove_guest
 from ..startup import Startup
 from ..writing import GuestWriter
 from . import request

@@ -56,6 +56,8 @@ class Survey:
         found = {}
         for item in items:
             guest = present.get(item.key)
+            if item.key in self._guest.busy:
+                continue
             if item.key in entries and entries[item.key].kind == self._guest.type:
                 found[item.key] = self._resumed(item, entries[item.key], guest)
             elif guest and self._is_due(item, guest):
@@ -117,6 +119,13 @@ class Survey:
         for slot, actual in hardware.actual_slots(item.values, guest.values).items():
             if actual in ties.macs:
                 ties.macs[slot] = ties.macs.pop(actual)
+            if actual in ties.filtered:
+                ties.filtered[slot] = ties.filtered.pop(actual)
+        for slot, network in (item.values.get("networks") or {}).items():
+            is_default = f"networks.{slot}.firewall" in (item.values.get("create_only") or ())
+            # a default for new guests may switch the filter on, but not off
+            if "firewall" in (network or {}) and not (is_default and ties.filtered.get(slot)):
+                ties.filtered.pop(slot, None)
         stated = origins.mac_addresses(item.values)
         ties.macs = {slot: mac for slot, mac in ties.macs.items() if mac not in stated.values()} | stated
         entry = Entry(
@@ -201,5 +210,8 @@ class Survey:
         """The task of a killed run goes on. The state tells how it has ended."""
         for task in self._api.get(f"/nodes/{node}/tasks", source="active", vmid=vmid):
             if task["type"] in self._guest.workers and not task.get("endtime"):
-                with contextlib.suppress(TaskError):
-                    self._api.client.task(task["upid"], self._api.patience)
+                with (
+                    contextlib.suppress(TaskError),
+                    self._guest.unless_busy(self._api, vmid, "a task is working on it"),
+                ):
+                    self._api.client.task(task["upid"], self._api.deadline(self._api.patience).left)

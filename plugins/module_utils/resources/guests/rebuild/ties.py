@@ -28,11 +28,13 @@ from ...backups import gaps
 from ...replication import copies, runs
 from .. import located
 from ..origins import mac_addresses
+from ..slots import given
 
 _HA = "/cluster/ha/resources"
 _IPAM = "/cluster/sdn/ipams/pve/status"
 _JOB = ("id", "type", "target", "schedule", "rate", "comment", "disable")
 _MAC = re.compile(r"(?i)(?<==)(?:[0-9a-f]{2}:){5}[0-9a-f]{2}(?=,|$)")
+_FLAG = re.compile(r",firewall=\w+")
 _OBSOLETE = re.compile(
     "does not exist|no such|find any subnet|No replicatable|unable to replicate|replicate feature|not be identical"
 )
@@ -42,7 +44,10 @@ _HA_SECONDS = 60
 
 @dataclass
 class Ties:
-    """C(macs) are by slot. C(firewall) has the bytes of its file. The others are rows of the API."""
+    """C(macs) and C(filtered), the flag C(firewall) of an interface, are by slot. C(firewall) has the bytes of its file.
+
+    The others are rows of the API.
+    """
 
     macs: dict[str, str] = field(default_factory=dict)
     pool: str = ""
@@ -51,6 +56,7 @@ class Ties:
     addresses: list[Item] = field(default_factory=list)
     ha: Item = field(default_factory=dict)
     replication: list[Item] = field(default_factory=list)
+    filtered: dict[str, bool] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -63,6 +69,8 @@ class TiedGuest:
 
     def read(self, guest: Present) -> Ties:
         ties = Ties(mac_addresses(guest.values), self._pool(), ha=self._ha())
+        for slot, network in given(guest.values.get("networks")).items():
+            ties.filtered[slot] = bool(network.get("firewall"))
         ties.firewall = (self.machine.read_bytes(self._firewall) or b"").decode("latin-1")
         ties.permissions = [row for row in self.api.get("/access/acl") if row["path"] == f"/vms/{self.vmid}"]
         if self.machine.read("/etc/pve/sdn/subnets.cfg"):
@@ -117,7 +125,7 @@ class TiedGuest:
 
     def restore(self, ties: Ties, guest: Present) -> None:
         """Give a new guest what the removal has dropped."""
-        self._restore_macs(ties, guest)
+        self._restore_interfaces(ties, guest)
         self._restore_addresses(ties, guest)
         self._restore_firewall(ties)
         if ties.pool and not self._pool():
@@ -150,11 +158,16 @@ class TiedGuest:
             resource["state"] = "started" if running else "stopped"
         self.api.post(_HA, **resource)
 
-    def _restore_macs(self, ties: Ties, guest: Present) -> None:
+    def _restore_interfaces(self, ties: Ties, guest: Present) -> None:
+        """Proxmox filters no interface without its flag, whatever the guest's firewall says."""
         interfaces = {}
         for slot, address in mac_addresses(guest.values).items():
+            text = guest.raw["texts"][slot]
             if ties.macs.get(slot, address) != address:
-                interfaces[slot] = _MAC.sub(ties.macs[slot], guest.raw["texts"][slot])
+                interfaces[slot] = text = _MAC.sub(ties.macs[slot], text)
+            is_filtered = bool(guest.values["networks"][slot].get("firewall"))
+            if ties.filtered.get(slot, is_filtered) != is_filtered:
+                interfaces[slot] = f"{_FLAG.sub('', text)},firewall={int(ties.filtered[slot])}"
         if interfaces:
             self.api.put(f"/nodes/{guest.raw['location']}/{self.kind}/{self.vmid}/config", **interfaces)
 

@@ -277,6 +277,9 @@ def destroy(of: str, node: str, vmid: str, unreferenced: bool = False) -> None:
         try:
             volumes.free(volid)
         except ApiError as error:
+            # only the removal of a VM goes on (destroy_lxc_container in PVE/LXC.pm)
+            if of == "lxc":
+                raise
             tasks.warn(f"Could not remove disk '{volid}', check manually: {error.message}")
     pvefiles.remove(guests.file(node, vmid, of))
     pvefiles.remove(f"firewall/{vmid}.fw")

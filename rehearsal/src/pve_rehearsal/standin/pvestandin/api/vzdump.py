@@ -12,7 +12,7 @@ from ..backups import directory, dump, stores
 from ..errors import Failure, not_implemented
 from ..permissions import Permissions
 from ..registry import Context, endpoint
-from ..storage import imports
+from ..storage import imports, volumes
 from ..text import split_list, truth
 from . import backup
 
@@ -76,6 +76,9 @@ def _volume(ctx: Context, params: dict[str, Any]) -> str:
 def attributes(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     if ":import/" in params["volume"]:
         return imports.describe(params["volume"])
+    volid = f"{params['storage']}:{params['volume'].removeprefix(params['storage'] + ':')}"
+    if volumes.owner(volid):
+        return volumes.describe(volid)
     store, name = stores.find(_volume(ctx, params))
     return store.attributes(name)
 

@@ -88,6 +88,21 @@ def listed(storage: str, section: Section) -> list[dict[str, Any]]:
     ]
 
 
+def describe(volid: str) -> dict[str, Any]:
+    """Unlike the listing, this does not depend on the content types (info in PVE/API2/Storage/Content.pm)."""
+    storage, _colon, name = volid.partition(":")
+    section = config.get(config.read(), storage)
+    for row in listed(storage, section):
+        if row["volid"] != volid:
+            continue
+        if section.get("path"):
+            path = f"{section['path']}/images/{name}"
+        else:
+            path = f"{'' if row['format'] == 'subvol' else '/dev/zvol'}/{section['pool']}/{name}"
+        return {"path": path, "size": row["size"], "used": row.get("used", 0), "format": row["format"]}
+    raise Failure(f"volume_size_info on '{volid}' failed - no format")
+
+
 def with_linked_clones(storage: str, rows: list[dict[str, Any]]) -> list[dict[str, Any]]:
     """A linked clone is listed behind the name of its base, also if it has no data here."""
     found = {(row["vmid"], _name(row["volid"])): row for row in rows}
