@@ -7,6 +7,12 @@
   strategy: ansible.builtin.linear
   tags: [always]
   tasks:
+    - name: Find the members of the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: membership
+      when: not ansible_check_mode and lookup('baremetal.proxmox.due', 'members.first_unknown')
+
     - name: Record the end of the run
       baremetal.proxmox.history_record:
       delegate_to: "{{ lookup('baremetal.proxmox.decided', 'members.speaker') }}"

@@ -8,6 +8,7 @@ import json
 import builds
 import pytest
 import yaml
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import OF_CHANGES
 from pve_rehearsal.rack.rack import Rack
 from site_under_test import HISTORY, ROOT, Site, difference
 
@@ -39,8 +40,11 @@ def site(rack):
 
 
 def own_files(site):
+    """The host may record what a run has changed on itself, such as the tools of accept.yml, but nothing else."""
     history = site.run("pve4", ["sh", "-c", f"cat {HISTORY}/* 2> /dev/null || true"])
-    return {**site.snapshot("pve4", "/etc/pve"), HISTORY: history}
+    events = [event for event in map(json.loads, history.splitlines()) if "host" in event]
+    foreign = [event for event in events if event["host"] != "pve4" or event["state"] not in OF_CHANGES]
+    return {**site.snapshot("pve4", "/etc/pve"), HISTORY: foreign}
 
 
 @pytest.fixture

@@ -20,7 +20,7 @@ from typing import Any
 from ..api.connection import Api
 from ..core.changes import Wanted
 from ..core.effects import DESTROYS
-from ..core.findings import Finding, Invalid, listed, missing
+from ..core.findings import Finding, Invalid, missing
 from ..core.kinds import (
     BOOL,
     CALENDAR,
@@ -315,7 +315,8 @@ class ReplicationJob(Resource):
                 yield change.finding(
                     "", problem, f"It may be the last copy of the guest. {last_copy.RESCUE}", warning=True
                 )
-            yield from self._endangered_volumes(api, change)
+            if change.action == "update" and "disable" in change.to_unset:
+                yield from last_copy.check_start(api, change, str(change.present.raw["target"]))
         made = [change for change in changes if change.action == "create"]
         if not made:
             return
@@ -341,30 +342,14 @@ class ReplicationJob(Resource):
                 problem = f"{target} already has {', '.join(volumes)}. The job may fail on that data, or delete it"
                 hint = "If it is left from an earlier guest and no longer needed, remove it there with 'pvesm free'"
                 yield change.finding("target", problem, hint, warning=True)
+                if not change.to_set.get("disable"):
+                    yield from last_copy.check_start(api, change, target)
             if target not in nodes:
                 yield change.finding("target", missing("node", target, nodes), pending=True, absent=f"node {target}")
 
     @staticmethod
     def _reason_to_keep(api: Api, change: Any) -> str:
         return last_copy.find_reason_to_keep(api, change.key, str(change.present.raw["target"]))
-
-    @staticmethod
-    def _endangered_volumes(api: Api, change: Any) -> Iterator[Finding]:
-        """A job that starts to run deletes the replicas of the volumes that its guest does not have."""
-        if change.action == "create" and not change.to_set.get("disable"):
-            target = str(change.to_set["target"])
-        elif change.action == "update" and "disable" in change.to_unset:
-            target = str(change.present.raw["target"])
-        else:
-            return
-        vmid = guest_of(change.key)
-        homes = {str(row["vmid"]): str(row["node"]) for row in api.get("/cluster/resources", type="vm")}
-        if vmid in homes and (volumes := last_copy.find_unique_volumes(api, int(vmid), homes[vmid], target)):
-            problem = f"the job may delete {listed(volumes)} on {target}, which {homes[vmid]} does not have"
-            hint = (
-                f"Set disable: true, or remove the data there with 'pvesm free' if it is not needed. {last_copy.RESCUE}"
-            )
-            yield change.finding("", problem, hint)
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         api.delete(self.address(change.key), keep=bool(self._reason_to_keep(api, change)) or None)

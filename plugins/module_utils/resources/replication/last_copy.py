@@ -10,9 +10,14 @@ PVE/CLI/pvesr.pm). Neither asks whether the original exists.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from typing import Any
+
 from ...api.connection import Api
-from ...core.findings import listed
+from ...core.changes import Change
+from ...core.findings import Finding, listed
 from ..backups import gaps
+from ..replicas import guest_of
 from . import copies, runs
 
 RESCUE = "See 'Rescue a guest from its replica' in docs/replication.md"
@@ -20,12 +25,9 @@ RESCUE = "See 'Rescue a guest from its replica' in docs/replication.md"
 
 def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
     """Return why the replica has to outlast its job, or an empty text if the guest's node has all of its data."""
-    vmid = int(job_id.partition("-")[0])
-    pools = copies.Pools(api)
-    for guest in api.get("/cluster/resources", type="vm"):
-        if guest["vmid"] == vmid:
-            break
-    else:
+    vmid, pools = int(guest_of(job_id)), copies.Pools(api)
+    guest = _find_guest(api, vmid)
+    if guest is None:
         return "the guest no longer exists"
     home = guest["node"]
     if home not in pools.online:
@@ -43,10 +45,21 @@ def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
     return ""
 
 
-def find_unique_volumes(api: Api, vmid: int, home: str, target: str) -> list[str]:
-    """Return the volumes of a guest that only the target has. Without an answer from its node, there are none."""
-    pools = copies.Pools(api)
-    on_target = pools.all_volumes(target, vmid)
-    if not on_target or home not in pools.online:
-        return []
-    return sorted(set(on_target).difference(pools.all_volumes(home, vmid)))
+def check_start(api: Api, change: Change, target: str) -> Iterator[Finding]:
+    """Refuse to create or enable a job if only its target has some volumes of the guest."""
+    vmid, pools = int(guest_of(change.key)), copies.Pools(api)
+    guest = _find_guest(api, vmid)
+    if guest is None or guest["node"] not in pools.online:
+        return
+    home = guest["node"]
+    if unique := sorted(set(pools.all_volumes(target, vmid)).difference(pools.all_volumes(home, vmid))):
+        problem = f"the job may delete {listed(unique)} on {target}, which {home} does not have"
+        hint = f"Set disable: true, or remove the data there with 'pvesm free' if it is not needed. {RESCUE}"
+        yield change.finding("", problem, hint)
+
+
+def _find_guest(api: Api, vmid: int) -> Mapping[str, Any] | None:
+    for row in api.get("/cluster/resources", type="vm"):
+        if row["vmid"] == vmid:
+            return dict(row)
+    return None

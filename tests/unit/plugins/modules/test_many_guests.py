@@ -164,7 +164,7 @@ def test_only_the_volumes_of_a_failed_attempt_are_freed(estate, monkeypatch):
 
     volumes.allocate("files:100/vm-100-disk-9.raw", 1024)
     fail(monkeypatch, "qmcreate", attempts())
-    estate.apply(VirtualMachine, *vms(1, disks={"scsi0": DISK, "scsi1": DISK}))
+    estate.apply(VirtualMachine, *vms(1, disks={"scsi0": DISK, "scsi1": DISK}), ignore_volumes=["100 g0"])
     assert files(estate) == [f"pve1/srv/images/100/vm-100-disk-{number}.raw" for number in (0, 1, 9)]
 
 
