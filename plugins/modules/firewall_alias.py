@@ -49,7 +49,7 @@ options:
         version_added: 0.5.0
   allow_lockout:
     description: Apply changes even if they lock out the API client, or an address that is connected to this node through
-      SSH.
+      SSH, or if they keep nodes with nftables from reaching each other.
     type: bool
     default: false
   allow_disconnect:

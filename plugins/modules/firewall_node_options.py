@@ -129,7 +129,7 @@ options:
         type: bool
   allow_lockout:
     description: Apply changes even if they lock out the API client, or an address that is connected to this node through
-      SSH.
+      SSH, or if they keep nodes with nftables from reaching each other.
     type: bool
     default: false
   allow_disconnect:

@@ -23,7 +23,7 @@ notes:
     ports 22, 8006, 3128, 5900 to 5999 and 60000 to 60050 from the nodes' own network and the IP set V(management).
     Everything else needs rules, such as Ceph and live migration over another network.
   - If O(config.policy_out) is V(DROP) or V(REJECT), the nodes also need rules for their own connections, such as
-    to storage, Ceph, DNS and NTP. SSH, the API and corosync between the nodes still work.
+    to storage, Ceph, DNS and NTP. SSH, the API and corosync between the nodes still work, except with nftables.
   - Changes that would lock out the run itself, or cut running guests off, are refused. See O(allow_lockout) and
     O(allow_disconnect). The module does not know who else needs access.
   - There is only one, so O(config) is a dict. O(state=deleted) unsets everything and needs no O(config).
@@ -75,7 +75,7 @@ options:
         type: bool
   allow_lockout:
     description: Apply changes even if they lock out the API client, or an address that is connected to this node
-      through SSH.
+      through SSH, or if they keep nodes with nftables from reaching each other.
     type: bool
     default: false
   allow_disconnect:

@@ -154,3 +154,70 @@ def test_nat_for_guests_with_a_firewall_needs_a_conntrack_zone(warnings):
     (warning,) = warnings("this NAT", pve_network_interfaces=[bridge], **guests)
     bridge["post_up"].append(warning.split("'")[1])
     assert warnings("this NAT", pve_network_interfaces=[bridge], **guests) == []
+
+
+NFTABLES = {"pve_firewall_node_options": {"nftables": True}}
+BETWEEN_NODES = [
+    {"type": "out", "action": "ACCEPT", "proto": "udp", "dport": "5405:5412"},
+    {"type": "out", "action": "ACCEPT", "macro": "SSH", "dest": "192.0.2.11,192.0.2.12"},
+    {"type": "out", "action": "ACCEPT", "proto": "tcp", "dport": "8006", "dest": "192.0.2.11,192.0.2.12"},
+]
+NAT = {**DHCP, "pve_sdn_subnets": [{"vnet": "desk", "subnet": "10.8.0.0/24", "gateway": "10.8.0.1", "snat": True}]}
+NAT["pve_sdn_zones"] = [{"zone": "home", "type": "simple"}]
+
+
+def options(**more):
+    return {"pve_firewall_options": {"enable": True, "trial": False, **more}}
+
+
+@pytest.mark.parametrize(
+    ("variables", "rules"),
+    [
+        (options(policy_out="DROP"), BETWEEN_NODES),
+        (
+            {"pve_datacenter_options": {"migration": {"type": "insecure"}}},
+            [accept({"proto": "tcp", "dport": "60000:60050", "source": "192.0.2.11,192.0.2.12"})],
+        ),
+        (options(policy_forward="DROP") | NAT, [{"type": "forward", "action": "ACCEPT", "source": "10.8.0.0/24"}]),
+    ],
+    ids=["policy_out", "migration", "nat"],
+)
+def test_only_nftables_needs_these_rules(warnings, variables, rules):
+    assert proposed(warnings, **variables) == []
+    assert proposed(warnings, **variables, **NFTABLES) == rules
+    assert proposed(warnings, **variables, **NFTABLES, pve_firewall_rules=rules) == []
+
+
+def test_feature_rules_keep_nodes_with_nftables_together(warnings):
+    variables = options(policy_out="DROP", policy_forward="DROP") | NFTABLES | {"pve_firewall_feature_rules": True}
+    assert proposed(warnings, **variables) == []
+    hosts = {name: {**variables, **NAT, "ansible_host": f"192.0.2.1{name[-1]}"} for name in ("pve1", "pve2")}
+    hostvars = type("HostVars", (dict,), {"raw_get": dict.get})(hosts)
+    for name, host in hosts.items():
+        host["inventory_hostname"] = host["inventory_hostname_short"] = name
+    run = Run({**hosts["pve1"], "groups": {"pve": list(hosts)}, "hostvars": hostvars}, DataLoader())
+    added = firewall.modules(run.own)["firewall_rule"]["config"]
+    assert [{key: rule[key] for key in rule if key != "comment"} for rule in added] == BETWEEN_NODES
+
+
+def test_blacklist_needs_a_rule_with_nftables(warnings):
+    blacklist = {"pve_firewall_ipsets": [{"name": "blacklist", "members": [{"cidr": "203.0.113.0/24"}]}]}
+    rule = {"type": "in", "action": "DROP", "source": "+blacklist"}
+    assert warnings("blacklist", **blacklist) == []
+    assert len(warnings("blacklist blocks nothing", **blacklist, **NFTABLES)) == 1
+    assert warnings("blacklist", **blacklist, **NFTABLES, pve_firewall_rules=[rule]) == []
+
+
+@pytest.mark.parametrize(
+    ("match", "is_overruled"),
+    [
+        ({"proto": "tcp", "dport": "22"}, True),
+        ({"macro": "SSH", "source": "192.0.2.0/24"}, True),
+        ({"macro": "SSH", "source": "203.0.113.0/24"}, False),
+        ({}, False),
+    ],
+)
+def test_management_network_overrules_a_drop_with_nftables(warnings, match, is_overruled):
+    rules = {"pve_firewall_rules": [{"type": "in", "action": "DROP", **match}]}
+    assert bool(warnings("has no effect on TCP 22", **rules, **NFTABLES)) is is_overruled
+    assert warnings("has no effect", **rules) == []

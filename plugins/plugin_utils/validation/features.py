@@ -10,6 +10,7 @@ from collections.abc import Collection, Mapping
 
 from ...module_utils.resources.datacenter import DatacenterOptions
 from ...module_utils.resources.firewall import rules, traffic
+from ...module_utils.resources.firewall.options import FirewallNodeOptions
 from ...module_utils.resources.sdn.layout import Layout
 from ...module_utils.resources.sdn.objects import TABLES
 from ..ceph import networks as ceph_networks
@@ -26,11 +27,15 @@ OF_CLUSTER = (
     *("pve_ceph_rgw", "pve_ceph_rgw_port", "pve_ceph_rgw_address"),
     *("pve_datacenter_options", "pve_firewall_options", "pve_networks"),
 )
-OF_NODE = ("pve_host_name", "pve_host_address")
+OF_NODE = ("pve_host_name", "pve_host_address", "pve_firewall_node_options")
 
 
 def node_name(host: Host) -> str:
     return str(host.get("pve_host_name", host.name))
+
+
+def uses_nftables(node: Host) -> bool:
+    return any(options.get("nftables") for options in readable(node, FirewallNodeOptions()).values())
 
 
 def needs(cluster: Host, nodes: Mapping[str, Host], servers: Collection[str]) -> list[traffic.Need]:
@@ -45,6 +50,7 @@ def needs(cluster: Host, nodes: Mapping[str, Host], servers: Collection[str]) ->
         gateways_share_address=bool(cluster.get("pve_ceph_rgw_address")),
         backup_servers=[node_name(node) for name, node in nodes.items() if name in servers],
         addresses=sorted(str(one) for one in addresses if one),
+        nftables=[node_name(node) for node in nodes.values() if uses_nftables(node) and len(nodes) > 1],
     )
     return list(traffic.needs(features))
 
@@ -55,7 +61,9 @@ def with_needed(cluster: Host, needed: list[traffic.Need], listed: list[rules.Ru
     known = {rules.key(rules.read_rule(rule)) for rule in listed}
     added = []
     for need in needed:
-        for direction in need.directions if filters_output else ("in",):
+        for direction in need.directions:
+            if direction == "out" and not filters_output:
+                continue
             rule = need.rule(direction)
             if not need.private and rules.key(rule) not in known:
                 known.add(rules.key(rule))

@@ -76,8 +76,8 @@ def _packets(need: Need, node: Node, remotes: list[Network | None]) -> Iterator[
             continue
         iface, local = _arrival(need, node, remote)
         for port in service.ports:
-            yield Packet(remote, local, port, service.proto, iface, "in", lenient=True)
-            if need.mutual:
+            yield Packet(remote, local, port, service.proto, iface, need.only or "in", lenient=True)
+            if need.mutual and not need.only:
                 yield Packet(remote, local, port, service.proto, iface, "out", lenient=True)
         if service.reply:
             yield Packet(None, None, service.reply, service.proto, iface, "out", lenient=True)

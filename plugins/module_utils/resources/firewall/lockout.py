@@ -23,6 +23,7 @@ from typing import Any
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
 from ...core.resource import Resource
+from .backends import check_separation
 from .cutoff import Dependents
 from .members import usable
 from .reachability import API, SSH, Firewall, Node, newly_locked_out
@@ -44,7 +45,7 @@ class FirewallResource(Resource):
     options = {
         "allow_lockout": {
             "description": "Apply changes even if they lock out the API client, or an address that is connected to this node"
-            " through SSH.",
+            " through SSH, or if they keep nodes with nftables from reaching each other.",
             "type": "bool",
             "default": False,
         },
@@ -68,18 +69,24 @@ class FirewallResource(Resource):
         earlier = list(api.forecast.firewall) if api.forecast else []
         if api.forecast:
             api.forecast.firewall.append(lambda firewall: self.after(api, firewall, changes))
-        if not self.after(api, Firewall(on, policy), changes).on:
+        outgoing, forwarded = str(row.get("policy_out") or "ACCEPT"), str(row.get("policy_forward") or "ACCEPT")
+        settings = Firewall(on, policy, policy_out=outgoing, policy_forward=forwarded)
+        outline = self.after(api, settings, changes)
+        if not outline.on:
             return
         addresses, ports = (set(), set()) if api.options["allow_lockout"] else needed(api)
         dependents = Dependents(api)
         guards_guests = not api.options["allow_disconnect"] and dependents.needs
-        if not (addresses or guards_guests):
+        guards_nodes = not api.options["allow_lockout"] and (addresses or outline.policy_out != "ACCEPT")
+        if not (guards_nodes or guards_guests):
             return
-        before = replace(read(api, on, policy), policy_out=str(row.get("policy_out") or "ACCEPT"))
+        before = replace(read(api, on, policy), policy_out=outgoing, policy_forward=forwarded)
         yield from newly_locked_out(before, self.after(api, before, changes), addresses, ports)
+        for change in earlier:
+            before = change(before)
+        if guards_nodes:
+            yield from check_separation(before, self.after(api, before, changes))
         if guards_guests:
-            for change in earlier:
-                before = change(before)
             yield from dependents.findings(before, self.after(api, before, changes))
 
 
@@ -104,7 +111,8 @@ def _nodes(api: Any) -> Iterable[Node]:
             options = api.get(f"/nodes/{name}/firewall/options")
             rules = rules_of(api.get(f"/nodes/{name}/firewall/rules"))
             networks = {str(one[key]): one["iface"] for one in interfaces for key in ("cidr", "cidr6") if one.get(key)}
-            yield Node(name, address, around(address, networks), rules, bool(int(options.get("enable", 1))), networks)
+            is_on, nftables = bool(int(options.get("enable", 1))), bool(int(options.get("nftables", 0)))
+            yield Node(name, address, around(address, networks), rules, is_on, networks, nftables)
 
 
 def around(address: Any, networks: Iterable[str]) -> list[str]:

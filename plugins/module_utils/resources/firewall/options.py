@@ -15,11 +15,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...api import guest_locks
 from ...core.changes import outcome
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
+from ...core.grouping import some
 from ...core.kinds import BOOL, INT, SET, STR, properties, read_bool
 from ...core.resource import Field, Item, Resource, Settings
+from ..cluster import KINDS
 from . import lockout
 from .lockout import CLUSTER, FirewallResource
 from .reachability import Firewall
@@ -41,7 +44,7 @@ class FirewallOptions(FirewallResource, Settings):
         " 8006, 3128, 5900 to 5999 and 60000 to 60050 from the nodes' own network and the IP set V(management). Everything else"
         " needs rules, such as Ceph and live migration over another network.",
         "If O(config.policy_out) is V(DROP) or V(REJECT), the nodes also need rules for their own connections, such as to"
-        " storage, Ceph, DNS and NTP. SSH, the API and corosync between the nodes still work.",
+        " storage, Ceph, DNS and NTP. SSH, the API and corosync between the nodes still work, except with nftables.",
         "Changes that would lock out the run itself, or cut running guests off, are refused. See O(allow_lockout) and"
         " O(allow_disconnect). The module does not know who else needs access.",
     )
@@ -130,7 +133,8 @@ class FirewallOptions(FirewallResource, Settings):
 
     def after(self, api: Any, firewall: Firewall, changes: Sequence[Any]) -> Firewall:
         values = outcome(self, changes[0])[1]
-        policies = {"policy": values.get("policy_in") or "DROP", "policy_out": values.get("policy_out") or "ACCEPT"}
+        policies = {name: values.get(name) or "ACCEPT" for name in ("policy_out", "policy_forward")}
+        policies["policy"] = values.get("policy_in") or "DROP"
         return replace(firewall, on=bool(values.get("enable")), **policies)
 
 
@@ -205,4 +209,19 @@ class FirewallNodeOptions(FirewallResource, Settings):
         return {NodeRules}
 
     def after(self, api: Any, firewall: Firewall, changes: Sequence[Any]) -> Firewall:
-        return lockout.with_node(api, firewall, on=outcome(self, changes[0])[1].get("enable", True))
+        values = outcome(self, changes[0])[1]
+        return lockout.with_node(api, firewall, on=values.get("enable", True), nftables=bool(values.get("nftables")))
+
+    def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
+        """A guest is wired for one backend when it starts (pve-firewall.adoc)."""
+        yield from super().problems(api, changes)
+        before, after = outcome(self, changes[0])
+        if bool(before.get("nftables")) == bool(after.get("nftables")):
+            return
+        running = []
+        for kind, noun in KINDS.items():
+            for row in guest_locks.listed_as_running(api.client, api.client.node, kind):
+                running.append(f"{noun} {row['vmid']}")
+        if running:
+            problem = f"the firewalls of {some(sorted(running))} only work with the other backend after a restart"
+            yield changes[0].finding("nftables", problem, "Shut these guests down and start them again", warning=True)

@@ -8,6 +8,9 @@ Incoming traffic passes what enable_host_firewall in PVE/Firewall.pm (pve-firewa
 the node, those of the cluster, then TCP 22 and 8006 (and others) for the IP set management, which always contains the node's own
 network (the alias local_network, or the network of the node's address), and the policy.
 
+The backend for nftables (proxmox-firewall.nft) accepts the IP set management before any rule. It has no blacklist, no exception
+for the ports of a migration, and none for outgoing traffic, not even for corosync. Only this backend filters forwarded traffic.
+
 In doubt, an administrator is locked out: a rule that accepts on one interface does not count, one that drops there does. For the
 traffic of features it is the other way round, so that only a certain loss is reported.
 """
@@ -44,6 +47,7 @@ class Node:
     on: bool = True
     # interface names by address with prefix length
     interfaces: Mapping[str, str] = field(default_factory=dict)
+    nftables: bool = False
 
 
 @dataclass(frozen=True)
@@ -74,6 +78,7 @@ class Firewall:
     aliases: Mapping[str, str] = field(default_factory=dict)
     nodes: Sequence[Node] = ()
     policy_out: str = "ACCEPT"
+    policy_forward: str = "ACCEPT"
 
     def locked_out(self, source: str, port: int) -> Iterator[tuple[str, str]]:
         """The nodes that an address cannot reach, and the reason."""
@@ -84,7 +89,12 @@ class Firewall:
 
     def refused(self, node: Node, packet: Packet) -> str | None:
         """Return why the enabled firewall of a node drops a packet, or None if it passes."""
-        blacklist = self.ipsets.get("blacklist", ()) if packet.direction == "in" else ()
+        port = packet.port if packet.proto == "tcp" else 0
+        if packet.direction == "forward" and not node.nftables:
+            return None
+        if packet.direction == "in" and node.nftables and port in MANAGED and self._managed(node, packet.remote):
+            return None
+        blacklist = self.ipsets.get("blacklist", ()) if packet.direction == "in" and not node.nftables else ()
         if any(self._member(entry, packet.remote) for entry in blacklist):
             return "it is in the IP set blacklist"
         for where, rules in ((f"of node {node.name}", node.rules), ("of the cluster", self.rules)):
@@ -94,11 +104,20 @@ class Firewall:
                     return None
                 if action:
                     return f"rule {number} {where} ({shown(rule)}) blocks it"
-        port = packet.port if packet.proto == "tcp" else 0
+        return self._refused_without_rule(node, packet, port)
+
+    def _refused_without_rule(self, node: Node, packet: Packet, port: int) -> str | None:
+        if packet.direction == "forward":
+            passes = self.policy_forward == "ACCEPT"
+            return None if passes else f"no rule accepts it, and policy_forward is {self.policy_forward}"
         if packet.direction == "out":
-            passes = self.policy_out == "ACCEPT" or (port in MANAGED and self._is_local(node, packet.remote))
-            return None if passes else f"no rule accepts it, and policy_out is {self.policy_out}"
-        if (port in MANAGED or port in MIGRATION) and self._managed(node, packet.remote):
+            is_exempt = not node.nftables and port in MANAGED and self._is_local(node, packet.remote)
+            return (
+                None
+                if is_exempt or self.policy_out == "ACCEPT"
+                else f"no rule accepts it, and policy_out is {self.policy_out}"
+            )
+        if not node.nftables and (port in MANAGED or port in MIGRATION) and self._managed(node, packet.remote):
             return None
         if self.policy == "ACCEPT":
             return None
@@ -110,10 +129,11 @@ class Firewall:
         return any(inside(source, text) for text in local)
 
     def _managed(self, node: Node, source: Address) -> bool:
-        if self._is_local(node, source):
-            return True
         members = self.ipsets.get("management", ())
-        if any(entry.get("nomatch") and self._member(entry, source) for entry in members):
+        is_excluded = any(entry.get("nomatch") and self._member(entry, source) for entry in members)
+        if self._is_local(node, source) and not (is_excluded and node.nftables):
+            return True
+        if is_excluded:
             return False
         return any(self._member(entry, source) for entry in members if not entry.get("nomatch"))
 
@@ -123,7 +143,11 @@ class Firewall:
 
     def _action(self, rule: Rule, node: Node, packet: Packet) -> str | None:
         """The action of a rule for a new connection; None if it does not match."""
-        is_about_it = rule.get("type") == packet.direction and means(rule, packet.port, packet.proto)
+        # whoever forwards some ports has chosen them
+        opens_any_port = packet.direction == "forward" and rule.get("action") == "ACCEPT"
+        is_about_it = rule.get("type") == packet.direction and (
+            opens_any_port or means(rule, packet.port, packet.proto)
+        )
         if not is_about_it and rule.get("type") != "group":
             return None
         # Proxmox ignores a rule that is not valid

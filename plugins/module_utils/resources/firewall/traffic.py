@@ -34,9 +34,11 @@ class Service:
         return cls({"proto": proto, "dport": str(port)}, proto, (port,))
 
 
+ANYTHING = Service({}, "tcp", (443,))
 BFD = Service({"proto": "udp", "dport": "3784,4784"}, "udp", (3784,))
 BGP = Service({"macro": "BGP"}, "tcp", (179,))
 CEPH = Service({"macro": "Ceph"}, "tcp", (3300, 6800))
+COROSYNC = Service({"proto": "udp", "dport": "5405:5412"}, "udp", (5405,))
 DHCP = Service({"macro": "DHCPfwd"}, "udp", (67,), reply=68)
 DHCP6 = Service({"macro": "DHCPv6"}, "udp", (547,), reply=546)
 DNS = Service({"macro": "DNS"}, "udp", (53,))
@@ -58,6 +60,7 @@ class Need:
     mutual    the nodes also open such connections
     optional  the feature works without it
     private   only the user knows the peers, so that no rule is added
+    only      the one direction that is filtered, if that is not the incoming one
     """
 
     feature: str
@@ -71,9 +74,12 @@ class Need:
     mutual: bool = True
     optional: bool = False
     private: bool = False
+    only: str = ""
 
     @property
     def directions(self) -> tuple[str, ...]:
+        if self.only:
+            return (self.only,)
         return ("in", "out") if self.mutual or self.service.reply else ("in",)
 
     def rule(self, direction: str) -> Rule:
@@ -85,7 +91,10 @@ class Need:
 
 @dataclass
 class Features:
-    """C(ceph): its public and cluster networks, None without Ceph. C(addresses): the main ones of the nodes."""
+    """C(ceph): its public and cluster networks, None without Ceph. C(addresses): the main ones of the nodes.
+
+    C(nftables): the nodes with that backend, if there are other nodes to talk to.
+    """
 
     sdn: Layout = field(default_factory=Layout)
     datacenter: Item = field(default_factory=dict)
@@ -95,11 +104,23 @@ class Features:
     gateways_share_address: bool = False
     backup_servers: Sequence[str] = ()
     addresses: Sequence[str] = ()
+    nftables: Sequence[str] = ()
 
 
 def needs(features: Features) -> Iterator[Need]:
     """Yield rows that each fit into one rule."""
-    for rows in (_ceph, _gateways, _backup_servers, _transfers, _tunnels, _controllers, _fabrics, _dhcp):
+    for rows in (
+        _cluster,
+        _ceph,
+        _gateways,
+        _backup_servers,
+        _transfers,
+        _tunnels,
+        _controllers,
+        _fabrics,
+        _dhcp,
+        _nat,
+    ):
         for need in rows(features):
             yield from _split(need)
 
@@ -119,6 +140,15 @@ def _network(text: object) -> str:
         return str(ipaddress.ip_network(str(text), strict=False))
     except ValueError:
         return ""
+
+
+def _cluster(features: Features) -> Iterator[Need]:
+    """Corosync's links may be in any network."""
+    if not features.nftables:
+        return
+    yield Need("corosync", COROSYNC, nodes=features.nftables, only="out")
+    for name, service in (("SSH", SSH), ("the API", Service.at("tcp", 8006))):
+        yield Need(f"{name} between the nodes", service, features.addresses, nodes=features.nftables, only="out")
 
 
 def _ceph(features: Features) -> Iterator[Need]:
@@ -223,3 +253,12 @@ def _dhcp(features: Features) -> Iterator[Need]:
             yield replace(need, client="0.0.0.0/32")
         if gateway and subnet.get("dhcp_dns_server") in (None, gateway):
             yield replace(need, feature=f"DNS on {vnet}", service=DNS, client=subnet["subnet"], local=gateway)
+
+
+def _nat(features: Features) -> Iterator[Need]:
+    for subnet in features.sdn.all("subnets").values():
+        if subnet.get("snat"):
+            vnet = subnet["vnet"]
+            nodes = features.sdn.zone_of(vnet).get("nodes") or ()
+            need = Need(f"the NAT of {vnet}", ANYTHING, local=subnet["subnet"], nodes=nodes, vnets=[vnet])
+            yield replace(need, mutual=False, private=True, only="forward")

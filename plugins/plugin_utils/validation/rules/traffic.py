@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
 from ....module_utils.core.resource import Item, Resource
-from ....module_utils.resources.firewall import lockout, traffic
+from ....module_utils.resources.firewall import backends, lockout, traffic
 from ....module_utils.resources.firewall.gaps import Gap, as_yaml, gaps
 from ....module_utils.resources.firewall.objects import Alias, IpSet, SecurityGroup
 from ....module_utils.resources.firewall.options import FirewallNodeOptions, FirewallOptions
@@ -24,7 +24,7 @@ from .. import features
 from ..inventory import Host, Inventory
 from ..resources import readable
 from . import addresses
-from .firewall import OPTIONS, RULES_OF_CLUSTER, STATE
+from .firewall import NODE_OPTIONS, OPTIONS, RULES_OF_CLUSTER, STATE
 
 CONNTRACK_ZONE = "PREROUTING -i fwbr+ -j CT --zone 1"
 
@@ -56,12 +56,15 @@ def _finding(host: Host, firewall: Firewall, need: traffic.Need, gap: Gap) -> Fi
     if gap.blocker:
         hint = f"Accept it before that with {as_yaml(need, gap.packet.direction)}"
     elif need.private:
-        hint += ", with the clients as its source"
+        hint += "" if need.only else ", with the clients as its source"
     elif not host.get(features.ADD_RULES):
         hint += f", or set {features.ADD_RULES}: true"
     stops_ceph = need.service == traffic.CEPH and host.get(STATE) != "merged" and _ignores_monitors(firewall)
+    # with merged, the cluster may have rules that the inventory does not list. The modules see those.
+    stops_cluster = need.only == "out" and host.get(STATE) != "merged" and host.get(RULES_OF_CLUSTER) is not None
     place = host.place(OPTIONS).inside("enable")
-    return place.finding(f"the firewall drops {need.feature}{gap.blocker}", hint, warning=not stops_ceph)
+    problem = f"the firewall drops {need.feature}{gap.blocker}"
+    return place.finding(problem, hint, warning=not (stops_ceph or stops_cluster))
 
 
 def _ignores_monitors(firewall: Firewall) -> bool:
@@ -82,6 +85,7 @@ def _firewall(inventory: Inventory, first: Host) -> Firewall:
         on=True,
         policy=options.get("policy_in") or "DROP",
         policy_out=options.get("policy_out") or "ACCEPT",
+        policy_forward=options.get("policy_forward") or "ACCEPT",
         rules=_rules(first, _settings(first, ClusterRules())),
         groups={name: _rules(first, one) for name, one in readable(first, SecurityGroup()).items()},
         ipsets={name: one.get("members") or [] for name, one in readable(first, IpSet()).items()},
@@ -116,7 +120,26 @@ def _node(host: Host, main_addresses: list[str]) -> Node:
         rules=_rules(host, _settings(host, NodeRules())),
         on=_settings(host, FirewallNodeOptions()).get("enable") is not False,
         interfaces=interfaces,
+        nftables=features.uses_nftables(host),
     )
+
+
+def without_effect(inventory: Inventory) -> Iterator[Finding]:
+    """Find what only blocks traffic with iptables."""
+    first = next(iter(inventory), None)
+    if first is None or not _settings(first, FirewallOptions()).get("enable"):
+        return
+    if not any(map(features.uses_nftables, inventory)):
+        return
+    firewall = _firewall(inventory, first)
+    for host, node in zip(inventory, firewall.nodes, strict=True):
+        place = host.place(NODE_OPTIONS).inside("nftables")
+        if backends.ignores_blacklist(firewall, node):
+            hint = f"Put {{type: in, action: DROP, source: +blacklist}} first in {RULES_OF_CLUSTER}"
+            yield place.finding("the IP set blacklist blocks nothing with nftables", hint, warning=True)
+        for problem in backends.list_overruled_drops(firewall, node):
+            hint = "Exclude these addresses in the IP set management with nomatch, or set the alias local_network"
+            yield place.finding(problem, hint, warning=True)
 
 
 def nat(inventory: Inventory) -> Iterator[Finding]:
@@ -144,4 +167,4 @@ def _has_guest_firewall(host: Host) -> bool:
     return any(isinstance(one, Mapping) and read_switch(one.get("enable")) for one in firewalls)
 
 
-RULES = (dropped, nat)
+RULES = (dropped, without_effect, nat)

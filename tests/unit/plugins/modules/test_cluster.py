@@ -116,7 +116,8 @@ def test_check_mode_before_proxmox_is_installed(
     world.remove("usr/bin/pveversion")
     result = run(monkeypatch, cluster, world, {"name": "prod", "peer": peer}, check=True)
     assert (result["changed"], result["cluster"]["action"], result["cluster"]["nodes"]) == (True, action, ["pve2"])
-    assert result["warnings"] == ["pve2: this is a prediction, because it has not contacted the cluster 'prod'."]
+    reason = "it has not contacted the cluster 'prod'" if peer else "Proxmox VE is not installed yet"
+    assert result["warnings"] == [f"pve2: this is a prediction, because {reason}."]
 
 
 def test_without_proxmox_it_is_an_error(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
