@@ -23,6 +23,7 @@ ARGUMENTS = {
     "accept": ["--tags", "function,sameness", "-e", "pve_accept_with_guests=true"],
     "restore": ["-e", "pve_restore_guests=proxy"],
     "backup_server_recovery": ["--check"],
+    "ceph_upgrade": ["-e", "pve_ceph_release=squid"],
 }
 # These have nothing to work on, or end with a verification, which fails for the host
 REFUSING = {"accept", "backup_server_recovery", "upgrade"}

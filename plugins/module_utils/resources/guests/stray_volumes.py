@@ -50,7 +50,8 @@ class StrayVolumes:
         consent = f"{change.key} {name}".strip()
         if consent in (self._api.options.get(OPTION) or ()):
             return
-        own, others = [], []
+        own: list[str] = []
+        others: list[str] = []
         for place in self._choose_places(node, storages):
             for volume in self._find_volumes(place, change.key):
                 # the item takes its data from there
