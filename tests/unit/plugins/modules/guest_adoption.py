@@ -5,6 +5,7 @@
 """A node with one guest that somebody else has configured."""
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import read_present
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import Found
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.resources import _items as items_of
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gather.screening import Screen
@@ -39,7 +40,8 @@ class Adopted(StandIn):
         """The entry for an inventory, and the notes."""
         resource, api = self.resource(), Api(self, on_ceph=True)
         found = Found()
-        (item,) = resource.inventory_value(items_of(api, resource, found, Screen(api, found.notes)))
+        present = read_present(resource, resource.rows(api))
+        (item,) = resource.inventory_value(items_of(resource, present, found, Screen(api, found.notes)))
         return item, [*found.notes, *resource.unreadable(api)]
 
     def attempt(self, item, **arguments):
