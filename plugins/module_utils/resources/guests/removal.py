@@ -19,6 +19,7 @@ from ...api.connection import Api
 from ...core import task_warnings
 from ...core.errors import ApiError, InputError, TaskError
 from ...core.findings import listed
+from ..content_types import takes
 from . import located, lock_timeouts, owned_volumes
 from .node_files import NodeFiles
 
@@ -59,10 +60,15 @@ def _free_remaining_volumes(api: Api, upid: str) -> None:
 
 
 def _is_gone(api: Api, node: str, volume: str, content: str) -> bool:
-    """It takes a listing of the storage without the volume. A token may not see it there."""
+    """It takes a listing of the storage without the volume. A token may not see it there.
+
+    The listing is also empty for a content type that the storage no longer has (volume_list in PVE/Storage.pm).
+    """
+    path = f"/nodes/{node}/storage/{volume.partition(':')[0]}"
     with contextlib.suppress(ApiError):
-        rows = api.get(f"/nodes/{node}/storage/{volume.partition(':')[0]}/content", content=content)
-        return "!" not in api.user and all(row["volid"] != volume for row in rows)
+        if "!" in api.user or not takes(api.get(f"{path}/status").get("content"), content):
+            return False
+        return all(row["volid"] != volume for row in api.get(f"{path}/content", content=content))
     return False
 
 

@@ -82,7 +82,7 @@ class StrayVolumes:
 
     def _find_volumes(self, place: Place, vmid: str) -> Iterator[str]:
         if "images" not in place.content:
-            yield from self._probe_root_volume(place, vmid)
+            yield from self._probe_volumes(place, vmid)
             return
         for text in self._list_volumes(place):
             volume = VolumeId.parse(text)
@@ -99,18 +99,27 @@ class StrayVolumes:
             self._listings[place.node, place.storage] = sorted(row["volid"] for row in rows)
         return self._listings[place.node, place.storage]
 
-    def _probe_root_volume(self, place: Place, vmid: str) -> Iterator[str]:
+    def _probe_volumes(self, place: Place, vmid: str) -> Iterator[str]:
         """Proxmox lists a volume without a guest as C(images), so a storage that is only for containers hides it."""
-        name = f"vm-{vmid}-disk-0"
-        if place.type in _SUBVOLUME_TYPES:
-            name = f"subvol-{vmid}-disk-0"
-        elif place.type in _FILE_TYPES:
-            name = f"{vmid}/{name}.raw"
-        try:
-            self._api.get(f"/nodes/{place.node}/storage/{place.storage}/content/{place.storage}:{name}")
-        except (ApiError, ConnectionLost):
-            return
-        yield f"{place.storage}:{name}"
+        for name in _guess_volume_names(place.type, vmid):
+            try:
+                self._api.get(f"/nodes/{place.node}/storage/{place.storage}/content/{place.storage}:{name}")
+            except (ApiError, ConnectionLost):
+                continue
+            yield f"{place.storage}:{name}"
+
+
+def _guess_volume_names(storage_type: str, vmid: str) -> Iterator[str]:
+    """A restore or a move may give the root file system a later number."""
+    for number in range(3):
+        if storage_type in _SUBVOLUME_TYPES:
+            yield f"subvol-{vmid}-disk-{number}"
+        elif storage_type in _FILE_TYPES:
+            yield f"{vmid}/vm-{vmid}-disk-{number}.raw"
+        else:
+            yield f"vm-{vmid}-disk-{number}"
+    if storage_type in _FILE_TYPES:
+        yield f"{vmid}/subvol-{vmid}-disk-0.subvol"
 
 
 def _list_places(rows: Sequence[Mapping[str, Any]]) -> list[Place]:

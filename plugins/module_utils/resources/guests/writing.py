@@ -67,6 +67,8 @@ class GuestWriter(GuestGoal):
             return f"Wait until its task has ended. If none is running, remove the lock with '{tool} unlock {item['vmid']}'."
         if "Linked clone feature" in reason:
             return "Set full: true. The storage of its source cannot make this linked clone."
+        if "already at specified size" in reason:
+            return f"Its configuration lacks the size. Run 'pct rescan --vmid {item['vmid']}' on its node."
         if _FULL.search(reason):
             return "Free space on the storage, or choose another one."
         return None

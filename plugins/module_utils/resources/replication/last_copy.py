@@ -4,7 +4,7 @@
 
 """Whether a replica holds data that the guest's own node lacks, as after a failover to a node without a replica.
 
-The removal of a job deletes its replica. So does each run, for the volumes that the guest no longer has (prepare_local_job in
+The removal of a job deletes its replica. So does each run, for the replicas that the guest no longer has (prepare_local_job in
 PVE/CLI/pvesr.pm). Neither asks whether the original exists.
 """
 
@@ -33,14 +33,16 @@ def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:
     if home not in pools.online:
         return "the guest's node is offline"
     configured = copies.replicated(gaps.in_force(api, guest["type"], home, vmid)).values()
-    on_target = pools.all_volumes(target, vmid)
+    listings = pools.volumes(target, vmid)
+    on_target = set().union(*listings.values())
     # a target that cannot be asked now carries out the removal when it is back
     suspects = {*on_target, *(volume for volume in configured if pools.may_hold(target, volume))}
+    may_have_replica = on_target or any(volume.partition(":")[0] not in listings for volume in suspects)
     if lacking := sorted(suspects.difference(pools.all_volumes(home, vmid))):
         return f"{home} does not have {listed(lacking)}"
     for job in runs.of_guest(api, home, vmid):
         is_first_run = job.running and not job.failures
-        if job.id == job_id and on_target and not (job.synced or is_first_run):
+        if job.id == job_id and may_have_replica and not (job.synced or is_first_run):
             return f"the job has never succeeded from {home}, so the data may differ"
     return ""
 

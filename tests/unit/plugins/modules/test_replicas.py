@@ -446,10 +446,12 @@ def test_removal_of_a_job_keeps_the_last_copy(site, removal, target_online):
     assert list(replicas(110)) == [DISK]
 
 
-def test_removal_of_a_job_keeps_the_replica_of_an_earlier_guest(site):
+@pytest.mark.parametrize("target_online", [True, False])
+def test_removal_of_a_job_keeps_the_replica_of_an_earlier_guest(site, target_online):
     site.call("DELETE", "/nodes/pve1/qemu/110", purge=1)
     site.call("POST", "/nodes/pve1/qemu", vmid=110, name="web", scsi0="tank:1")
     add_job(site, 110)
+    set_online(site, "pve2", target_online)
     result = site.module(ReplicationJob, config=[{"id": "110-0"}], state="deleted")
     assert "has never succeeded" in warnings(result)
     assert site.writes == [("DELETE", "/cluster/replication/110-0", {"keep": "1"})]

@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
+from pvestandin.storage import features
 
 STORAGES = """\
 dir: local
@@ -91,3 +92,17 @@ def test_cloud_init_drive_holds_no_data(cluster):
     leave_volume(cluster, "pve1", "srv/data", "vm-109-cloudinit.qcow2")
     result = cluster.module(VirtualMachine, config=[vm("data")])
     assert (result["failed"], result["warnings"]) == (False, [])
+
+
+def test_later_volume_is_found_on_a_storage_that_hides_it(cluster):
+    leave_volume(cluster, "pve2", "srv/containers", "vm-109-disk-1.raw")
+    result = cluster.module(Container, config=[container("containers")])
+    assert "containers:109/vm-109-disk-1.raw on pve2" in result["msg"]
+
+
+def test_volume_that_was_attached_without_its_size_gets_advice(cluster, monkeypatch):
+    item = container("data") | {"rootfs": {"storage": "data", "size": "1G"}}
+    cluster.module(Container, config=[item])
+    cluster.write("nodes/pve2/lxc/109.conf", cluster.read("nodes/pve2/lxc/109.conf").replace(",size=1G", ""))
+    monkeypatch.setattr(features, "real_size", lambda _volume, _noted: 2**30)
+    assert "Run 'pct rescan --vmid 109'" in cluster.module(Container, config=[item])["msg"]

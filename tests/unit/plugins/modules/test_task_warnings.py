@@ -126,3 +126,11 @@ def test_disk_that_a_timeout_has_left_pending_is_sent_again(estate, monkeypatch)
     result = estate.module(VirtualMachine, config=vms(1, disks=disks, restart=True))
     sent = [sorted(form.keys() & disks.keys()) for _method, _path, form in estate.writes]
     assert (result["failed"], sent, "pending" in result) == (False, [["scsi1", "scsi2"], ["scsi1"], ["scsi2"]], False)
+
+
+def test_volume_that_its_storage_no_longer_lists_does_not_count_as_freed(estate, monkeypatch):
+    estate.apply(Container, CONTAINER)
+    estate.call("PUT", "/storage/files", content="images")
+    fail_to_free(monkeypatch, WATCHERS)
+    result = estate.module(Container, config=[{"vmid": 100}], state="deleted", allow_remove=["100 g0"])
+    assert (result["failed"], estate.config(100)["rootfs"].startswith(FIRST)) == (True, True)
