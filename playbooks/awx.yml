@@ -128,7 +128,9 @@
       vars:
         __awx_options: >-
           {{ lookup('baremetal.proxmox.awx_template',
-                    __awx_job | combine(__awx_survey, __awx_paths, item.job | default({}), recursive=true),
+                    __awx_job
+                    | combine(__awx_survey, {'extra_vars': {'inventory_dir': __awx_directory}} if __awx_synced else {},
+                              item.job | default({}), recursive=true),
                     initial_vars=item.initial_vars | default({}), stated=item.job | default({}) | list) }}
         __awx_job:
           name: "{{ awx_project }}: {{ item.name }}"
@@ -144,7 +146,6 @@
           {{ {'survey_enabled': true, 'survey_spec': awx_surveys[__awx_questions]}
              if item.survey | default(__awx_questions in awx_surveys) else {} }}
         # A job gets its hosts from a script in another directory
-        __awx_paths: "{{ {'extra_vars': {'inventory_dir': __awx_directory}} if __awx_synced else {} }}"
         __awx_directory: >-
           {{ ('/runner/project/' ~ awx_inventory_source | default(''))
              | regex_replace('/(hosts|[^/]+[.](ya?ml|json|ini|toml))?$', '') }}

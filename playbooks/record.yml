@@ -11,7 +11,7 @@
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
         tasks_from: membership
-      when: not ansible_check_mode and lookup('baremetal.proxmox.due', 'members.first_unknown')
+      when: not ansible_check_mode and lookup('baremetal.proxmox.due', 'members.recorder_unknown')
 
     - name: Record the end of the run
       baremetal.proxmox.history_record:

@@ -10,8 +10,8 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils.core.history.events import RUN_SUCCEEDED, Event
+from ..plugin_utils.common import ledger
 from ..plugin_utils.common.untrusted_results import WithoutFacts
-from ..plugin_utils.history import ledger
 from ..plugin_utils.history.actions import Delivers, event, target
 
 

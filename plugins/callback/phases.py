@@ -40,6 +40,7 @@ from ansible import constants as C
 from ansible import context
 from ansible.plugins.callback.default import CallbackModule as Default
 
+from ..plugin_utils.common import ledger
 from ..plugin_utils.common.task_output import (
     Failures,
     TaskOutput,
@@ -52,7 +53,6 @@ from ..plugin_utils.common.task_output import (
     title,
     values_of,
 )
-from ..plugin_utils.history import ledger
 from ..plugin_utils.validation.files import unreadable
 
 # Seconds after which a running task is shown

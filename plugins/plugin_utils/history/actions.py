@@ -19,7 +19,8 @@ from ansible.utils.display import Display
 
 from ...module_utils.core.history import recorder
 from ...module_utils.core.history.events import OF_CHANGES, Event, short
-from . import ledger, origin
+from ..common import ledger
+from . import origin
 
 Variables = Mapping[str, Any]
 # Its lock and its checks surround a change, but are none

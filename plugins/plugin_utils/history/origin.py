@@ -15,9 +15,8 @@ from typing import Any
 from ansible import context
 
 from ...module_utils.core.history.events import Origin
-from ..common import project, runs
+from ..common import ledger, project, runs
 from ..common.checkout import read_head
-from . import ledger
 
 
 def of_run(variables: Mapping[str, Any]) -> Origin:

@@ -13,9 +13,9 @@ from dataclasses import replace
 from ansible.playbook.task import Task
 
 from ...module_utils.core.history.events import BEGUN, DONE, FAILED, REPLACED, RUN_FAILED, Event
+from ..common import ledger
 from ..phases.context import Data, Run
 from ..phases.model import Call
-from . import ledger
 from .actions import Delivers, can_change, event, target
 
 

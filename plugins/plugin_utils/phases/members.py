@@ -14,6 +14,7 @@ from dataclasses import dataclass
 
 from ...module_utils.node.answer import NodeInfo
 from ..cluster.members import has_joined
+from ..common import ledger
 from .context import READ, SEEN, Host, cached, node_of
 from .model import Call, Phase, Problem, Work
 
@@ -123,6 +124,12 @@ def first_unknown(host: Host) -> bool:
     if len(host.run.nodes) < 2 or host.run.variables.get("__pve_site") or not _in_play(host):
         return False
     return _in_play(host)[0] not in membership(host).members
+
+
+@PHASE.decision
+def recorder_unknown(host: Host) -> bool:
+    """The same for the end of a run, which is only recorded if the run has changed something."""
+    return bool(ledger.get(ledger.CHANGED)) and first_unknown(host)
 
 
 @PHASE.decision
