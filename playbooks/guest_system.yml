@@ -22,7 +22,9 @@
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
         tasks_from: members
-      when: lookup('baremetal.proxmox.due', 'members.unknown')
+      when:
+        - lookup('baremetal.proxmox.due', 'guests.keys', 'before_guest_system')
+        - lookup('baremetal.proxmox.due', 'members.unknown')
 
     - name: Run the hooks before the phase
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"

@@ -215,7 +215,9 @@ def run(
 def _without_url_secrets(result: dict[str, Any]) -> dict[str, Any]:
     """Mask what describes a change. The other keys are data that somebody has asked for, such as C(gathered)."""
     for key in result.keys() & {"before", "after", "changes", "diff"}:
-        result[key] = mask_values(result[key])
+        masked = mask_values(result[key])
+        if masked != result[key]:
+            result[key] = masked
     for key in result.keys() & {"msg", "stdout", "stderr", "warned"}:
         result[key] = mask_values(result[key], stars)
     if isinstance(result.get("modules"), dict):

@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.api import connection
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
@@ -50,7 +51,7 @@ def fixture_clock(api, _machine, monkeypatch):  # noqa: F811
                 manager.turn(node)
 
     clock.sleep = sleep
-    for module in (checks, converge, drain, ha, migration, reading, settling):
+    for module in (checks, connection, converge, drain, ha, migration, reading, settling):
         monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, clock=lambda: clock.now, sleep=sleep))
     # the environment says which node answers
     monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: ThreadPoolExecutor(1))

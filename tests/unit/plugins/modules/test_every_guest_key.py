@@ -149,6 +149,9 @@ EXCEPTIONS = {
         s.existing and s.kind == "container" and (s.key == "password" or (s.copied and "ssh" in s.key))
     ),
     "the default storage is that for new volumes": lambda s: s.default and s.existing and s.key == "storage",
+    "an existing copy keeps the size that it was created with": lambda s: (
+        s.default and s.existing and s.copied and s.key in ("memory", "disk")
+    ),
     "the entry names its own source": lambda s: s.default and s.key in SOURCES and s.origin != "iso",
     "the entry has this key, too": lambda s: s.default and s.key in ("name", s.origin),
     "the default is meant for Linux VMs with cloud-init": lambda s: (

@@ -154,7 +154,12 @@ def test_stand_in_takes_a_vmid_before_the_task_starts(tmp_path, monkeypatch, kin
 
 def test_plan_summarizes_what_a_new_clone_inherits(tmp_path, monkeypatch):
     declared = []
-    monkeypatch.setattr(errors, "with_done", lambda result: declared.extend(wording.changes_in(result)) or result)
+
+    def note_changes(result, _describe):
+        declared.extend(wording.changes_in(result))
+        return result
+
+    monkeypatch.setattr(errors, "with_done", note_changes)
     Estate(tmp_path, monkeypatch).play(
         {"name": "a", "kind": "vm", "vmid": 100, "clone": 900, "address": "192.0.2.8"}, check=True
     )
