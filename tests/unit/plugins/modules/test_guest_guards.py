@@ -31,7 +31,7 @@ def test_rebuild_keeps_a_guest_that_replaced_the_recorded_one(site, monkeypatch)
         patch.setattr(time, "time", lambda: LONG_AGO)
         site.converge(VM | {"running": False})
     site.task("DELETE", site.path(310))
-    site.task("POST", "/nodes/pve2/qemu", vmid="310", name="shop", scsi0="tank:3")
+    site.task("POST", "/nodes/pve2/qemu", vmid="310", name="shop", scsi0="tank:3", net0="virtio,bridge=vmbr0")
     uuid = site.config(310)["smbios1"]
 
     result = site.converge(asked(VM))
