@@ -196,6 +196,22 @@ def test_a_bad_value_gets_one_message(validated, text, error, partial):
     assert error in found
 
 
+@pytest.mark.parametrize("value", ["true", "false", "[now]", "soon"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        "pve_guests: [{name: db, kind: vm, vmid: 111, storage: tank, rebuild: VALUE}]",
+        f"pve_guests: [{{{CONTAINER}, storage: tank, rebuild: VALUE}}]",
+        "pve_guest_vms: [{vmid: 111, rebuild: VALUE}]",
+        "pve_guest_containers: [{vmid: 111, rebuild: VALUE}]",
+    ],
+)
+def test_parser_of_an_option_precedes_the_type_check(validated, text, value):
+    (error,) = validated(text.replace("VALUE", value)).errors
+    assert "rebuild: expected the time of the request in UTC" in error
+    assert "date -u '+%F %T'" in error
+
+
 def test_little_memory_is_a_warning(validated):
     verdict = validated(f"pve_guests: [{{{CONTAINER}, memory: 32}}]")
     assert "node1: pve_guests[dns].memory: only 32 MiB. Write 32G if you mean GiB" in verdict.warnings

@@ -451,11 +451,12 @@ class Resource:
 
     @cached_property
     def form(self) -> dict[str, Any]:
-        """The spec of one item for C(parsers.tidied)."""
+        """The spec of one item with the parsers of its options, for C(parsers.tidied) and the validation."""
         if self.listed:
             return {**self.fields[0].spec(), "type": "dict"}
-        own = {one.option: {"read": one.kind.typed} for one in self.fields if one.kind.typed}
-        return {"type": "dict", "options": self.spec() | own}
+        spec = self.spec()
+        own = {one.option: spec.get(one.option, {}) | {"read": one.kind.typed} for one in self.fields if one.kind.typed}
+        return {"type": "dict", "options": spec | own}
 
     def meant(self, variant: Variant, options: Iterable[str]) -> tuple[str, str] | None:
         """The C(lookalike) of a type, if an item with these settings is more likely one of those."""

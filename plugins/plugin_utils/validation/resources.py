@@ -155,7 +155,7 @@ def _options(
     checker: Checker, host: Host, resource: Resource, number: int, row: Mapping[str, Any]
 ) -> tuple[Item, set[str]] | None:
     """An item as the module would get it from Ansible, and the names of the options that it has."""
-    pairs, spec = tidied(resource.form, resource.canonical(row)), host.once("spec", [type(resource)], resource.spec)
+    pairs, spec = tidied(resource.form, resource.canonical(row)), resource.form["options"]
     empty = {key for key, value in pairs.items() if value is None and key in spec and key != resource.key.option}
     values = {key: _word(resource, key, value) for key, value in pairs.items() if key not in empty}
     where = Place(host.name, place(resource, pairs, number, resource.variable))

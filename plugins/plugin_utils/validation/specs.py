@@ -21,7 +21,7 @@ from ansible.module_utils.common.validation import check_type_dict
 from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils.core.deprecated import ONLY_FOR_REFERENCES
-from ...module_utils.core.findings import Finding, did_you_mean, nearest
+from ...module_utils.core.findings import Finding, Invalid, did_you_mean, nearest
 from ...module_utils.core.parsers import read_bool, read_choice, read_int, read_list
 from ..common.findings import Place, listed, looks_secret
 from .raw import MOST_ITEMS
@@ -125,7 +125,18 @@ class Checker:
         return clean
 
     def value(self, place: Place, option: Mapping[str, Any], value: Any) -> Any:
-        """The converted value, or C(NOTHING) if it is invalid."""
+        """The converted value, or C(NOTHING) if it is invalid.
+
+        An option may name its own parser as C(read). That comes first, because its error says more than that of the type.
+        """
+        if "read" in option:
+            try:
+                value = option["read"](value)
+            except Invalid as error:
+                if place.secret:
+                    # the error may quote the value
+                    return self._refuse(place.wrong("a valid value", value))
+                return self._refuse(replace(error.finding.inside(place.path), host=place.host))
         kind = option.get("type", "str")
         if kind == "list":
             return self._list(place, option, value)
@@ -149,7 +160,8 @@ class Checker:
             return self._refuse(place.finding(f"{len(items)} items exceed the limit of {MOST_ITEMS}"))
         if not option.get("elements"):
             return items
-        element = {name: rest for name, rest in option.items() if name != "default"} | {"type": option["elements"]}
+        element = {name: rest for name, rest in option.items() if name not in ("default", "read")}
+        element["type"] = option["elements"]
         results = [self.value(place.item(index), element, item) for index, item in enumerate(items)]
         # None in place of invalid items, so that the others keep their indexes
         return [None if result is NOTHING else result for result in results]
