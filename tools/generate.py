@@ -18,7 +18,8 @@
     docs/plan.svg                                the picture of a plan
     playbooks/vars/awx_surveys.yml               questions of job templates in AWX
 
-With --check it only compares, and names the files that are out of date.
+With --check it only compares, and names the files that are out of date. Both modes fail if a playbook would not run one of its
+steps.
 """
 
 from __future__ import annotations
@@ -35,6 +36,7 @@ import json_schema
 import operation_modules
 import registered
 import site_order
+import step_tasks
 import variable_pages
 import variable_shapes
 from doc_tables import with_checks, with_filters, with_modules, with_variables
@@ -454,6 +456,8 @@ def readmes(generated: Mapping[str, str]) -> dict[str, str]:
 
 
 def main() -> None:
+    if problems := step_tasks.problems():
+        raise SystemExit("\n".join(problems))
     resources = definitions()
     files = modules(resources)
     files |= operation_modules.files()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -18,6 +19,18 @@ _HOOKS = re.compile(r"'((?:before|after)_\w+\.tasks)'")
 _NOT_IN_A_RESTORE = ("validate.yml", "compare.yml", "packages.yml")
 
 
+@dataclass(frozen=True)
+class StepTask:
+    """C(route): the files that include each other, down to the one with the task."""
+
+    step: str
+    route: tuple[Path, ...]
+
+    @property
+    def file(self) -> Path:
+        return self.route[-1]
+
+
 def files() -> dict[str, str]:
     plays = [one for one in _load(SITE) if one[IMPORT] not in _NOT_IN_A_RESTORE]
     middle = [one[IMPORT] for one in plays].index("resources.yml")
@@ -30,7 +43,7 @@ def files() -> dict[str, str]:
 
 def steps(file: Path) -> Iterator[str]:
     """The steps that the tasks in a file and in those that it includes name, in their order."""
-    return (name for _source, name in _located_steps(file))
+    return (task.step for task in step_tasks(file))
 
 
 def steps_of_role(role: Path) -> list[str]:
@@ -39,21 +52,21 @@ def steps_of_role(role: Path) -> list[str]:
     namesake = [one for one in playbooks if role.name == f"pve_{one.stem}"]
     found = []
     for start in (SITE, *namesake, role / "tasks/main.yml", *playbooks, *sorted(role.glob("tasks/*.yml"))):
-        found += [name for source, name in _located_steps(start) if source.is_relative_to(role)]
+        found += [task.step for task in step_tasks(start) if task.file.is_relative_to(role)]
     return list(dict.fromkeys(found))
 
 
 @cache
-def _located_steps(file: Path) -> tuple[tuple[Path, str], ...]:
-    """Return each step with the file of its task."""
+def step_tasks(file: Path) -> tuple[StepTask, ...]:
+    """Return the tasks of steps in a file and in those that it includes, in their order."""
     found = []
     for task in _tasks(_load(file)):
         if STEP in task:
-            found.append((file, task[STEP]["name"]))
+            found.append(StepTask(task[STEP]["name"], (file,)))
         elif hooks := _HOOKS.search(str(task.get("loop"))):
-            found.append((file, hooks[1]))
+            found.append(StepTask(hooks[1], (file,)))
         elif included := _included(file, task):
-            found += _located_steps(included)
+            found += [StepTask(inner.step, (file, *inner.route)) for inner in step_tasks(included)]
     return tuple(found)
 
 

@@ -42,13 +42,17 @@ def copied(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return root
 
 
-def run(root: Path, *command: str) -> str:
+def attempt(root: Path, *command: str) -> subprocess.CompletedProcess[str]:
     place = str(root.parents[2])
     environment = {
         **os.environ,
         "PYTHONPATH": f"{root / 'rehearsal/src'}:{root / 'tests'}:{place}",
         "ANSIBLE_COLLECTIONS_PATH": place,
     }
-    done = subprocess.run([sys.executable, *command], cwd=root, env=environment, capture_output=True, text=True)
+    return subprocess.run([sys.executable, *command], cwd=root, env=environment, capture_output=True, text=True)
+
+
+def run(root: Path, *command: str) -> str:
+    done = attempt(root, *command)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout

@@ -5,7 +5,7 @@ import re
 
 import pytest
 import yaml
-from collection_copy import ROOT, copied, run
+from collection_copy import ROOT, attempt, copied, run
 
 PLUGINS = "ansible_collections.baremetal.proxmox.plugins"
 # The call of the step, as the comparison makes it
@@ -93,3 +93,67 @@ def test_plan(copy, tmp_path, present, lines):
 def test_lock(copy):
     assert "node_greeting" in yaml.safe_load((copy / "meta/runtime.yml").read_text())["plugin_routing"]["modules"]
     assert [len(json.loads(run(copy, "-c", LOCK, name))) for name in ("node_greeting", "node_settings")] == [1, 0]
+
+
+@pytest.fixture
+def append(copy):
+    """Return a function that adds text to a file of the copy until the test ends."""
+    originals = {}
+
+    def add(path, text):
+        file = copy / path
+        originals.setdefault(file, file.read_text())
+        file.write_text(f"{file.read_text()}\n{text}")
+
+    yield add
+    for file, text in originals.items():
+        file.write_text(text)
+
+
+def add_step(append, phase, name, file=None):
+    append(
+        f"plugins/plugin_utils/phases/{phase}.py",
+        f'@PHASE.step("node_greeting")\ndef {name}(host):\n    yield Call()\n',
+    )
+    if file:
+        indent = "    " if file.startswith("playbooks/") else ""
+        append(file, f"{indent}- name: New\n{indent}  baremetal.proxmox.step: {{name: {phase}.{name}}}\n")
+
+
+@pytest.mark.parametrize("options", [[], ["--check"]])
+def test_generator_names_each_step_that_would_not_run(copy, append, options):
+    add_step(append, "storage", "zfs_dataset", "roles/pve_storage/tasks/main.yml")
+    add_step(append, "firewall", "extra", "roles/pve_firewall/tasks/main.yml")
+    add_step(append, "drill", "extra", "roles/pve_drill/tasks/main.yml")
+    add_step(append, "ha", "forgotten")
+    add_step(append, "sdn", "only_in_site", "playbooks/resources.yml")
+    append("roles/pve_ha/tasks/main.yml", "- name: New\n  baremetal.proxmox.step: {name: ha.mistyped}\n")
+    # these two are right
+    add_step(append, "storage", "included", "roles/pve_storage/tasks/disks.yml")
+    add_step(append, "restore", "extra", "roles/pve_restore/tasks/main.yml")
+
+    done = attempt(copy, "tools/generate.py", *options)
+
+    assert (done.returncode, done.stdout) == (1, "")
+    assert sorted(line.partition(". ")[0] for line in done.stderr.splitlines()) == [
+        "playbooks/drill.yml: the step drill.extra has no task, so drill.yml would not run it",
+        "playbooks/resources.yml: the playbook of no single phase runs the step sdn.only_in_site",
+        "playbooks/resources.yml: the step firewall.extra has no task, so site.yml would not run it",
+        "playbooks/resources.yml: the step storage.zfs_dataset has no task, so site.yml would not run it",
+        "roles/pve_ha/tasks/main.yml: the step ha.forgotten has no task",
+        "roles/pve_ha/tasks/main.yml: there is no step ha.mistyped",
+    ]
+
+
+def test_generator_refuses_two_orders_of_the_same_steps(copy, append):
+    append("roles/pve_mapping/tasks/main.yml", "- name: New\n  baremetal.proxmox.step: {name: sdn.prepare}\n")
+    done = attempt(copy, "tools/generate.py", "--check")
+    assert "roles/pve_mapping/tasks/main.yml: resources.cluster runs before sdn.prepare, but after it" in done.stderr
+
+
+def test_registry_keeps_a_step_that_the_order_lacks(copy, append):
+    add_step(append, "storage", "zfs_dataset")
+    add_step(append, "restore", "extra")
+    names = run(copy, "-c", f"from {PLUGINS}.plugin_utils.phases.registry import STEPS; print(*STEPS)").split()
+    assert "storage.zfs_dataset" in names
+    assert "restore.extra" not in names

@@ -21,7 +21,7 @@ from . import gate, guest, power, result_files, verify
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
 
-PHASE = Phase("accept", compared=False)
+PHASE = Phase("accept", compared=False, run_by="playbooks/accept.yml")
 _REASON = "acceptance"
 _SETTINGS = (
     "confirm",

@@ -75,7 +75,7 @@ def secret(host: Host) -> bool:
     return not host.run.check_mode and bool(_plan(host).new or _plan(host).unsaved)
 
 
-@PHASE.step(reads=True)
+@PHASE.step(reads=True, run_by="playbooks/backup.yml")
 def inventory(host: Host) -> Work:
     return map(Problem, plan_backups(host.name, storages_of(host), host.values, Observed()).findings)
 

@@ -22,7 +22,7 @@ from . import backup, backup_server
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
 
-PHASE = Phase("recovery", hosts="servers")
+PHASE = Phase("recovery", hosts="servers", run_by="playbooks/backup_server_recovery.yml")
 _SERVER, _DATASTORES, _OWNERS = (f"pbs_server_recover{suffix}" for suffix in ("", "_datastores", "_owners"))
 _SHARED, _ACCESS = "__pve_recovery_shared", "__pve_recovery_access"
 

@@ -252,7 +252,7 @@ def health(host: Host) -> Work:
         yield Call({**options, "accept": list(dict.fromkeys(accept))}, ())
 
 
-@END.step("ceph_health", reads=True)
+@END.step("ceph_health", reads=True, run_by="roles/pve_ceph/tasks/health.yml")
 def recovered(host: Host) -> Work:
     """The entry point health."""
     ceph = node_of(host.answer("ceph.read"))["ceph"]

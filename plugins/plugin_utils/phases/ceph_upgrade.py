@@ -12,7 +12,7 @@ from .ceph_cluster import nodes
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
-PHASE = Phase("ceph_upgrade")
+PHASE = Phase("ceph_upgrade", run_by="playbooks/ceph_upgrade.yml")
 _CHECKED, _REASON = "__pve_ceph_upgrade", "Ceph upgrade"
 
 

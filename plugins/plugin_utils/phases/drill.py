@@ -14,7 +14,7 @@ from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
 from .restore import describe, host_of
 
-PHASE = Phase("drill")
+PHASE = Phase("drill", run_by="playbooks/drill.yml")
 _USAGE, _DONE = "__pve_drill_usage", "__pve_drill_done"
 _OPTIONS = ("backup_storage", "storages", "check_space", "spare_vmid", "timeout")
 

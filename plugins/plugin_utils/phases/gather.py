@@ -11,7 +11,7 @@ from . import members
 from .context import Data, Host
 from .model import Call, Phase, Work
 
-PHASE = Phase("gather")
+PHASE = Phase("gather", run_by="playbooks/gather.yml")
 
 
 @PHASE.decision

@@ -10,7 +10,7 @@ from ..report import history
 from .context import Host
 from .model import Call, Note, Phase, Problem, Work
 
-PHASE = Phase("history", compared=False)
+PHASE = Phase("history", compared=False, run_by="playbooks/history.yml")
 
 
 def _wanted(host: Host) -> str:

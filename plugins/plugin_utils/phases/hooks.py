@@ -14,7 +14,7 @@ from typing import Literal
 from ...module_utils.core.effects import Change
 from ..common import hooks
 from .context import Data, Host
-from .model import Call, Phase, Problem, Unknown, Work
+from .model import SITE_PLAYBOOK, Call, Phase, Problem, Unknown, Work
 from .resources import OF_CLUSTER
 
 
@@ -26,6 +26,7 @@ class Place:
     names: Sequence[str] = ()
     tags: Sequence[str] = ()
     hosts: Literal["nodes", "servers", "machines"] = "nodes"
+    run_by: str = SITE_PLAYBOOK
 
 
 PLACES = (
@@ -42,7 +43,7 @@ PLACES = (
     Place("alerts", hosts="machines"),
     Place("security", hosts="machines"),
     Place("guest_system", tags=["guest"]),
-    Place("upgrade_node"),
+    Place("upgrade_node", run_by="playbooks/upgrade.yml"),
 )
 
 
@@ -92,7 +93,8 @@ def _phase(place: Place, moment: str) -> Phase:
         """A play ends for all hosts if it does for one."""
         return host.run.planning or any(listed(host.run.host(name), moment, names) for name in host.run.play)
 
-    phase = Phase(f"{moment}_{place.play}", place.hosts, place.tags or names, title="hooks", applies=applies)
+    name = f"{moment}_{place.play}"
+    phase = Phase(name, place.hosts, place.tags or names, title="hooks", applies=applies, run_by=place.run_by)
 
     @phase.step(opaque=True)
     def tasks(host: Host) -> Work:

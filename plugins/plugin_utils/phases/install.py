@@ -16,7 +16,7 @@ from ..install import answer, images, methods
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
-PHASE = Phase("install")
+PHASE = Phase("install", run_by="playbooks/install.yml")
 _FOUND = "__pve_install_found"
 # For check mode, until the image is prepared
 _ANY_IMAGE = "https://controller.invalid/unprepared.iso"

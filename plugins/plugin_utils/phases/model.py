@@ -13,6 +13,8 @@ from typing import Literal, TypeVar
 from ...module_utils.core.effects import Change
 from .context import Data, Host
 
+SITE_PLAYBOOK = "playbooks/site.yml"
+
 
 @dataclass(frozen=True)
 class Call:
@@ -77,6 +79,7 @@ class Step:
     founds: bool = False
     repairs: Sequence[str] = ()
     opaque: bool = False
+    run_by: str = SITE_PLAYBOOK
 
     @property
     def planned(self) -> bool:
@@ -99,6 +102,7 @@ class Phase:
     C(tags) select it, by default its name. C(title) is its key C(step) in the JSON of a plan, by default its name.
     C(asks): lists for node_info, such as C(packages) and C(services), that the comparison has to read for it.
     C(applies): whether the inventory wants it at all. Not C(compared): it only checks, and the plan leaves it out.
+    C(run_by): the playbook that has to reach the tasks of its steps, which "make generate" checks.
     """
 
     name: str
@@ -108,6 +112,7 @@ class Phase:
     applies: Callable[[Host], bool] = lambda _host: True
     asks: Callable[[Host], Data] | None = None
     compared: bool = True
+    run_by: str = SITE_PLAYBOOK
     steps: dict[str, Step] = field(default_factory=dict, repr=False)
     decisions: dict[str, Callable[[Host], object]] = field(default_factory=dict, repr=False)
 
@@ -126,6 +131,7 @@ class Phase:
         founds: bool = False,
         repairs: Sequence[str] = (),
         opaque: bool = False,
+        run_by: str = "",
     ) -> Callable[[Decide], Decide]:
         """Declares a step. C(module): one of this collection, or the full name of another. Without one, it only checks.
 
@@ -138,6 +144,7 @@ class Phase:
         C(founds): it sets the host up, so its approval includes the harmless declared changes of the phase that remain after an
         interruption. C(repairs): actions that only bring back what later steps were compared with, so none depends on them.
         C(opaque): nobody can tell what it changes, so later steps also depend on what it yields as C(Unknown).
+        C(run_by): the playbook or the entry point of a role that runs it, if the playbook of its phase does not.
         """
 
         def declare(decide: Decide) -> Decide:
@@ -158,6 +165,7 @@ class Phase:
                 founds,
                 repairs,
                 opaque,
+                run_by or self.run_by,
             )
             return decide
 

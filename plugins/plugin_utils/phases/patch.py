@@ -24,7 +24,7 @@ from . import alerts, guest, members, removals, resources, selection, storage
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
-PHASE = Phase("patch", hosts="machines", compared=False)
+PHASE = Phase("patch", hosts="machines", compared=False, run_by="playbooks/patch.yml")
 _LISTS = {one.module for one in RESOURCES if one.part == "cluster" and one.variable and not one.single} - {"sdn"}
 # Without the lists in which the backup storages of a cluster have objects of their own
 _SERVER_LISTS = {one.module for one in RESOURCES if one.part == "backup_server" and one.variable and not one.single}

@@ -16,7 +16,8 @@ from . import debian, install, members
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
-SHUTDOWN, STARTUP = Phase("shutdown"), Phase("startup")
+SHUTDOWN = Phase("shutdown", run_by="playbooks/shutdown.yml")
+STARTUP = Phase("startup", run_by="playbooks/startup.yml")
 _FOUND, _POWER = "__pve_power_found", "__pve_power_bmc"
 _STOPPED, _STARTED = "__pve_power_stopped", "__pve_power_started"
 _STILL = "__pve_power_still"

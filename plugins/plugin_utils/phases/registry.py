@@ -53,7 +53,7 @@ from . import (
     verify,
     verify_servers,
 )
-from .model import Phase
+from .model import SITE_PLAYBOOK, Phase
 from .order import ORDER
 
 _FILES = (
@@ -106,4 +106,6 @@ PHASES = [*(one for file in _FILES for one in vars(file).values() if isinstance(
 _COMPARED = {name: step for phase in PHASES if phase.compared for name, step in phase.steps.items()}
 
 STEPS = {name: _COMPARED[name] for name in ORDER if name in _COMPARED}
+# A step that ORDER lacks comes last, until "make generate" gives it its place or reports that site.yml has no task for it
+STEPS |= {name: step for name, step in _COMPARED.items() if step.run_by == SITE_PLAYBOOK}
 POSITION = {name: number for number, name in enumerate(STEPS)}

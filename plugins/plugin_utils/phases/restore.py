@@ -19,7 +19,7 @@ from . import survivors
 from .context import Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
 
-PHASE = Phase("restore")
+PHASE = Phase("restore", run_by="playbooks/restore.yml")
 _PLAN = "__pve_restore_plan"
 # In the volume ID of a backup
 _VMID = re.compile(r"/(?:vm/|ct/|vzdump-[a-z]+-)(\d+)[/-]")

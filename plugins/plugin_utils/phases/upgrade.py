@@ -13,7 +13,8 @@ from . import debian, gate
 from .context import Host
 from .model import Call, Note, Phase, Work
 
-PHASE, SERVER = Phase("upgrade"), Phase("server_upgrade", hosts="servers")
+PHASE = Phase("upgrade", run_by="playbooks/upgrade.yml")
+SERVER = Phase("server_upgrade", hosts="servers", run_by="playbooks/upgrade.yml")
 _FOUND, _EMPTIED, _DONE = "__pve_upgrade_found", "__pve_upgrade_emptied", "__pve_upgrade_done"
 
 

@@ -371,7 +371,7 @@ def _warnings(run: Run) -> list[str]:
     return repeats.once(said)
 
 
-@PHASE.step("ansible.builtin.copy", reads=True)
+@PHASE.step("ansible.builtin.copy", reads=True, run_by="playbooks/plan.yml")
 def file(host: Host) -> Work:
     if path := host.values.get("pve_plan_file"):
         content = json.dumps(host.result(PLAN)["lines"], indent=4, sort_keys=True) + "\n"
@@ -397,7 +397,7 @@ def silent(run: Run) -> list[str]:
     return [name for name in taking_part(run) if "planned" not in run.host(name).result(_COMPARED)]
 
 
-@PHASE.step(reads=True)
+@PHASE.step(reads=True, run_by="playbooks/plan.yml")
 def verdict(host: Host) -> Work:
     kinds = [one["kind"] for one in host.result(PLAN)["lines"]]
     if names := [*silent(host.run), *host.run.postponed]:

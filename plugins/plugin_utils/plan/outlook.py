@@ -17,7 +17,7 @@ from .lines import Line, remark
 from .page import for_approval, page
 from .schedule import PLAN
 
-PHASE = Phase("outlook")
+PHASE = Phase("outlook", run_by="playbooks/plan.yml")
 _PREFLIGHT, _HEALTH = "__pve_preflight_verdict", "__pve_plan_health"
 
 
