@@ -10,6 +10,15 @@
   any_errors_fatal: true
   strategy: ansible.builtin.linear
   tasks:
+    # All hosts are tested, but only a member records the result
+    - name: Find the members of the cluster
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_validate
+        tasks_from: membership
+        apply: {tags: [always]}
+      when: lookup('baremetal.proxmox.due', 'members.first_unknown')
+      tags: [always]
+
     - name: Run the tests
       ansible.builtin.import_role:
         name: baremetal.proxmox.pve_accept

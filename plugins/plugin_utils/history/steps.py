@@ -15,6 +15,7 @@ from ansible.playbook.task import Task
 from ...module_utils.core.history.events import BEGUN, DONE, FAILED, REPLACED, RUN_FAILED, Event
 from ..common import ledger
 from ..phases.context import Data, Run
+from ..phases.members import membership
 from ..phases.model import Call
 from .actions import Delivers, can_change, event, target
 
@@ -61,9 +62,13 @@ class RecordsSteps(Delivers):
         if unreachable or not (failed or result.get("changed")):
             return
         untold = ledger.get(ledger.UNTOLD)
-        if untold and ledger.get(ledger.CHANGED) and host in run.nodes:
+        if untold and ledger.get(ledger.CHANGED) and _speaks_for_cluster(run, host):
             ledger.put(ledger.UNTOLD, "")
             self.deliver([Event.parse(untold)], run.variables, with_kept=True)
+
+
+def _speaks_for_cluster(run: Run, host: str) -> bool:
+    return host in run.nodes and host not in membership(run.host(host)).outsiders
 
 
 def has_rescue(task: Task) -> bool:

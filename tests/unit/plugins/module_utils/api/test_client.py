@@ -171,7 +171,12 @@ RUNNING = ("GET", STATUS, {}, {"status": "running"})
 
 @pytest.mark.parametrize("end", ["OK", "WARNINGS: 2"])
 def test_task(end: str) -> None:
-    fake = FakeTransport([RUNNING, RUNNING, ("GET", STATUS, {}, {"status": "stopped", "exitstatus": end})])
+    calls = [RUNNING, RUNNING, ("GET", STATUS, {}, {"status": "stopped", "exitstatus": end})]
+    if end != "OK":
+        calls.append(
+            ("GET", STATUS.replace("/status", "/log"), {"start": "0", "limit": "100000"}, [{"t": "WARN: slow"}])
+        )
+    fake = FakeTransport(calls)
     assert Client(fake).task(UPID) == end
     fake.finished()
 
