@@ -21,7 +21,9 @@
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
         tasks_from: members
-      when: lookup('baremetal.proxmox.due', 'members.unknown')
+      when:
+        - lookup('baremetal.proxmox.due', 'members.unknown')
+        - lookup('baremetal.proxmox.due', 'certificate.has_work', 'before_certificate', 'after_certificate')
 
     - name: Run the hooks before the phase
       ansible.builtin.include_tasks: "{{ __pve_hook.file }}"

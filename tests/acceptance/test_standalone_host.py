@@ -25,8 +25,8 @@ ARGUMENTS = {
     "backup_server_recovery": ["--check"],
     "ceph_upgrade": ["-e", "pve_ceph_release=squid"],
 }
-# These have nothing to work on, or end with a verification, which fails for the host
-REFUSING = {"accept", "backup_server_recovery", "upgrade"}
+# These have nothing to work on, need all nodes, or end with a verification, which fails for the host
+REFUSING = {"accept", "backup_server_recovery", "ceph_upgrade", "upgrade"}
 PLAYBOOKS = sorted({path.stem for path in (ROOT / "playbooks").glob("*.yml")} - JOINING - ELSEWHERE - SEPARATE)
 
 

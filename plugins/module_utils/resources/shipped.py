@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from .access.pool_run import PoolModule
 from .access.syncing import RealmModule
 from .all import RESOURCES
 from .guests.image_module import ImageModule
@@ -13,4 +14,4 @@ from .ha.expansion import Expansion
 from .sdn.run import SdnModule
 from .storage_run import StorageModule
 
-__all__ = ["RESOURCES", "Expansion", "ImageModule", "RealmModule", "SdnModule", "StorageModule"]
+__all__ = ["RESOURCES", "Expansion", "ImageModule", "PoolModule", "RealmModule", "SdnModule", "StorageModule"]

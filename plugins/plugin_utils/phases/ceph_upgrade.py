@@ -57,7 +57,8 @@ def check(host: Host) -> Work:
         yield Problem("pve_ceph_release: required. Set it to the release that Ceph is upgraded to.")
     elif absent:
         yield Problem(
-            f"{', '.join(absent)}: unreachable, or outside --limit. A Ceph upgrade needs all nodes and object gateways."
+            f"{', '.join(absent)}: unreachable, not joined, or outside --limit."
+            " A Ceph upgrade needs all nodes and object gateways."
         )
     elif not _answering(host):
         yield Problem("No node has a running Ceph cluster to upgrade.")

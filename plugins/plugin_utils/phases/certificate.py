@@ -83,3 +83,13 @@ def unlisted(host: Host) -> Work:
         yield Call({"config": removals.added(host, config)})
     elif config := removals.added(host, {}, ["acme_account", "acme_plugin"]):
         yield Call({"config": config})
+
+
+@PHASE.decision
+def has_work(host: Host) -> bool:
+    """Whether any host of the play has a call to make. Otherwise, the phase connects to none."""
+    for name in host.run.play:
+        for step in (accounts, domains, order, custom, removal, unlisted):
+            if list(step(host.run.host(name))):
+                return True
+    return False

@@ -3,7 +3,9 @@
   ansible.builtin.include_role:
     name: baremetal.proxmox.pve_validate
     tasks_from: first_member
-  when: lookup('baremetal.proxmox.due', 'members.first_unknown')
+  when:
+    - lookup('baremetal.proxmox.due', 'members.first_unknown')
+    - lookup('baremetal.proxmox.due', 'certificate.has_work')
 
 - name: Configure ACME accounts and plugins
   baremetal.proxmox.step: {name: certificate.accounts}

@@ -149,7 +149,9 @@ def test_what_proxmox_makes_of_a_value_is_said(monkeypatch: Any) -> None:
         listing(LOCAL, {**NAS, "options": "vers=3,x"}),
     ]
     result = run(monkeypatch, calls, config=[{"storage": "nas", "options": "vers=3"}])
-    assert result["warnings"] == ["config[nas]: still differs after the change: options."]
+    mounted_later, differing = result["warnings"]
+    assert "the nodes keep the old options until they mount nas again" in mounted_later
+    assert differing == "config[nas]: still differs after the change: options."
 
 
 def test_secrets_are_in_no_result(monkeypatch: Any) -> None:

@@ -17,5 +17,5 @@ def test_all_nodes_are_required():
         "pve_ceph_release": "squid",
     }
     assert task(Run(variables, DataLoader()), "ceph_upgrade.check").problems == [
-        "pve2, pve3: unreachable, or outside --limit. A Ceph upgrade needs all nodes and object gateways."
+        "pve2, pve3: unreachable, not joined, or outside --limit. A Ceph upgrade needs all nodes and object gateways."
     ]
