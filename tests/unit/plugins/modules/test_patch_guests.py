@@ -88,6 +88,8 @@ def test_sizes_from_defaults_are_set_in_the_entry(tmp_path, monkeypatch):
 def test_values_from_proxmox_are_no_difference(tmp_path, monkeypatch):
     windows = {"name": "desk", "kind": "vm", "vmid": 153, "preset": "windows-11", "running": False}
     team = Guests(tmp_path, monkeypatch, VM | {"efidisk": {"pre_enrolled_keys": True}}, windows)
+    # with a firmware that has the certificates of 2023 (create_efidisk in PVE/QemuServer/OVMF.pm)
+    team.set(150, efidisk0=f"{team.config('150')['efidisk0']},ms-cert=2023k")
     assert "ms-cert=2023k" in team.config("150")["efidisk0"]
     assert team.config("153")["machine"].startswith("pc-q35-")
     assert team.patch() == EMPTY

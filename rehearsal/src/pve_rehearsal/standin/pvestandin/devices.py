@@ -116,9 +116,6 @@ def _volume(kind: str, vmid: str, key: str, value: str, taken: set[str]) -> str:
     if new is None:
         return join(volid, {**given, **({"format": form} if form else {})})
     gib = 4 / 1024 if key in ("efidisk0", "tpmstate0") else float(new[2])
-    if key == "efidisk0" and truth(given.get("pre-enrolled-keys", "0")) and not source and paths.release() >= (9, 1):
-        # create_efidisk of PVE/QemuServer/OVMF.pm
-        given["ms-cert"] = "2023k"
     if key == "efidisk0" and not on_blocks(name):
         gib = (528 if given.get("efitype") == "4m" else 128) / (1 << 20)
     if kind == "lxc":
