@@ -9,21 +9,30 @@ from __future__ import annotations
 import copy
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import Any, Protocol
 
 from ...api.connection import Api
+from ...core.absence import Listing
 from ...core.changes import Present, Wanted
 from ...core.findings import Finding
 from ...core.options import Options
 from ..cluster import Guest
 from ..run import ResourceModule, Run
 
-if TYPE_CHECKING:
-    from ..batch import Part
-
 OPTION = "guest_pools"
 # By VMID, the pool that the item of a guest names. None: it says that the guest is in no pool.
 GuestPools = Mapping[str, str | None]
+
+
+class Part(Options, Protocol):
+    """One module of a batch (batch.py)."""
+
+    listings: list[Listing]
+    wanted: list[Wanted]
+    memory: Any
+
+    @property
+    def removes(self) -> bool: ...
 
 
 def find_conflicts(pools: Sequence[Wanted], guest_pools: GuestPools) -> Iterator[Finding]:
