@@ -455,8 +455,8 @@ not_backed_up:
   version_added: 0.3.0
 """
 
-from ..module_utils.resources.guests.common import GuestModule
 from ..module_utils.resources.guests.container import Container
+from ..module_utils.resources.guests.run import GuestModule
 
 
 def main() -> None:

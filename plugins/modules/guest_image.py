@@ -154,7 +154,7 @@ outdated:
   version_added: 0.5.0
 """
 
-from ..module_utils.resources.guests.image_module import ImageModule
+from ..module_utils.resources.guests.image_files.run import ImageModule
 from ..module_utils.resources.guests.images import GuestImage
 
 

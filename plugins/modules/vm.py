@@ -641,7 +641,7 @@ restorable:
   elements: str
 """
 
-from ..module_utils.resources.guests.common import GuestModule
+from ..module_utils.resources.guests.run import GuestModule
 from ..module_utils.resources.guests.vm import VirtualMachine
 
 

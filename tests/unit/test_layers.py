@@ -12,7 +12,7 @@ CONTROLLER = (
 )
 NODE = (
     "operations accept gather alerts health security power maintenance restores recovery certificates resources disks"
-    " gate sdn network cluster ceph lease bmc bmc_clients api node core"
+    " gate sdn network cluster ceph lease bmc bmc_clients guests api node core"
 )
 ORDER = [(top, name) for top, names in (("plugin_utils", CONTROLLER), ("module_utils", NODE)) for name in names.split()]
 
@@ -36,6 +36,53 @@ def test_imports_point_down():
 def test_upward_import_is_detected():
     text = "from ..api import client\nfrom . import errors"
     assert list(upward(("module_utils", "core", "plan"), text)) == ["module_utils.api.client"]
+
+
+GUESTS = ("module_utils", "resources", "guests")
+# From the top. Each room may import those after it.
+GUEST_ROOMS = (
+    "vm container common",
+    "run report review migration convoy local_volumes rollback rollback_start actions snapshot",
+    "rebuild",
+    "apply",
+    "checks",
+    "planning placement",
+    "reading",
+    "image_files images",
+    "options fields slots foreign",
+    "settling records node_files located",
+)
+GUEST_PACKAGES = [PLUGINS / "module_utils/guests", *PLUGINS.joinpath(*GUESTS).glob("[!_]*/")]
+
+
+def upward_among_guests(module, text):
+    levels = {name: level for level, room in enumerate(GUEST_ROOMS) for name in room.split()}
+    for name in imported(module, text):
+        if name[:3] == GUESTS and len(name) > 3 and levels[name[3]] < levels[module[3]]:
+            yield ".".join(name)
+
+
+def test_imports_among_guests_point_down():
+    modules = {module: text for module, text in sources().items() if module[:3] == GUESTS}
+    assert [name for module, text in modules.items() for name in upward_among_guests(module, text)] == []
+
+
+def test_check_that_imports_a_write_is_detected():
+    found = upward_among_guests((*GUESTS, "checks", "volumes"), "from ..apply import create")
+    assert "module_utils.resources.guests.apply.create" in found
+
+
+def test_no_folder_of_guests_has_more_than_25_files():
+    for folder in (PLUGINS.joinpath(*GUESTS), *GUEST_PACKAGES):
+        assert 1 < len(list(folder.glob("*.py"))) <= 25, folder
+
+
+def test_packages_of_guests_have_no_untyped_names():
+    for file in (file for folder in GUEST_PACKAGES for file in folder.glob("*.py")):
+        text = file.read_text()
+        imports = [node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.ImportFrom)]
+        untyped = {name.name for node in imports for name in node.names} & {"Any", "cast", "Item", "Row"}
+        assert (untyped, "type: ignore" in text) == (set(), False), file
 
 
 def imported(module, text):

@@ -13,7 +13,9 @@ from typing import Any
 
 from ..api.connection import Api
 from ..cluster.membership import corosync_status, read_membership
-from ..core.kinds import parse_property_string
+from ..guests.config import GuestConfig
+from ..guests.content_types import generic
+from ..guests.guest import Guest
 from ..node import ifupdown
 from ..node.commands import Command
 from ..node.hardware import disks, facts, nics, sysfs
@@ -21,7 +23,6 @@ from ..node.hardware.devices import Devices
 from ..node.interfaces import file
 from ..node.machine import Machine
 from ..resources.backups.saved import is_on
-from ..resources.content_types import generic
 from ..resources.guests import located
 from . import bonds, burn_in, nic_speeds, own_guests
 from .tools import TOOLS
@@ -158,8 +159,6 @@ def _storage(row: Mapping[str, Any]) -> Data:
 def _attached(machine: Machine, rows: list[located.Row]) -> Iterator[Data]:
     """The network devices of the guests, from the files, which also tell for a node that is off."""
     for row in rows:
-        folder = "lxc" if row["type"] == "lxc" else "qemu-server"
-        text = machine.read(f"/etc/pve/nodes/{row['node']}/{folder}/{row['vmid']}.conf") or ""
-        for line in re.findall(r"(?m)^net\d+: *(.*)$", re.split(r"(?m)^\[", text)[0]):
-            device = parse_property_string(line, "model")
-            yield {"node": row["node"], **{key: device.get(key) for key in ("bridge", "tag", "trunks")}}
+        config = GuestConfig.from_file(machine.read(Guest.from_row(row).config_file) or "")
+        for nic in config.current.nics.values():
+            yield {"node": row["node"], **{key: nic.keys.get(key) for key in ("bridge", "tag", "trunks")}}

@@ -80,7 +80,7 @@ class Present:
 class Change:
     """One thing to do. C(to_set) and C(to_unset) use Proxmox's names, values canonical.
 
-    C(unlisted): how the item is called in findings where nobody listed it.
+    C(unlisted): how the item is called in findings where nobody listed it. C(note): a line for the plan.
     """
 
     action: str
@@ -90,6 +90,7 @@ class Change:
     to_set: Item = field(default_factory=dict)
     to_unset: tuple[str, ...] = ()
     unlisted: str = ""
+    note: str = field(default="", compare=False)
 
     @property
     def goal(self) -> Wanted:

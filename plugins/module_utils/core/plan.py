@@ -78,6 +78,12 @@ class Planner:
             raise _refused(item, "", "built in and cannot be changed")
         return change
 
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        return self.resource.prepare(values, present)
+
+    def outstanding(self, values: Item, present: Present) -> Item:
+        return self.resource.outstanding(values, present.raw)
+
     def _in_order(self, resource: OrderedList, item: Wanted, present: Present) -> Change | None:
         """The goal stays what was given, because what exists may change. Only what it adds is checked."""
         (only,) = resource.fields
@@ -144,7 +150,7 @@ class Planner:
         gone = {self.resource.field(name).option for name in to_unset}
         result = {option: value for option, value in present.values.items() if option not in gone}
         self._check_item(item, present.label, {**result, **_set(item.values)}, present)
-        if not to_set and not to_unset and not (to_set := self.resource.outstanding(item.values, present.raw)):
+        if not to_set and not to_unset and not (to_set := self.outstanding(item.values, present)):
             return None
         return Change("update", item.key, item, present, to_set, tuple(to_unset))
 
@@ -164,7 +170,7 @@ class Planner:
             if gone:
                 self._check_versions(item, gone, label)
         try:
-            return replace(item, values=self.resource.prepare(dict(item.values), present.values if present else None))
+            return replace(item, values=self.prepare(dict(item.values), present.values if present else None))
         except Invalid as error:
             raise Refused([error.finding.inside(item.where)]) from None
 

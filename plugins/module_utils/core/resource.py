@@ -487,6 +487,10 @@ class Resource:
         """Items that C(rows) leaves out because nobody can tell their settings now, each with the reason."""
         return ()
 
+    def describe_omissions(self, items: Sequence[Item], present: Mapping[str, Any]) -> Iterable[str]:
+        """Return what C(inventory_value) leaves out of these items, each with the reason."""
+        return ()
+
     def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
         """What a row has besides the settings of its type: the option that holds it, if any, and a name without secrets."""
         heads = [one.name for one in (self.key, self.discriminator, *self.scope) if one]
@@ -627,7 +631,7 @@ class Resource:
         """Return a reason if C(allowed) confirms an earlier item with this identifier."""
         return None
 
-    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[str]]:
+    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[object]]:
         """Who uses which of the items that C(overridden) would remove: it leaves these and says so."""
         return {}
 

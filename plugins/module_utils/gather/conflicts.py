@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from ..core.resource import Item, Resource
+from ..guests.content_types import takes
 from ..resources.access.realms import Realm, RealmSyncJob
-from ..resources.content_types import takes
 from ..resources.guests.container import Container
 from ..resources.guests.images import GuestImage
 from ..resources.guests.vm import VirtualMachine

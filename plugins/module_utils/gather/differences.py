@@ -19,6 +19,10 @@ from ..core.resource import Item, Resource
 from ..resources import postponing
 from ..resources.batch import Batch, Part
 from ..resources.guests.common import ManagedGuest
+from ..resources.guests.planning.merge import MergeRules
+from ..resources.guests.planning.planner import GuestPlanner
+from ..resources.guests.planning.settle import settle_items
+from ..resources.guests.reading.cluster import read_cluster
 from . import additions, confidential
 from .resources import adoptable
 
@@ -83,8 +87,7 @@ def _of_list(part: Part, api: Api, resource: Resource, items: Sequence[Wanted]) 
             staying.append(item)
         else:
             yield Difference(variable, item.key, "removed")
-    planner = Planner(resource, part.params["state"], lambda: api.client.version)
-    settled = resource.settle(api, staying)
+    planner, settled = _settle(api, resource, part.params["state"], staying, present)
     sources = {str(item.values["clone"]) for item in settled if item.values.get("clone")}
     if not sources <= present.keys():
         present = read_present(resource, resource.rows(api)) | present
@@ -93,6 +96,16 @@ def _of_list(part: Part, api: Api, resource: Resource, items: Sequence[Wanted]) 
     if not resource.single and resource.part != "files":
         listed = {*(item.key for item in items), *(part.params.get("keep") or ())}
         yield from _new(api, resource, listed)
+
+
+def _settle(
+    api: Api, resource: Resource, state: str, items: Sequence[Wanted], present: Mapping[str, Present]
+) -> tuple[Planner, Sequence[Wanted]]:
+    if not isinstance(resource, ManagedGuest):
+        return Planner(resource, state, lambda: api.client.version), resource.settle(api, items)
+    view = read_cluster(api)
+    planner = GuestPlanner(resource, state, lambda: api.client.version, MergeRules(view=view))
+    return planner, list(settle_items(resource, items, present, view).items.values())
 
 
 def _new(api: Api, resource: Resource, listed: set[str]) -> Iterator[Difference]:

@@ -16,9 +16,13 @@ from ..core.changes import Present, Wanted
 from ..core.errors import ApiError
 from ..core.findings import Invalid
 from ..core.resource import Item
-from ..resources.guests import creation, origins
+from ..guests.options import parse_options
 from ..resources.guests.common import ManagedGuest
-from ..resources.guests.drained import own_tags
+from ..resources.guests.options.definition import is_copy
+from ..resources.guests.options.notes import mark_unfinished
+from ..resources.guests.options.tags import select_own_tags
+from ..resources.guests.planning.merge import MergeRules, merge_item
+from ..resources.guests.reading.cluster import read_cluster
 from ..resources.guests.records import Records
 from ..resources.guests.slots import given, is_rounded, number_of_bytes
 
@@ -41,7 +45,7 @@ _BUSES = ("ide", "scsi", "virtio", "sata")
 def settings(present: Present) -> Item:
     """Return the values without the tags that the maintenance of a node gives its guests."""
     if "tags" in present.values:
-        return {**present.values, "tags": own_tags(present.values["tags"]) or None}
+        return {**present.values, "tags": select_own_tags(present.values["tags"]) or None}
     return present.values
 
 
@@ -58,7 +62,7 @@ class GuestComparison:
     @property
     def lacks_source(self) -> bool:
         """Whether any setting may come from a source that cannot be read."""
-        return self.guest.copied(self.item.values) and self.source is None
+        return is_copy(self.item.values) and self.source is None
 
     def paths(self) -> Iterator[Keys]:
         """Yield the keys that lead to each differing value."""
@@ -81,11 +85,13 @@ class GuestComparison:
     def _predict_new_guest(self) -> Item:
         values, inherited = self.item.values, {}
         if self.source:
-            notes = creation.marked(None, values.get(self.guest.title))
+            notes = mark_unfinished(None, values.get(self.guest.kind.name_setting))
             inherited = {**settings(self.source), "template": False, "running": False, "description": notes}
-            inherited.pop(self.guest.title, None)
+            inherited.pop(self.guest.kind.name_setting, None)
         try:
-            prepared = self.guest.prepare(values, deepcopy(inherited) or None)
+            prepared = merge_item(
+                self.guest, values, deepcopy(inherited) or None, MergeRules(view=read_cluster(self.api))
+            )
         except Invalid:
             # the item only describes a guest that exists
             prepared = values
@@ -94,7 +100,7 @@ class GuestComparison:
     def _is_difference(self, path: Keys, new: object, old: object, expected: Item) -> bool:
         """C(new): the value of a new guest. C(old): that of the existing one."""
         place = ".".join(path)
-        if _CHOSEN[self.guest.type].fullmatch(place) or _NO_SETTINGS.fullmatch(place) or self.is_from_image(place):
+        if _CHOSEN[self.guest.kind.type].fullmatch(place) or _NO_SETTINGS.fullmatch(place) or self.is_from_image(place):
             return False
         if path[-1] == "storage" and new and old:
             # without move_volumes, a run leaves a volume where it is
@@ -122,7 +128,9 @@ class GuestComparison:
 
     def _was_created_here(self) -> bool:
         """An adopted guest has never had the built-in defaults, so nobody has removed them."""
-        return bool(origins.sources(self.item.values)) or self.item.key in Records(self.api, "guests").names()
+        return (
+            bool(parse_options(self.item.values).list_origins()) or self.item.key in Records(self.api, "guests").names()
+        )
 
     def _was_resized(self, path: Keys, new: object, old: str, expected: Item) -> bool:
         image = given(expected.get("disks")).get(path[-2], {}).get("import_from")
@@ -142,7 +150,7 @@ class GuestComparison:
         return f"{int(size) // 1024}K" if size else None
 
     def _is_filled_in(self, place: str, new: object, old: object, expected: Item) -> bool:
-        if place == self.guest.title:
+        if place == self.guest.kind.name_setting:
             return bool(_DEFAULT_NAME.fullmatch(str(old)))
         if place == "description" and self.source:
             return old == self.source.values.get(place)

@@ -50,8 +50,10 @@ def read(api: Any, part: str, found: Found) -> Found:
     for resource in of(part):
         if resource.known_in(api.client.version):
             present = read_present(resource, resource.rows(api))
-            found.add(resource.variable, resource.inventory_value(_items(resource, present, found, screen)))
-            found.notes += [f"{resource.variable}: {one}" for one in resource.unreadable(api)]
+            items = _items(resource, present, found, screen)
+            found.add(resource.variable, resource.inventory_value(items))
+            notes = [*resource.unreadable(api), *resource.describe_omissions(items, present)]
+            found.notes += [f"{resource.variable}: {one}" for one in notes]
     return found
 
 

@@ -11,10 +11,11 @@ from dataclasses import replace
 from typing import Any
 
 from ..core.findings import Finding, listed
+from ..guests import identity
+from ..guests.guest import KINDS
 from ..resources import versions
-from ..resources.guests import identity, moving
 from ..resources.guests.actions import Named
-from ..resources.guests.migration import Cluster, storages_of
+from ..resources.guests.migration import Cluster
 from .guests import INTERRUPT, KEEP, GuestChange, Guests
 from .ha import Ha, sid_of
 from .ha_forecast import Choice
@@ -124,14 +125,14 @@ class Departures:
 def _local_disks(guest: Named, storages: Collection[str]) -> Finding:
     """Name the unused volumes if they alone tie a guest to its node."""
     local = {}
-    for slot, text in sorted(guest.config.items()):
-        if storages_of([(slot, text)]).intersection(storages):
-            local[slot] = text
+    for slot, disk in sorted(guest.devices.disks_with_unused.items()):
+        if disk.holds_data and disk.storage in storages:
+            local[slot] = disk.volume
     place = f"on the local storage {listed(storages)} of {guest.row['node']}"
-    if not all(slot.startswith("unused") for slot in local):
+    if not local.keys() <= guest.devices.unused_disks.keys():
         return guest.finding("", f"the disks of {guest.title} are {place}", _ALLOW)
     problem = f"{guest.title} has unused disks {place}: {listed(list(local.values()))}"
-    command = moving.removal(guest.row["type"], guest.vmid, list(local))
+    command = f"{KINDS[guest.row['type']].tool} set {guest.vmid} --delete {','.join(local)}"
     return guest.finding("", problem, f"If their data is no longer needed, remove them with '{command}'")
 
 

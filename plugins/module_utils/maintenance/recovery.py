@@ -9,15 +9,15 @@ Moving the configuration is all that it takes (pve-docs, pvesr.adoc).
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..api.connection import Api
 from ..core.findings import Finding, listed
+from ..guests.config import GuestConfig, Section
+from ..guests.devices import Disk
 from ..node.machine import Machine
 from ..resources.guests import located
-from ..resources.guests.migration import storages_of
 
 # A row of GET /cluster/resources
 Guest = Mapping[str, Any]
@@ -28,14 +28,16 @@ def config_path(guest: Guest, node: str) -> str:
     return f"/etc/pve/nodes/{node}/{kind}/{guest['vmid']}.conf"
 
 
-def _of_host(slot: str, value: str) -> bool:
-    """Whether a setting names something by its path or bus address on the node."""
-    if slot.startswith("hostpci"):
-        return "mapping=" not in value
-    disk = re.fullmatch(r"rootfs|(?:mp|scsi|virtio|ide|sata)\d+", slot)
-    # an ID names the same disk everywhere, or none
-    path = value.startswith("/") and not value.startswith("/dev/disk/by-id/")
-    return bool(disk) and path and {"shared=1", "media=cdrom"}.isdisjoint(value.split(","))
+def _list_bound_slots(config: Section) -> Iterator[str]:
+    """Yield the settings that name something by its path or bus address on the node."""
+    for slot in config.settings:
+        device, disk = config.passthrough.get(slot), config.disks.get(slot)
+        if device and device.option == "pci" and not device.mapping:
+            yield slot
+        # an ID names the same disk everywhere, or none
+        has_local_path = disk and disk.is_path and not disk.source.startswith("/dev/disk/by-id/")
+        if disk and has_local_path and not (disk.shared or disk.is_firmware_state):
+            yield slot
 
 
 class Recovery:
@@ -47,14 +49,12 @@ class Recovery:
 
     def place(self, guest: Guest) -> Iterator[Finding]:
         vmid, title, path = int(guest["vmid"]), located.title(guest), config_path(guest, guest["node"])
-        # snapshots follow
-        current = (self.machine.read(path) or "").partition("\n[")[0]
-        settings = dict(re.findall(r"^(\w+): *(?:file=|volume=)?(.+)$", current, re.MULTILINE))
-        if bound := [slot for slot, value in settings.items() if _of_host(slot, value)]:
+        config = GuestConfig.from_file(self.machine.read(path) or "").current
+        if bound := list(_list_bound_slots(config)):
             problem = f"{listed(bound)} of {title} would be a different disk, directory or device on another node"
             yield Finding("recover", problem, f"Copy {path} to a safe place, remove these lines from it, and run again")
             return
-        volumes = self._local_volumes(settings)
+        volumes = self._local_volumes(config)
         if not volumes:
             self.homes[vmid] = self.machine.hostname
             return
@@ -75,7 +75,7 @@ class Recovery:
             hint = f"To recover the other disks, copy {path} to a safe place, remove these lines from it, and run again"
             yield Finding("recover", f"the replica of {title} on {best} lacks {listed(lacking[best])}", hint)
         else:
-            storages = listed(sorted(storages_of(volumes.items())))
+            storages = listed(sorted({disk.storage for disk in volumes.values()}))
             hint = (
                 f"Keep the disks of {guest['node']}. Move {path} out of /etc/pve, and restore the guest from a backup"
                 " under another VMID, so that its surviving disks are not touched"
@@ -87,19 +87,19 @@ class Recovery:
         old, new = config_path(guest, guest["node"]), config_path(guest, self.homes[int(guest["vmid"])])
         self.machine.path(old).rename(self.machine.path(new))
 
-    def _local_volumes(self, settings: Mapping[str, str]) -> dict[str, str]:
-        """Volume IDs by slot."""
+    def _local_volumes(self, config: Section) -> dict[str, Disk]:
         shared = {str(row["storage"]) for row in self.api.get("/storage") if int(row.get("shared") or 0)}
+        local = config.list_data_storages() - shared
         return {
-            slot: value.partition(",")[0] for slot, value in settings.items() if storages_of([(slot, value)]) - shared
+            slot: disk for slot, disk in config.disks_with_unused.items() if disk.holds_data and disk.storage in local
         }
 
-    def _lacking(self, node: str, vmid: int, volumes: Mapping[str, str]) -> list[str]:
+    def _lacking(self, node: str, vmid: int, volumes: Mapping[str, Disk]) -> list[str]:
         """The slots whose volumes a node does not have. A job proves nothing: it may never have run."""
         enabled = {str(row["storage"]) for row in self.api.get(f"/nodes/{node}/storage", enabled=True)}
         present = {
             row["volid"]
-            for storage in sorted(storages_of(volumes.items()) & enabled)
+            for storage in sorted({disk.storage for disk in volumes.values()} & enabled)
             for row in self.api.get(f"/nodes/{node}/storage/{storage}/content", vmid=vmid)
         }
-        return sorted(slot for slot, volume in volumes.items() if volume not in present)
+        return sorted(slot for slot, disk in volumes.items() if disk.volume not in present)

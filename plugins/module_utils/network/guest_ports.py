@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from ..guests.config import GuestConfig
 from ..node.interfaces import vlans
 from ..node.machine import Hangs, Machine, Unreadable
 
@@ -68,11 +69,8 @@ def _configured(machine: Machine, plugged: set[str]) -> Iterator[tuple[str, Port
 
 
 def _of_guest(prefix: str, vmid: str, text: str, plugged: set[str]) -> Iterator[tuple[str, Port]]:
-    # snapshots and pending changes follow in sections
-    current = re.split(r"(?m)^\[", text)[0]
-    guest = " ".join([_KINDS[prefix], vmid, *re.findall(r"(?m)^(?:host)?name: *(\S+)", current)])
-    for number, value in re.findall(r"(?m)^net(\d+): *(\S+)", current):
-        keys = dict(re.findall(r"([^,=]+)=([^,]*)", value))
-        device = f"{prefix}{vmid}i{number}"
-        tags = frozenset(vlans.of_guest(keys))
-        yield device, Port(guest, keys.get("bridge", ""), tags, "tag" not in keys, device in plugged)
+    config = GuestConfig.from_file(text).current
+    guest = f"{_KINDS[prefix]} {vmid} {config.name}".strip()
+    for nic in config.nics.values():
+        device = f"{prefix}{vmid}i{nic.slot.removeprefix('net')}"
+        yield device, Port(guest, nic.bridge, frozenset(vlans.of_guest(nic.keys)), not nic.tag, device in plugged)

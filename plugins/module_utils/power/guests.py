@@ -10,7 +10,6 @@ Proxmox's own startall and stopall (PVE/API2/Nodes.pm) keep the order only withi
 from __future__ import annotations
 
 import itertools
-import re
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -21,7 +20,8 @@ from ..api.vm_lock import repeat_while_locked, was_locked_out
 from ..core import wording
 from ..core.errors import ApiError, TaskError
 from ..core.wait import Deadline
-from ..resources.guests.startup import Startup
+from ..guests.config import Section
+from ..guests.startup import Startup
 
 # The default of stopall
 DOWN_SECONDS = 180
@@ -53,8 +53,8 @@ class Guest:
 
     @property
     def macs(self) -> set[str]:
-        cards = " ".join(str(value) for key, value in self.config.items() if re.fullmatch(r"net\d+", key))
-        return set(re.findall(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}", cards.lower()))
+        nics = Section.from_answer(self.config).nics.values()
+        return {nic.mac_address.lower() for nic in nics if nic.mac_address}
 
     def change(self, action: str) -> dict[str, Any]:
         return wording.guest({"action": action, "vmid": self.vmid, "name": self.name}, action)

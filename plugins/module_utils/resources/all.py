@@ -29,9 +29,9 @@ from .firewall.objects import Alias, IpSet, SecurityGroup
 from .firewall.options import FirewallNodeOptions, FirewallOptions
 from .firewall.rule_lists import ClusterRules, NodeRules
 from .guests.container import Container
+from .guests.image_files.snippets import GuestSnippet
 from .guests.images import GuestImage
 from .guests.snapshot import Snapshot
-from .guests.snippets import GuestSnippet
 from .guests.vm import VirtualMachine
 from .ha.objects import HaGroup, HaResource, HaRule
 from .jobs import BackupJob, ReplicationJob

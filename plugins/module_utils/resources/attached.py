@@ -6,15 +6,13 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 
 from ..api.connection import Api
 from ..core.errors import ApiError
-from .cluster import KINDS
-
-_VOLUME = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+|rootfs")
+from ..guests.config import Section
+from ..guests.guest import Guest
 
 
 @dataclass(frozen=True)
@@ -36,29 +34,20 @@ class Attached:
 def read(api: Api) -> Iterator[Attached]:
     """Yield the guests of the nodes that are not offline."""
     offline = {row["node"] for row in api.get("/nodes") if row["status"] == "offline"}
-    for row in api.get("/cluster/resources", type="vm"):
-        if row["node"] in offline:
+    for guest in map(Guest.from_row, api.get("/cluster/resources", type="vm")):
+        if guest.node in offline:
             continue
-        path = f"/nodes/{row['node']}/{row['type']}/{row['vmid']}"
         try:
-            config = api.get(f"{path}/config", current=1)
+            config = Section.from_answer(api.get(f"{guest.path}/config", current=1))
         except ApiError as error:
             if "does not exist" in error.reason:
                 continue
             raise
-        title = config.get("name") or config.get("hostname") or ""
-        yield _guest(f"{KINDS[row['type']]} {row['vmid']} {title}".strip(), row["node"], path, config)
+        yield _describe_guest(replace(guest, name=config.name), config)
 
 
-def _guest(name: str, node: str, path: str, config: Mapping[str, object]) -> Attached:
-    bridges, tagged, storages = set(), set(), set()
-    for setting, value in config.items():
-        if _VOLUME.fullmatch(setting):
-            storages.add(str(value).partition(":")[0])
-        elif re.fullmatch(r"net\d+", setting):
-            keys = dict(re.findall(r"([^,=]+)=([^,]*)", str(value)))
-            bridge = keys.get("bridge", "")
-            bridges.add(bridge)
-            if "tag" in keys or "trunks" in keys:
-                tagged.add(bridge)
-    return Attached(name, node, path, frozenset(bridges), frozenset(tagged), frozenset(storages))
+def _describe_guest(guest: Guest, config: Section) -> Attached:
+    bridges = frozenset(nic.bridge for nic in config.nics.values())
+    tagged = frozenset(nic.bridge for nic in config.nics.values() if nic.uses_vlans)
+    storages = frozenset(disk.needed_storage for disk in config.disks.values())
+    return Attached(guest.title, guest.node, guest.path, bridges, tagged, storages - {""})

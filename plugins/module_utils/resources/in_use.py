@@ -13,6 +13,7 @@ from ..api.connection import Api
 from ..core.changes import Change
 from ..core.findings import Finding, listed
 from ..core.resource import Resource
+from .guest_references import GuestUse
 
 
 def problems(resource: Resource, api: Api, changes: Sequence[Change]) -> Iterator[Finding]:
@@ -21,15 +22,15 @@ def problems(resource: Resource, api: Api, changes: Sequence[Change]) -> Iterato
         return
     removed, declared = _guests_ahead(api)
     for key, users in resource.users(api, list(absent)).items():
-        if staying := [user for user in users if _vmid(user) not in removed]:
+        staying = [user for user in users if _get_vmid(user) not in removed]
+        if staying:
             problem = f"cannot be removed: used by {listed(staying)}"
-            may_change = all(_vmid(user) in declared for user in staying)
+            may_change = declared.issuperset(map(_get_vmid, staying))
             yield absent[key].finding("", problem, "Change or remove these guests first", pending=may_change)
 
 
-def _vmid(user: str) -> str:
-    """C(user): such as V(VM 110 (scsi0))."""
-    return user.split()[1]
+def _get_vmid(user: object) -> str:
+    return user.guest.vmid if isinstance(user, GuestUse) else ""
 
 
 def _guests_ahead(api: Api) -> tuple[set[str], set[str]]:

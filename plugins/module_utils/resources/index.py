@@ -19,7 +19,7 @@ DEFINITIONS = {
     "acme_plugin": "resources.acme.AcmePlugin",
     "storage": "resources.storage.Storage",
     "guest_image": "resources.guests.images.GuestImage",
-    "guest_snippet": "resources.guests.snippets.GuestSnippet",
+    "guest_snippet": "resources.guests.image_files.snippets.GuestSnippet",
     "hardware_mapping": "resources.mappings.HardwareMapping",
     "sdn": "resources.sdn.fabrics.Fabric",
     "container": "resources.guests.container.Container",

@@ -18,7 +18,7 @@ from ..core import identifiers
 from ..core.findings import Finding, listed, show
 from ..core.kinds import BOOL, INT, STR, array, properties
 from ..core.resource import Field, Item, Reference, Resource, Variant
-from . import cluster, in_use
+from . import guest_references, in_use
 from .cluster import Node
 from .member_lists import NOTE, MemberList
 
@@ -145,8 +145,8 @@ class HardwareMapping(Resource):
             if entry.get("node"):
                 yield Reference(f"map[{number}].node", Node, str(entry["node"]))
 
-    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[str]]:
-        return cluster.uses(api, identities, cluster.MAPPING)
+    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[object]]:
+        return guest_references.find_users(api, identities, guest_references.list_mappings)
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)

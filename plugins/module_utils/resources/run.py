@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from typing import Any
@@ -20,7 +20,7 @@ from ..api.connection import Api, failure_reason
 from ..core.absence import Listing, contradictions
 from ..core.changes import Change, Present, Wanted, declared, judge, null, outcome, read_present, read_wanted, refuse
 from ..core.errors import AuthError, ConnectionLost, InputError, NotInstalled, ProxmoxError, Refused, TaskError, Timeout
-from ..core.findings import Finding
+from ..core.findings import Finding, listed
 from ..core.grouping import Sentence, collecting
 from ..core.history import recording
 from ..core.masking import Module
@@ -239,7 +239,7 @@ class Run:
             wanted = _staying(wanted)
         changes = self._without_used(changes)
         if changes:
-            judge(self.module, self.problems(changes))
+            changes = self.review(changes)
         after = self.predict(changes, present)
         if changes and not self.module.check_mode:
             self._apply(wanted, changes)
@@ -290,9 +290,17 @@ class Run:
         if self.api.memory and state == "overridden":
             unlisted = present.keys() - {item.key for item in wanted}
             keep += self.api.memory.keep_objects(self.resource, unlisted, self.module.warn)
-        self.planner = Planner(self.resource, state, self.version, params.get("allow_remove") or (), keep)
+        self.planner = self.make_planner(state, params.get("allow_remove") or (), keep)
         changes = self.planner.plan(wanted, present)
         judge(self.module, self.planner.warnings)
+        return changes
+
+    def make_planner(self, state: str, allow: Collection[str], keep: Collection[str]) -> Planner:
+        return Planner(self.resource, state, self.version, allow, keep)
+
+    def review(self, changes: list[Change]) -> list[Change]:
+        """Return the changes to make, or raise C(Refused)."""
+        judge(self.module, self.problems(changes))
         return changes
 
     def _settled(self, wanted: Sequence[Wanted]) -> list[Wanted]:
@@ -545,14 +553,20 @@ class Run:
 
     def _again(self, change: Change) -> Change | None:
         """The same change, planned against what exists now; None when there is nothing left to do."""
-        present = read_present(self.resource, self.resource.rows(self.api, change.key)).get(change.key)
+        present = self.read_again(change.key)
         if change.action == "delete":
             return replace(change, present=present) if present else None
         return self.planner.item(change.goal, present)
 
+    def read_again(self, key: str) -> Present | None:
+        return read_present(self.resource, self.resource.rows(self.api, key)).get(key)
+
+    def write(self, change: Change, form: dict[str, Any]) -> None:
+        self.resource.write(self.api, change, form)
+
     def _write(self, change: Change) -> None:
         fields = {name: self.resource.field(name) for name in change.to_set}
-        self.resource.write(self.api, change, {name: change.text(fields[name], v) for name, v in change.to_set.items()})
+        self.write(change, {name: change.text(fields[name], v) for name, v in change.to_set.items()})
 
     def compare(self, wanted: list[Wanted], present: Mapping[str, Present]) -> None:
         """Says so when Proxmox took a value and made something else of it."""
@@ -589,10 +603,10 @@ def version_of(client: Client) -> Version | None:
     return client.version if client.installed else client.product.on_debian.get(_debian_release())
 
 
-def kept(resource: Resource, key: str, users: Sequence[str]) -> str:
+def kept(resource: Resource, key: str, users: Sequence[object]) -> str:
     """Why C(overridden) does not remove an item that is not listed."""
     more = f" and {len(users) - 3} more" if len(users) > 3 else ""
-    return f"{resource.name} '{key}' is not listed, but kept as long as it is used by {', '.join(users[:3])}{more}."
+    return f"{resource.name} '{key}' is not listed, but kept as long as it is used by {listed(users[:3])}{more}."
 
 
 def _moved(old: Change, new: Change) -> bool:

@@ -9,9 +9,19 @@ from __future__ import annotations
 from .access.pool_run import PoolModule
 from .access.syncing import RealmModule
 from .all import RESOURCES
-from .guests.image_module import ImageModule
+from .guests.image_files.run import ImageModule
+from .guests.run import GuestModule
 from .ha.expansion import Expansion
 from .sdn.run import SdnModule
 from .storage_run import StorageModule
 
-__all__ = ["RESOURCES", "Expansion", "ImageModule", "PoolModule", "RealmModule", "SdnModule", "StorageModule"]
+__all__ = [
+    "RESOURCES",
+    "Expansion",
+    "GuestModule",
+    "ImageModule",
+    "PoolModule",
+    "RealmModule",
+    "SdnModule",
+    "StorageModule",
+]

@@ -20,8 +20,9 @@ from ..core.findings import Finding, Invalid
 from ..core.kinds import BOOL, BWLIMIT, DIRECTORIES, FINGERPRINT, HOSTS, INT, JSON, PATH, PRUNE, SET, SIZE, SWITCH, TEXT
 from ..core.permission_cache import once_granted
 from ..core.resource import Field, Item, Reference, Resource, Variant
+from ..guests import content_types
 from ..node import ceph_keys
-from . import cluster, content_types, in_use, multipath, retention, storage_keys, storage_mounts
+from . import guest_references, in_use, multipath, retention, storage_keys, storage_mounts
 from .cluster import Node
 from .versions import on_all_nodes
 
@@ -616,8 +617,8 @@ class Storage(Resource):
             )
         return None
 
-    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[str]]:
-        return cluster.uses(api, identities, {"": cluster.STORAGE})
+    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[object]]:
+        return guest_references.find_users(api, identities, guest_references.list_storages)
 
     def explain(self, item: Item, reason: str) -> str | None:
         if "is not online" in reason:

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -15,11 +14,14 @@ from typing import Any
 from ..core import units, wording
 from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid, listed, missing
+from ..guests import volume_users
+from ..guests.guest import Guest
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved
 from ..resources.cluster import KINDS
-from ..resources.guests import located, owned_volumes, settling
+from ..resources.guests import located, settling
 from ..resources.guests.placement import Placement
+from ..resources.guests.reading.cluster import read_cluster
 from ..resources.new_vmids import VMIDS, NewVmids
 from ..resources.replication import runs
 from ..resources.replication.copies import Pools
@@ -155,15 +157,15 @@ class RestorePlan:
         replaced = {str(job.vmid): job for job in self.jobs if job.replaces}
         if not replaced:
             return
-        users = owned_volumes.OtherUsers(api, self.restorer.machine)
-        staying = [use for use in users.uses if use.vmid not in replaced]
+        view = read_cluster(api, self.restorer.machine)
+        staying = [use for use in volume_users.list_volume_uses(view) if use.guest.vmid not in replaced]
         for vmid, job in replaced.items():
-            suspects = owned_volumes.naming(vmid, staying)
+            suspects = volume_users.select_suspects(vmid, staying)
             if not suspects:
                 continue
             row = self.present[job.vmid]
-            volumes = job.overwritten.intersection(owned_volumes.owned(api, located.path(row), vmid))
-            for loss in users.losses(owned_volumes.Owner(row["node"], volumes), suspects):
+            volumes = job.overwritten.intersection(volume_users.list_owned_volumes(view, Guest.from_row(row)))
+            for loss in volume_users.DoomedVolumes(row["node"], volumes).describe_losses(view, suspects):
                 hint = "Detach the volume there first, or set new_vmid"
                 yield Finding(f"guests[{vmid}]", f"the restore {loss}", hint)
 
@@ -177,7 +179,7 @@ class RestorePlan:
 
     @cached_property
     def _placement(self) -> Placement:
-        return Placement(self.restorer.api.get("/cluster/resources"), self._drained)
+        return Placement(read_cluster(self.restorer.api), self._drained)
 
     def _resume(self, item: Item, backup: str | None = None) -> bool:
         entry = self.waiting.get(item.get("new_vmid") or item["vmid"])
@@ -349,7 +351,7 @@ class RestorePlan:
             yield Finding("", f"{title} is locked ({lock})", "Wait until its task has ended")
         held = {one.slot for one in saved.volumes if one.held}
         lost = [one.slot for one in old.allocated if one.slot not in held] if old.type == "lxc" else []
-        lost += [key for key in old.settings if old.type == "lxc" and re.fullmatch(r"unused\d+", key)]
+        lost += list(old.config.unused_disks) if old.type == "lxc" else []
         if lost:
             problem = f"{listed(lost)} of {title} is not in the backup, and Proxmox would destroy it"
             yield Finding("", problem, "Give that volume to another guest or remove it first, or set new_vmid")

@@ -21,15 +21,15 @@ from ..api.connection import Api
 from ..core.errors import ApiError, ProxmoxError, TaskError, writing
 from ..core.kinds import TAGS
 from ..core.wait import Deadline
+from ..guests.content_types import generic
+from ..guests.startup import Startup
 from ..lease.identity import Run
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.backups.catalog import Backup, reason
 from ..resources.backups.saved import COPY_NOTE, Saved, is_on
-from ..resources.content_types import generic
 from ..resources.guests import located, settling
-from ..resources.guests.drained import own_tags
-from ..resources.guests.startup import Startup
+from ..resources.guests.options.tags import select_own_tags
 from ..resources.new_vmids import NewVmids
 from ..resources.replication import runs
 from . import isolation, replicas
@@ -98,8 +98,8 @@ class Restorer:
             storage = entry.moves[volume.slot]
             self.api.post(f"{entry.path}/move_{noun}", storage=storage, delete=True, **{noun: volume.slot})
         tags = TAGS.read(saved.settings.get("tags", "")) or []
-        if own_tags(tags) != list(tags):
-            left = ";".join(own_tags(tags))
+        if select_own_tags(tags) != list(tags):
+            left = ";".join(select_own_tags(tags))
             self.api.put(f"{entry.path}/config", **({"tags": left} if left else {"delete": "tags"}))
         self.warnings += replicas.renew(self.api, entry)
         entry.paused, entry.replicas = [], {}

@@ -15,11 +15,12 @@ from ..core import wording
 from ..core.changes import judge
 from ..core.errors import ProxmoxError
 from ..core.history import recording
+from ..guests import identity
+from ..guests.startup import Startup
 from ..node.machine import Machine
 from ..resources.backups.catalog import reason
 from ..resources.backups.saved import Saved
-from ..resources.guests import identity, located
-from ..resources.guests.startup import Startup
+from ..resources.guests import located
 from ..resources.replication import runs
 from .journal import Entry
 from .planning import Job, RestorePlan

@@ -8,16 +8,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from ..api.connection import Api
 from ..core import units
 from ..core.findings import Finding, Invalid, expected, missing
-from ..resources import storage_types
+from ..guests import storage_types
+from ..guests.guest import KINDS
+from ..guests.lazy import LazyLookup
+from ..guests.storages import FreeSpace, read_node_storages
+from ..guests.volume_id import VolumeId
 from ..resources.backups.catalog import Backup, Catalog
-from ..resources.backups.saved import Saved, Volume, is_on
-from ..resources.content_types import of_guests, takes
-from ..resources.volume_ids import VolumeId
+from ..resources.backups.saved import Saved, Volume
 
 OTHERS = "*"
 
@@ -68,34 +71,27 @@ class Space:
 
     def __init__(self, api: Api, catalog: Catalog, *, checked: bool = True, strict: bool = False) -> None:
         self.api, self.catalog, self.checked, self.strict = api, catalog, checked, strict
-        self._rows: dict[str, dict[str, Mapping[str, Any]]] = {}
-        self._taken: dict[tuple[str, str], int] = {}
-
-    def _on(self, node: str) -> dict[str, Mapping[str, Any]]:
-        if node not in self._rows:
-            self._rows[node] = {row["storage"]: row for row in self.api.get(f"/nodes/{node}/storage", enabled=True)}
-        return self._rows[node]
-
-    def _key(self, node: str, storage: str) -> tuple[str, str]:
-        return storage, "" if is_on(self._on(node)[storage].get("shared")) else node
+        self._enabled = LazyLookup(partial(read_node_storages, api))
+        self._space = FreeSpace()
 
     def findings(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> Iterator[Finding]:
         if node not in self.catalog.nodes(backup.storage) or not (backup.shared or node == backup.node):
             yield Finding("", f"{node} cannot read the {backup}")
         if saved.type == "lxc":
             yield from self._unfit_for_container(saved, layout)
-        content = of_guests(saved.type)
+        kind, enabled = KINDS[saved.type], self._enabled.get(node)
         for storage in layout.storages:
-            row = self._on(node).get(storage)
-            if row is None:
+            status = enabled.get(storage)
+            if status is None:
                 hint = f"Create it, or map it to another one, such as {{{storage}: local-lvm}}"
-                yield Finding("", f"{missing('storage', storage, self._on(node))} on {node}", hint)
-            elif not takes(row.get("content"), content):
-                yield Finding("", f"the storage {storage} does not take the content {content}", "Map it to another one")
-            elif not is_on(row.get("active")):
+                yield Finding("", f"{missing('storage', storage, enabled)} on {node}", hint)
+            elif not status.takes(kind):
+                problem = f"the storage {storage} does not take the content {kind.content}"
+                yield Finding("", problem, "Map it to another one")
+            elif not status.is_active:
                 yield Finding("", f"the storage {storage} is not active on {node}")
-            elif self.checked and row.get("total"):
-                free = max(0, int(row.get("avail") or 0) - self._taken.get(self._key(node, storage), 0))
+            elif self.checked and status.total:
+                free = self._space.count_free_bytes(status)
                 least, most = self._need(storage, backup, saved, layout)
                 if most > free:
                     need = units.size(least) if least > free else f"up to {units.size(most)}"
@@ -116,8 +112,7 @@ class Space:
 
     def take(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> None:
         for storage in layout.storages:
-            key = self._key(node, storage)
-            self._taken[key] = self._taken.get(key, 0) + self._need(storage, backup, saved, layout)[0]
+            self._space.take(self._enabled.get(node)[storage], self._need(storage, backup, saved, layout)[0])
 
     def _need(self, storage: str, backup: Backup, saved: Saved, layout: Layout) -> tuple[int, int]:
         """At least and at most. A backup server lists the files of a container, but the whole disks of a VM."""

@@ -11,7 +11,7 @@ from typing import Any
 from ...module_utils.core.findings import Invalid
 from ...module_utils.core.kinds import LIST
 from ...module_utils.core.parsers import read_mebibytes
-from ...module_utils.resources.guests.written import DEFAULTS
+from ...module_utils.resources.guests.options.written import DEFAULTS
 from . import interfaces, volumes
 from .connection import Connection
 from .guest import Guest

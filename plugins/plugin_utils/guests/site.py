@@ -13,7 +13,7 @@ from typing import Any
 
 from ...module_utils.core.findings import Invalid, missing
 from ...module_utils.core.kinds import LIST, TAGS
-from ...module_utils.resources.guests.image_names import stored_name
+from ...module_utils.resources.guests.image_files.names import stored_name
 from ...module_utils.resources.guests.images import content_type
 
 # The key in C(pve_guest_storages) for guests with any tag or none

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from ...module_utils.core.findings import Finding, Invalid, expected, missing
 from ...module_utils.node import service_check
-from ...module_utils.resources.guests.written import DESCRIPTIVE
+from ...module_utils.resources.guests.options.written import DESCRIPTIVE
 from ..common import ip
 from .entry import Entry
 

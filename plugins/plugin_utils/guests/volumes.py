@@ -10,8 +10,8 @@ import re
 from collections.abc import Mapping
 
 from ...module_utils.core.findings import Invalid
-from ...module_utils.resources.guests.cloud_init import drive_slot
-from ...module_utils.resources.guests.hardware import free_drive
+from ...module_utils.resources.guests.options.cloud_init import choose_drive_slot
+from ...module_utils.resources.guests.options.slot_choice import find_free_drive
 from .guest import Guest
 from .presets import PRESETS
 from .site import Site
@@ -39,7 +39,7 @@ def add_to_vm(item: Options, guest: Guest, site: Site) -> None:
     item.put("disks", disks)
     if guest.preset == "linux" and guest.from_image and not lists_cloud_init(guest):
         drive = {"storage": guest.get("storage"), "media": "cloudinit"}
-        disks.put(drive_slot(guest.data, disks.members), Value(drive, keys=("storage",)))
+        disks.put(choose_drive_slot(guest.data, disks.members), Value(drive, keys=("storage",)))
     if guest.get("iso") is not None:
         iso = guest.values["iso"]
         _insert(disks, _slot_to_boot_from(guest, disks), _image(iso, "iso", site))
@@ -138,7 +138,7 @@ def _slot_to_boot_from(guest: Guest, disks: Options) -> str:
 
 
 def _insert(disks: Options, preferred: str, iso: Value) -> None:
-    slot = free_drive(preferred, disks.members)
+    slot = find_free_drive(preferred, disks.members)
     disks.put(slot, iso.becomes({"media": "cdrom", "file": iso.data}))
     disks.adaptable.add(slot)
 

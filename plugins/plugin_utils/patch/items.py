@@ -188,7 +188,7 @@ class Items:
         name = resource.variable
         if not name:
             raise Kept("inventory", "HA rules and groups are not adopted. gather.yml shows their form")
-        if resource.module in KINDS and self._has_free_name(item.get(KINDS[resource.module].title)):
+        if resource.module in KINDS and self._has_free_name(item.get(KINDS[resource.module].kind.name_setting)):
             name, item = GUESTS, short_form.new_entry(resource.module, item, self.site)
         spot = self.sources.find(self.values.host, name)
         if spot and isinstance(spot.node, yaml.SequenceNode):

@@ -13,7 +13,7 @@ from typing import Any
 
 from ...module_utils.core.resource import Item
 from ...module_utils.gather.differences import Difference, at
-from ...module_utils.resources.guests.written import DEFAULTS
+from ...module_utils.resources.guests.options.written import DEFAULTS
 from ..common import ip
 from ..guests.entry import Entry
 from ..guests.keys import KINDS, NETWORK, VALID
@@ -70,7 +70,12 @@ def _memory(mebibytes: int) -> str:
 def new_entry(kind: str, gathered: Item, site: Site) -> Item:
     """Return an entry that leaves the guest as it is, whatever the defaults of the site say."""
     rest, resource = deepcopy(gathered), KINDS[kind]
-    entry = {"name": rest.pop(resource.title), "kind": kind, "vmid": int(rest.pop("vmid")), "node": rest.pop("node")}
+    entry = {
+        "name": rest.pop(resource.kind.name_setting),
+        "kind": kind,
+        "vmid": int(rest.pop("vmid")),
+        "node": rest.pop("node"),
+    }
     entry["memory"] = _memory(rest.pop("memory", resource.field("memory").default))
     for path, keys in _SHORT[kind].items():
         device = at(rest, path) or {}

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ...module_utils.core.changes import HIDDEN
-from ...module_utils.resources.guests import creation
+from ...module_utils.resources.guests.options.notes import is_marked, remove_marks
 from ..phases.registry import STEPS
 from .lines import Line
 
@@ -88,11 +88,11 @@ def known_values(now: Line) -> dict[str, object]:
 def _without_mark(one: Line) -> Line:
     """The last step of a guest's creation takes a line out of its notes."""
     notes = one["old"].get("description")
-    if not isinstance(notes, str) or not creation.is_marked(notes, one["name"]):
+    if not isinstance(notes, str) or not is_marked(notes, one["name"]):
         return one
     old, new = dict(one["old"]), dict(one["new"])
     del old["description"]
-    if new.get("description") == creation.unmarked(notes):
+    if new.get("description") == remove_marks(notes):
         new.pop("description", None)
     return {**one, "old": old, "new": new}
 

@@ -14,7 +14,7 @@ from ...module_utils.node.interfaces import terms
 from ...module_utils.resources.ceph.pools import CephPool
 from ...module_utils.resources.ha import placement
 from ...module_utils.resources.ha.objects import HaResource, HaRule
-from ...module_utils.resources.relations.equipment import Equipment
+from ...module_utils.resources.relations.state import KnownGuest
 from ...module_utils.resources.replication.job_state import Job
 from ...module_utils.resources.storage import Storage
 from ..backups import storages as backups
@@ -55,8 +55,8 @@ class DeclaredState:
     def nodes(self) -> set[str]:
         return set(self._nodes)
 
-    def guest(self, vmid: str) -> Equipment | None:
-        return Equipment.of_item(self._guests[vmid]) if vmid in self._guests else None
+    def guest(self, vmid: str) -> KnownGuest | None:
+        return KnownGuest(self._guests[vmid], is_item=True) if vmid in self._guests else None
 
     def homes(self, vmid: str) -> set[str]:
         node = self._guests.get(vmid, {}).get("node")

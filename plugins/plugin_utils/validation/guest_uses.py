@@ -10,8 +10,8 @@ import re
 from collections.abc import Iterator, Mapping
 
 from ...module_utils.core.resource import Reference, Resource
+from ...module_utils.resources.guests.image_files.snippets import GuestSnippet
 from ...module_utils.resources.guests.images import GuestImage
-from ...module_utils.resources.guests.snippets import GuestSnippet
 from ...module_utils.resources.mappings import HardwareMapping
 from ...module_utils.resources.sdn.objects import Vnet
 

@@ -20,13 +20,13 @@ from ...module_utils.core.kinds import SWITCH
 from ...module_utils.core.parsers import tidied
 from ...module_utils.core.plan import Planner
 from ...module_utils.core.resource import Item, Reference, Resource
+from ...module_utils.guests.content_types import takes
 from ...module_utils.resources.access.directories import group_realm, realm_of
 from ...module_utils.resources.access.realms import Realm, RealmSyncJob
 from ...module_utils.resources.access.users import Group, User
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.ceph.pools import CephPool
 from ...module_utils.resources.cluster import Node
-from ...module_utils.resources.content_types import takes
 from ...module_utils.resources.guests.common import ManagedGuest
 from ...module_utils.resources.guests.images import GuestImage
 from ...module_utils.resources.jobs import BackupJob
@@ -243,7 +243,7 @@ def _unsuited(host: Host, resource: Resource, item: Wanted) -> Iterator[Finding]
 def _contents(resource: Resource, values: Item) -> Iterator[tuple[str, str, str]]:
     """(option, storage, content type)."""
     if isinstance(resource, ManagedGuest):
-        content = "rootdir" if resource.type == "lxc" else "images"
+        content = resource.kind.content
         yield from ((place, storage, content) for place, storage in resource.storages(values))
     elif isinstance(resource, BackupJob):
         yield "storage", str(values.get("storage")), "backup"

@@ -95,7 +95,7 @@ def unsaved(api: Api, kind: str, removals: Sequence[Change], max_age: str) -> It
         elif lost := gaps.lost(guest, catalog.saved(backup)):
             hint = "Set backup: true, restart it and back it up. To give that data up, do not require a backup"
             yield change.finding("", f"the {backup} lacks {listed(map(str, lost))} of {title}", hint)
-        elif unused := [slot for slot in guest.settings if slot.startswith("unused")]:
+        elif unused := list(guest.config.unused_disks):
             loss = f"{listed(unused)} is in no backup, and is destroyed with"
             yield change.finding("", f"{loss} {title}", warning=True, general=f"{loss} the guest")
 

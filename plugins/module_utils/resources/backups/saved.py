@@ -12,12 +12,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 
 from ...core.findings import Invalid
-from ...core.kinds import parse_property_string
-from ...core.parsers import MIB, read_bytes
+from ...core.parsers import read_bytes
+from ...guests.config import GuestConfig, Section
+from ...guests.devices import Disk
+from ...guests.values import split_keys
 
-_SLOT = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+|rootfs")
 _MAPPED = re.compile(r"(?m)^#qmdump#map:([^:\s]+):[^:\s]+:([^:\s]*):")
 # Begins the notes of a copy that only exists for a test
 COPY_NOTE = "Temporary copy of baremetal.proxmox"
@@ -25,6 +27,13 @@ COPY_NOTE = "Temporary copy of baremetal.proxmox"
 
 def is_on(value: object) -> bool:
     return str(value).lower() in ("1", "on", "yes", "true")
+
+
+def _count_bytes(disk: Disk) -> int:
+    try:
+        return read_bytes(disk.size or 0)
+    except Invalid:
+        return 0
 
 
 @dataclass(frozen=True)
@@ -69,35 +78,39 @@ class Saved:
         """Without snapshots and pending changes."""
         return [line for line in re.split(r"(?m)^\[", self.text, maxsplit=1)[0].split("\n") if line.strip()]
 
+    @cached_property
+    def config(self) -> Section:
+        return GuestConfig.from_file(self.text).current
+
     @property
     def settings(self) -> Mapping[str, str]:
-        pairs = (re.fullmatch(r"([a-z][\w.-]*)\s*[:=]\s*(.*?)\s*", line) for line in self.lines)
-        return {one[1]: one[2] for one in pairs if one}
+        return self.config.settings
 
     @property
     def name(self) -> str:
-        return self.settings.get("hostname" if self.type == "lxc" else "name", "")
+        return self.config.name
 
     def differs(self, other: Saved) -> str | None:
         """Return the sign that a guest of the same name is another one. A restore keeps these marks, a new guest gets its own."""
+        own_marks, other_marks = self._list_marks(), other._list_marks()
+        if not (own_marks and other_marks) or own_marks & other_marks:
+            return None
+        return "another SMBIOS UUID" if self.type == "qemu" else "other MAC addresses"
+
+    def _list_marks(self) -> set[str]:
         if self.type == "qemu":
-            mark, slots, pattern = "another SMBIOS UUID", "smbios1", r"\buuid=([^,]+)"
+            marks = [split_keys(self.settings.get("smbios1", "")).get("uuid", "")]
         else:
-            mark, slots, pattern = "other MAC addresses", r"net\d+", r"\bhwaddr=([^,]+)"
-
-        def marks(guest: Saved) -> set[str]:
-            texts = [text for slot, text in guest.settings.items() if re.fullmatch(slots, slot)]
-            return set(re.findall(pattern, ",".join(texts).lower()))
-
-        return mark if marks(self) and marks(other) and not marks(self) & marks(other) else None
+            marks = [nic.mac_address for nic in self.config.nics.values()]
+        return {mark.lower() for mark in marks if mark}
 
     def on(self, setting: str) -> bool:
         return is_on(self.settings.get(setting))
 
     @property
     def memory(self) -> int:
-        """In bytes. 512 MiB is the default of both kinds."""
-        return int((re.findall(r"\d+", self.settings.get("memory", "")) or [512])[0]) * MIB
+        """In bytes."""
+        return self.config.memory
 
     @property
     def is_copy(self) -> bool:
@@ -109,24 +122,23 @@ class Saved:
 
     def _volumes(self) -> Iterator[Volume]:
         mapped = dict(_MAPPED.findall(self.text))
-        for slot, text in sorted(self.settings.items()):
-            if not _SLOT.fullmatch(slot):
-                continue
-            key = "volume" if self.type == "lxc" else "file"
-            try:
-                keys = parse_property_string(text, key)
-                size = read_bytes(keys.get("size", 0))
-            except Invalid:
-                keys, size = {key: text.partition(",")[0]}, 0
-            source = keys.get(key) or keys.get("volume", "")
-            storage = source.partition(":")[0] if ":" in source and not source.startswith("/") else ""
-            held = slot in mapped or (self.type == "lxc" and (slot == "rootfs" or is_on(keys.get("backup"))))
+        for slot, disk in sorted(self.config.disks.items()):
+            storage = disk.needed_storage
+            held = slot in mapped or (self.type == "lxc" and (slot == "rootfs" or bool(disk.backup)))
             if self.type == "qemu" and held and not storage:
                 # a whole disk of the node comes back as a volume, and Proxmox chooses this storage for it
                 storage = "local"
-            backup = is_on(keys["backup"]) if "backup" in keys else None
-            cdrom = keys.get("media") == "cdrom"
-            yield Volume(slot, source, storage, size, held and bool(storage), cdrom, keys.get("mp", ""), backup)
+            held = held and bool(storage)
+            yield Volume(
+                slot,
+                disk.location,
+                storage,
+                _count_bytes(disk),
+                held,
+                not disk.holds_data,
+                disk.mount_path,
+                disk.backup,
+            )
 
     @property
     def allocated(self) -> list[Volume]:

@@ -16,8 +16,9 @@ from ...api.connection import Api, failure_reason
 from ...core.errors import ProxmoxError
 from ...core.findings import Finding, missing
 from ...core.history import recording
+from ...guests.config import Section
+from ...guests.startup import Startup
 from . import located
-from .startup import Startup
 
 
 @dataclass(frozen=True)
@@ -47,6 +48,10 @@ class Named:
     @cached_property
     def config(self) -> Mapping[str, Any]:
         return dict(self.api.get(f"{self.path}/config"))
+
+    @cached_property
+    def devices(self) -> Section:
+        return Section.from_answer(self.config)
 
     @property
     def startup(self) -> Startup:

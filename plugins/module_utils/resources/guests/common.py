@@ -12,62 +12,46 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
-from ...core.grouping import Sentence, collecting
-from ..backups import guards
-from ..run import ResourceModule
-from . import many
-from .checks import GuestChecks
-from .rebuild.run import GuestApi, GuestRun
-from .writing import GuestWriter
+from ...core.findings import Finding
+from ...core.kinds import read_bool
+from ...core.resource import Item, Reference, Resource, Variant
+from ...guests.options import parse_options
+from .. import many_at_once, postponing
+from ..cluster import Node
+from ..mappings import HardwareMapping
+from ..relations import guest_vlans
+from ..sdn.objects import Vnet
+from ..storage import Storage
+from .checks.items import advise_on_item, check_item
+from .checks.settings import advise_on_lock
+from .image_files.snippets import GuestSnippet
+from .images import GuestImage
+from .options.consent import explain_stale_consent
+from .options.definition import GuestDefinition
+from .planning import effects
+from .planning.merge import MergeRules, merge_item
+from .planning.plan import plan_change
+from .reading import existing, gathering, omissions
+
+# of a file system, ZFS and LVM
+_FULL = re.compile("No space left on device|out of space|insufficient free space")
 
 
-class GuestModule(ResourceModule):
-    """Warns of settings that wait for a restart, and of guests that wait for the end of a maintenance."""
+class ManagedGuest(GuestDefinition):
+    """What the engine asks about any resource. C(run.py) checks and makes the changes."""
 
-    access = GuestApi
-
-    def flow(self, module: Any, api: Any) -> GuestRun:
-        return GuestRun(self.resource, module, api)
-
-    def result(self, module: Any, api: Any, wanted: Any, **limits: Any) -> dict[str, Any]:
-        self.resource.resets_omitted = module.params["state"] in ("replaced", "overridden")
-        self.resource.gathers = module.params["state"] == "gathered"
-        self.resource.reads_raw = module.params["state"] == "gathered" or any("lxc" in one.values for one in wanted)
-        self.resource.predecessors = guards.Predecessors()
-        with collecting(module.warn) as warn:
-            self.resource.warn = warn
-            found = super().result(module, api, wanted, **limits)
-            if self.resource.predecessors.found:
-                found["changes"] = [*self.resource.predecessors.changes(self.resource.module), *found["changes"]]
-                found["restorable"] = [one.note for one in self.resource.predecessors.found]
-                for predecessor in self.resource.predecessors.found:
-                    warn(predecessor.warning)
-            if undecided := guards.undecided(api, found.get("after", ()), self.resource.waiting()):
-                found["not_backed_up"] = [one.text for one in undecided]
-                for sentence in undecided:
-                    warn(sentence)
-            name, plural = self.resource.name, self.resource.plural
-            for vmid, reason in self.resource.not_started if module.params["state"] != "gathered" else ():
-                problem = f"is not started, because {reason}"
-                warn(Sentence(f"{name} {vmid} {problem}", vmid, f"Each of the {plural} {{}} {problem}"))
-            for vmid, names in sorted(found.get("pending", {}).items()):
-                problem = f"{', '.join(names)} will only take effect after a restart"
-                warn(Sentence(f"{name} {vmid}: {problem}", vmid, f"{plural} {{}}: {problem}"))
-        return found
-
-
-class ManagedGuest(GuestChecks, GuestWriter):
-    """C(title) is the setting with the guest's name."""
-
-    runner = "resources.guests.common.GuestModule"
+    runner = "resources.guests.run.GuestModule"
+    separable = True
+    reads_absent = True
     guarded = True
     merges_keys = True
     recreatable = False
     options = {
-        "workers": many.OPTION,
+        "workers": many_at_once.OPTION,
         "written_as": {
             "description": (
                 "For the warnings about options that have no effect: by VMID, the key that the user has written for the path of"
@@ -164,3 +148,97 @@ class ManagedGuest(GuestChecks, GuestWriter):
             "elements": "str",
         },
     }
+
+    @classmethod
+    def built_on(cls) -> set[type[Resource]]:
+        """Without its VNet or hardware mapping, a guest does not start."""
+        return {Node, Storage, GuestImage, GuestSnippet, Vnet, HardwareMapping}
+
+    def names(self, api: Any) -> set[str]:
+        return {str(row["vmid"]) for row in existing.list_guest_rows(api, self.kind)}
+
+    def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
+        return self.named(api, None if identity is None else [identity])
+
+    def named(self, api: Any, identities: Sequence[str] | None) -> Iterable[Mapping[str, Any]]:
+        return list(existing.read_guests(api, self, identities))
+
+    def unreadable(self, api: Any) -> Iterable[str]:
+        return existing.describe_offline_guests(api, existing.list_guest_rows(api, self.kind))
+
+    def unknown(self, row: Mapping[str, Any], variant: Variant) -> Iterable[tuple[str, str]]:
+        return [("", name) for name in omissions.list_unknown_settings(row)]
+
+    def inventory_value(self, items: Sequence[Item]) -> Any:
+        return [gathering.make_entry(self, item)[0] for item in items]
+
+    def describe_omissions(self, items: Sequence[Item], present: Mapping[str, Any]) -> Iterator[str]:
+        for item in items:
+            _entry, reasons = gathering.make_entry(self, item)
+            for what, why in (*reasons.items(), *omissions.list_omissions(present[item["vmid"]].raw)):
+                yield f"{self.name} {item['vmid']}: {what} is left out and stays as it is: {why}"
+
+    def storages(self, item: Item) -> Iterable[tuple[str, str]]:
+        """Return the storages for its new volumes, and the options that name them."""
+        return parse_options(item).list_storages().items()
+
+    def references(self, item: Item) -> Iterator[Reference]:
+        if item.get("node"):
+            yield Reference("node", Node, str(item["node"]))
+        for option, storage in self.storages(item):
+            yield Reference(option, Storage, storage)
+
+    def named_anew(self, change: Any) -> Item:
+        """C(checks/storage_names.py) checks the storages, with advice."""
+        return {"node": change.to_set.get("node")}
+
+    def depends(self, item: Item) -> set[str]:
+        return {str(item["clone"])} if item.get("clone") else set()
+
+    def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
+        return postponing.guests(self, api, items)
+
+    def gone(self, values: Item) -> bool:
+        return values.get("state") == "absent"
+
+    def prepare(self, values: Item, present: Item | None) -> Item:
+        return merge_item(self, values, present, MergeRules())
+
+    def check(self, item: Item) -> Iterable[Finding]:
+        return check_item(self, parse_options(item), item.keys())
+
+    def advice(self, item: Item) -> Iterable[Finding]:
+        """Return the warnings about a whole item."""
+        return advise_on_item(parse_options(item))
+
+    def cautions(self, state: Any, places: Mapping[str, str]) -> Iterable[Finding]:
+        return guest_vlans.findings(state, places)
+
+    def summary(self, change: Any) -> str:
+        if change.action == "create" and not change.note:
+            # before Proxmox VE is installed, nothing is predicted
+            return effects.summarize_new_guest(parse_options(change.goal.values))
+        return change.note
+
+    def effects(self, change: Any) -> Iterable[str]:
+        return effects.list_effects(plan_change(self.kind, change))
+
+    def held(self, row: Mapping[str, Any]) -> str | None:
+        return "it is protected. Set protection: false first" if read_bool(row.get("protection", 0)) else None
+
+    def consent(self, key: str, row: Mapping[str, Any]) -> str:
+        return f"{key} {row.get(self.kind.name_setting, '')}".strip()
+
+    def explain_stale_consent(self, key: str, row: Mapping[str, Any], allowed: Collection[str]) -> str | None:
+        return explain_stale_consent(key, row.get(self.kind.name_setting, ""), allowed)
+
+    def explain(self, item: Item, reason: str) -> str | None:
+        if "is locked" in reason:
+            return f"{advise_on_lock(self.kind, item['vmid'])}."
+        if "Linked clone feature" in reason:
+            return "Set full: true. The storage of its source cannot make this linked clone."
+        if "already at specified size" in reason:
+            return f"Its configuration lacks the size. Run 'pct rescan --vmid {item['vmid']}' on its node."
+        if _FULL.search(reason):
+            return "Free space on the storage, or choose another one."
+        return None

@@ -16,7 +16,6 @@ from ...core import progress, workers
 from ...core.errors import ApiError
 from ...core.history import recording
 from ...core.kinds import read_bool, split_list
-from ..volume_ids import VolumeId
 from .actions import Named
 
 ARGUMENTS: dict[str, Any] = {"workers": {"type": "int"}, "pairs": {"type": "list", "elements": "raw"}}
@@ -91,8 +90,8 @@ class Convoy:
 
     def _volume_groups_of(self, guest: Named) -> list[str]:
         """LVM may hold the lock of a storage for long while it frees a volume, and another migration would leave its own."""
-        volumes = filter(None, (VolumeId.in_setting(str(text)) for text in guest.config.values()))
-        return [f"storage {one.storage} on {guest.row['node']}" for one in volumes if one.storage in self._local_lvm]
+        disks = (guest.devices.disks_with_memory_state | guest.devices.unused_disks).values()
+        return [f"storage {one.storage} on {guest.row['node']}" for one in disks if one.storage in self._local_lvm]
 
     @cached_property
     def _local_lvm(self) -> set[str]:

@@ -11,14 +11,16 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...core.identifiers import GUEST, NODE
-from ...core.kinds import BOOL, INT, NOTES, NUMBER, SET, TAGS, VMIDS, Kind, properties, within
+from ...core.kinds import BOOL, INT, LIST, NOTES, NUMBER, SET, TAGS, VMIDS, Kind, properties, within
 from ...core.parsers import read_address
 from ...core.resource import Field
-from .rebuild import request
+from .options import rebuild_time
 from .slots import Entry, keyed
 
 # What is above is stored as the most that there is (clamp_cpu_shares in PVE/CGroup.pm)
 WEIGHT = replace(INT, read=lambda value: min(INT.read(value), 10000))
+# Resolvers are asked in their order
+SERVERS = replace(LIST, name="list of servers", write=" ".join)
 STARTUP = keyed(properties("startup", {"order": INT.read, "up": INT.read, "down": INT.read}, short="order"), "order")
 
 
@@ -93,7 +95,7 @@ CREATION = (
         SET,
         transient=True,
     ),
-    request.FIELD,
+    rebuild_time.FIELD,
 )
 FIELDS = (
     Field(

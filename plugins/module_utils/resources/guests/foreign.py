@@ -10,36 +10,16 @@ Each disk is an object with C(volid) and maybe C(size), and efidisk0 just true: 
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ...core.errors import ApiError
-from ...core.findings import Finding, Invalid, expected
 from ...core.kinds import STR, properties
 from ...core.resource import Item
-from ..storage import Storage
-from .hardware import media
 from .slots import given
 
 SOURCE = properties("source", dict.fromkeys(("volume", "storage", "bridge", "working-storage"), STR.read))
 # As in qemu/OSDefaults.js of pve-manager
 _WITH_LSI_DRIVER = ("w2k", "wxp")
-_NOTES = {
-    "efi-state-lost": "EFI settings are not imported. If the VM does not boot, select its boot loader in the firmware once",
-    "nvme-unsupported": "NVMe disks become SCSI disks, which may have other names in the VM",
-}
-
-
-def malformed(source: Mapping[str, str]) -> Iterator[Finding]:
-    """The storage of the volume becomes part of an API path."""
-    if "volume" in source and not re.fullmatch(rf"(?:{Storage.key.pattern}):.+", source["volume"]):
-        yield expected("a volume such as local:import/erp.ova", source["volume"]).inside("source.volume").finding
-    for name in (one for one in ("storage", "working_storage") if one in source):
-        try:
-            Storage.key.read(source[name])
-        except Invalid as error:
-            yield error.inside(f"source.{name}").finding
 
 
 def described(api: Any, node: str, volume: str) -> Item:
@@ -48,27 +28,15 @@ def described(api: Any, node: str, volume: str) -> Item:
     return found
 
 
-def findings(api: Any, node: str, change: Any) -> Iterator[Finding]:
-    volume = str(change.goal.values["source"].get("volume", ""))
-    try:
-        found = described(api, node, volume)
-    except ApiError as error:
-        yield change.finding("source", f"cannot read {volume} on {node}: {error.reason}", pending=True)
-        return
-    kinds = {str(one["type"]) for one in found.get("warnings") or ()}
-    if "guest-is-running" in kinds:
-        yield change.finding(
-            "source", "the VM is running", "Shut it down, because its disks would change during the import"
-        )
-    yield from (change.finding("source", _NOTES[kind], warning=True) for kind in sorted(kinds & _NOTES.keys()))
-
-
 def devices(
     found: Item, source: Mapping[str, Any], wanted: Mapping[str, Any]
 ) -> tuple[dict[str, Item], dict[str, Item]]:
     """(disks, network interfaces) by slot, with what the user has given for them."""
     # a CD drive never takes the place of a disk
-    disks, own = {}, {slot: one for slot, one in given(wanted.get("disks")).items() if media(one) == "disk"}
+    disks, own = (
+        {},
+        {slot: one for slot, one in given(wanted.get("disks")).items() if one.get("media", "disk") == "disk"},
+    )
     interfaces = given(wanted.get("networks"))
     for slot, one in (found.get("disks") or {}).items():
         if isinstance(one, (Mapping, str)):

@@ -18,13 +18,14 @@ from ...core.errors import ApiError
 from ...core.findings import Finding, listed, missing
 from ...core.kinds import BOOL, DIRECTORIES, SET, read_bool, split_list
 from ...core.resource import Field, Item, Reference, Resource, Variant
-from .. import cluster
+from ...guests.storages import INACTIVE_HINT, is_inactive
+from .. import guest_references, many_at_once
 from ..cluster import Node
 from ..storage import Storage
-from . import active_storages, many, unpacking
-from .downloading import Downloads, file_names
-from .image_names import COMPRESSIONS, stored_name
-from .image_versions import SHARED, Copy, ImageVersions
+from .image_files import unpack
+from .image_files.download import Downloads, file_names
+from .image_files.names import COMPRESSIONS, stored_name
+from .image_files.versions import SHARED, Copy, ImageVersions
 
 # How the names of each content type end (PVE/Storage.pm)
 _ENDINGS = {
@@ -34,7 +35,6 @@ _ENDINGS = {
 }
 _FOLDERS = {"iso": "template/iso", "vztmpl": "template/cache"}
 _DIGITS = {"md5": 32, "sha1": 40, "sha224": 56, "sha256": 64, "sha384": 96, "sha512": 128}
-_DRIVE: cluster.References = ((r"(?:ide|sata|scsi|virtio)\d+", r"^(?:file=)?([^,]+)"),)
 
 
 def content_type(name: str) -> str | None:
@@ -89,8 +89,8 @@ class GuestImage(Resource):
     name = "image"
     plural = "images"
     module = "guest_image"
-    options = {"workers": many.OPTION}
-    runner = "resources.guests.image_module.ImageModule"
+    options = {"workers": many_at_once.OPTION}
+    runner = "resources.guests.image_files.run.ImageModule"
     variable = "pve_guest_images"
     # Nobody can tell where an existing file came from, so an inventory that is gathered has none
     part = "files"
@@ -258,7 +258,7 @@ class GuestImage(Resource):
             try:
                 found[node] = _files(api, node, storage, kind)
             except ApiError:
-                if not active_storages.is_inactive(api, node, storage):
+                if not is_inactive(api, node, storage):
                     raise
                 self._inactive.add((node, storage))
                 if not storages.nodes(storage):
@@ -271,7 +271,7 @@ class GuestImage(Resource):
     def ignored(self, api: Any, items: Sequence[Any]) -> Iterable[Finding]:
         for node, storage in sorted(self._inactive):
             problem = f"storage {storage} is not active on {node}, which gets no images"
-            yield Finding("", problem, active_storages.HINT, warning=True)
+            yield Finding("", problem, INACTIVE_HINT, warning=True)
 
     def settle(self, api: Any, items: Sequence[Any]) -> Sequence[Any]:
         """The nodes of a local storage that are online now."""
@@ -309,9 +309,10 @@ class GuestImage(Resource):
     def consent(self, key: str, row: Mapping[str, Any]) -> str:
         return volume_id(key)
 
-    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[str]]:
+    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[object]]:
         volumes = {volume_id(one): one for one in identities}
-        return {volumes[one]: users for one, users in cluster.uses(api, volumes, {"": _DRIVE}).items()}
+        found = guest_references.find_users(api, volumes, guest_references.list_drive_contents)
+        return {volumes[one]: users for one, users in found.items()}
 
     def problems(self, api: Any, changes: Sequence[Any]) -> Iterable[Finding]:
         yield from super().problems(api, changes)
@@ -323,7 +324,7 @@ class GuestImage(Resource):
         for change in changes:
             storage, name = change.key.split(" ")
             if change.action != "delete":
-                yield from unpacking.obstacles(change, remote=bool(api.host))
+                yield from unpack.obstacles(change, remote=bool(api.host))
             if change.action == "delete" or storage not in storages.rows or storage in expected:
                 continue
             if not storages.accepts(storage, change.label):

@@ -10,19 +10,19 @@ PVE/LXC/Migrate.pm). Its preconditions list the volumes of a VM, but do not judg
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from ...core.findings import Finding, listed
 from ...core.kinds import read_bool
-from .. import linked_clones, storage_types
-from ..content_types import of_guests, takes
-from ..volume_ids import VolumeId
+from ...guests import storage_types
+from ...guests.config import Section
+from ...guests.content_types import of_guests, takes
+from ...guests.volume_id import VolumeId
+from ...guests.volume_users import list_linked_clones
 from .actions import Named
-
-_MOUNT = re.compile(r"rootfs|(?:mp|unused)\d+")
+from .reading.cluster import read_cluster
 
 
 @dataclass
@@ -71,10 +71,10 @@ class Transfer:
         yield from self._obstacles(list(volumes.values()))
 
     def _mounted(self, settings: Mapping[str, Any]) -> Iterator[LocalVolume]:
-        for slot in sorted(filter(_MOUNT.fullmatch, settings)):
-            volume = VolumeId.in_setting(settings[slot])
+        for slot, mount in sorted(Section.from_answer(settings).disks_with_unused.items()):
+            volume = VolumeId.parse(mount.location)
             if volume and volume.storage in self.storages and not read_bool(self._row(volume.storage).get("shared", 0)):
-                yield LocalVolume(slot, volume, replicate="replicate=0" not in settings[slot].split(","))
+                yield LocalVolume(slot, volume, replicate=mount.replicate)
 
     def _obstacles(self, volumes: Sequence[LocalVolume]) -> Iterator[Finding]:
         guest = self.guest
@@ -85,7 +85,7 @@ class Transfer:
         yield from filter(None, map(self._obstacle, volumes))
         # a container only fails when it frees its old volumes, which replication keeps
         needed = [one.id.text for one in volumes if self._is_vm or not self._is_replicated(one)]
-        if clones := linked_clones.of_template(guest.api, guest.row["node"], needed):
+        if clones := list_linked_clones(read_cluster(guest.api), guest.row["node"], needed):
             problem = f"linked clones on {guest.row['node']} use the volumes of {guest.title}: {listed(clones)}"
             yield guest.finding("", problem, "Make a full clone on the other node instead")
 

@@ -11,8 +11,7 @@ For a guest in the HA manager, the call only passes the wish on (PVE/HA/Resource
 from __future__ import annotations
 
 import contextlib
-import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
@@ -23,16 +22,20 @@ from ...core.changes import judge
 from ...core.effects import INTERRUPTS, MOVES_DATA
 from ...core.errors import ApiError, InputError, ProxmoxError, TaskError, Timeout
 from ...core.findings import Finding, listed, missing
-from ...core.kinds import parse_property_string, read_bool
+from ...core.kinds import read_bool
 from ...core.wait import Deadline
+from ...guests import identity
+from ...guests.cluster_view import ClusterView
+from ...guests.storages import INACTIVE_HINT, Storage
 from .. import versions
 from ..replication import runs
 from ..replication.readiness import Readiness
-from . import convoy, identity, located, lock_timeouts, settling
+from . import convoy, located, settling
 from .actions import Named, named
-from .active_storages import HINT, ActiveStorages
+from .apply import lock_timeouts
 from .local_volumes import Transfer
 from .placement import Placement
+from .reading.cluster import read_cluster
 
 ARGUMENTS: dict[str, Any] = {
     "guests": {
@@ -51,8 +54,6 @@ ARGUMENTS: dict[str, Any] = {
     **convoy.ARGUMENTS,
 }
 _NOT_MOVED = "See 'ha-manager status' and the task log of its node."
-_MOUNT = re.compile(r"rootfs|mp\d+")
-_VOLUME = re.compile(r"rootfs|(?:mp|scsi|virtio|ide|sata|efidisk|tpmstate|unused)\d+")
 
 
 @dataclass(frozen=True)
@@ -224,11 +225,11 @@ class Cluster:
             known = node in self.nodes
             raise InputError(f"all_of: {f'{node} is offline' if known else missing('node', node, self.nodes)}.")
         rows = self.api.get("/cluster/resources")
-        if not Placement(rows, [node]).memory:
+        if not Placement(ClusterView.from_resources(rows), [node]).memory:
             raise InputError(f"all_of: no other node than {node} is online.")
         if not any(row.get("node") == node and "vmid" in row for row in rows):
             return
-        places = Placement(rows, [node, *self.drained])
+        places = Placement(ClusterView.from_resources(rows), [node, *self.drained])
         if not places.memory:
             raise InputError(f"all_of: no other node can take guests: {'; '.join(self.drained.values())}.")
         for vmid, row in sorted(located.guests(self.api).items(), key=lambda one: int(one[0])):
@@ -255,7 +256,7 @@ class Cluster:
         """Storages whose disks would have to be copied to the new node."""
         if guest.item["node"] in self.copies.get(guest.vmid, ()):
             return []
-        names = storages_of(guest.config.items())
+        names = guest.devices.list_data_storages()
         return sorted(name for name in names if not read_bool(self.storages.get(name, {}).get("shared", 0)))
 
     def ask(self, guest: Named, harmless: Collection[str] = ()) -> tuple[list[Finding], dict[str, Any]]:
@@ -314,26 +315,24 @@ class Cluster:
             yield guest.finding("storage", f"{name} is not available on {target}")
 
     @cached_property
-    def _active(self) -> ActiveStorages:
-        return ActiveStorages(self.api, self.api.get("/cluster/resources"))
+    def _view(self) -> ClusterView:
+        return read_cluster(self.api)
 
     def _inactive_storages(self, guest: Named) -> Iterator[Finding]:
         """Proxmox only checks that they are defined for the target."""
         target = guest.item["node"]
         needed = set()
-        for name in storages_of(guest.config.items()):
+        for name in guest.devices.list_data_storages():
             if not read_bool(self.storages.get(name, {}).get("shared", 0)):
                 needed.add(guest.item["storage"] or name)
             elif guest.running:
                 needed.add(name)
         for name in sorted(needed):
-            if self._active.only_elsewhere(target, name):
-                yield guest.finding("node", f"storage {name} is not active on {target}", HINT)
+            if self._view.is_only_elsewhere(target, name):
+                yield guest.finding("node", f"storage {name} is not active on {target}", INACTIVE_HINT)
 
     def _available(self, name: str, node: str) -> bool:
-        storage = self.storages.get(name, {})
-        nodes = str(storage.get("nodes") or node).split(",")
-        return node in nodes and not read_bool(storage.get("disable", 0))
+        return Storage(name, self.storages.get(name, {})).is_enabled_on(node)
 
     def of_rules(self, guest: Named, harmless: Collection[str] = ()) -> list[Finding]:
         """What the rules of the HA manager say about a migration."""
@@ -356,16 +355,12 @@ class Cluster:
         if guest.running and not guest.item["restart"]:
             hint = "Allow it to be restarted on its new node"
             yield guest.finding("", f"{guest.title} is running, and containers cannot be migrated live", hint)
-        mounts = {name: str(text) for name, text in sorted(guest.config.items()) if _MOUNT.fullmatch(name)}
-        for name, text in mounts.items():
-            values = parse_property_string(text, "volume")
-            volume = str(values["volume"])
-            storage = volume.partition(":")[0]
-            if volume.startswith("/") and not read_bool(values.get("shared", 0)):
+        for name, mount in sorted(guest.devices.disks.items()):
+            if mount.is_path and not mount.shared:
                 hint = "Add shared: true to the mount point if the target has the same directory"
-                yield guest.finding("", f"{name} is the directory {volume} of {guest.row['node']}", hint)
-            elif not volume.startswith("/") and not guest.item["storage"] and not self._available(storage, target):
-                yield _unavailable(guest, [storage])
+                yield guest.finding("", f"{name} is the directory {mount.source} of {guest.row['node']}", hint)
+            elif mount.storage and not guest.item["storage"] and not self._available(mount.storage, target):
+                yield _unavailable(guest, [mount.storage])
         yield from self._transfer(guest).of_container()
 
     # -- VMs
@@ -417,12 +412,6 @@ def _of_rules(guest: Named, answer: Mapping[str, Any], harmless: Collection[str]
         yield guest.finding("node", f"an HA rule keeps {guest.title} away from {listed(names)} on {target}")
     if others := answer.get("dependent-ha-resources"):
         yield guest.finding("", f"the HA manager also migrates {listed(others)}", warning=True)
-
-
-def storages_of(settings: Iterable[tuple[str, Any]]) -> set[str]:
-    """Those with the disks of a guest. Images in CD drives do not count."""
-    volumes = [str(value) for name, value in settings if _VOLUME.fullmatch(name) and "media=cdrom" not in str(value)]
-    return {text.partition(":")[0] for text in volumes if ":" in text and not text.startswith("/")}
 
 
 def _unavailable(guest: Named, storages: Sequence[str]) -> Finding:

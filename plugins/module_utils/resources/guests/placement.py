@@ -6,67 +6,32 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable
 from math import inf
-from typing import Any
 
-from ...core.errors import ApiError
-
-# Where a volume is in the storage's list of contents
-_CONTENT = re.compile(r"[^:]+:(vztmpl|iso|import)/")
-
-
-class Files:
-    """What is on the storages of the nodes. C(expected): what this run downloads before it creates guests."""
-
-    def __init__(self, api: Any, expected: set[str]) -> None:
-        self.api = api
-        self.expected = expected
-        self.known: dict[tuple[str, str, str], set[str]] = {}
-
-    def beside(self, node: str, volume: str) -> set[str]:
-        """The volumes of the same sort on the same storage."""
-        content = _CONTENT.match(volume)
-        where = (node, volume.partition(":")[0], content[1] if content else "images")
-        if where not in self.known:
-            try:
-                rows = self.api.get(f"/nodes/{node}/storage/{where[1]}/content", content=where[2])
-            except ApiError:
-                # there is no such storage, or it is offline
-                rows = ()
-            self.known[where] = {str(row["volid"]) for row in rows} | self.expected
-        return self.known[where]
-
-    def all_on(self, volumes: Iterable[str], node: str) -> bool:
-        return all(one in self.beside(node, one) for one in volumes)
+from ...guests.cluster_view import ClusterView
 
 
 class Placement:
-    """C(rows): the answer of C(/cluster/resources), which lists a storage on each node that may use it.
+    """C(view) lists a storage on each node that may use it. C(closed): nodes that are never chosen."""
 
-    C(closed): nodes that are never chosen.
-    """
-
-    def __init__(self, rows: Iterable[Mapping[str, Any]], closed: Collection[str] = ()) -> None:
+    def __init__(self, view: ClusterView, closed: Collection[str] = ()) -> None:
         self.memory: dict[str, float] = {}
         self.promised: dict[str, int] = {}
-        self.storages: set[tuple[str, str]] = set()
+        self.storages = view.listed_storages
         # the node of each guest
         self.nodes: dict[int, str] = {}
         self.templates: dict[int, str] = {}
-        for row in rows:
-            node = str(row.get("node"))
-            if row.get("template"):
-                self.templates[int(row["vmid"])] = node
-            if row["type"] == "node" and row["status"] == "online" and node not in closed:
+        for node in view.nodes.values():
+            if view.is_online(node.name) and node.name not in closed:
                 # who lacks Sys.Audit is not told
-                self.memory[node] = int(row.get("maxmem") or 0) or inf
-            elif row["type"] == "storage":
-                self.storages.add((node, str(row["storage"])))
-            elif row["type"] in ("qemu", "lxc") and not row.get("template"):
-                self.nodes[int(row["vmid"])] = node
-                self.promised[node] = self.promised.get(node, 0) + int(row.get("maxmem") or 0)
+                self.memory[node.name] = node.memory or inf
+        for guest in view.guests.values():
+            if guest.is_template:
+                self.templates[int(guest.vmid)] = guest.node
+            else:
+                self.nodes[int(guest.vmid)] = guest.node
+                self.promise(guest.node, guest.memory)
 
     def choose(
         self, memory: int, storages: Iterable[str], has_files: Callable[[str], bool], avoided: Collection[str] = ()

@@ -2,132 +2,263 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Predicts each listed guest, and reports the options that will not take effect in it."""
+"""Runs the checks on the guests of one run, in the order in which a user reads their findings.
+
+Backups, replication and pools have checks of their own, which ask the API themselves.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from ...api.connection import Api
-from ...core.changes import Change, Wanted, read_present
-from ...core.errors import ApiError
-from ...core.findings import Finding, Invalid
-from ...core.resource import Item
-from . import boot_order, cloud_init_data, creation, foreign, ineffective, storage_choice, used_addresses
-from .cloning import Cloning
-from .goal import GuestGoal
-from .outlook import Outlook
-from .rewriting import with_formats
-from .volume_checks import VolumeChecks
-from .written import Written
+from ...core.changes import Change, Present, Wanted
+from ...core.findings import Finding
+from ...guests.cluster_view import ClusterView, Node
+from ...guests.guest import CONTAINER, VM, GuestKind
+from ...guests.options import parse_options
+from ..access.pool_losses import PoolLosses
+from ..backups import guards
+from ..replication import runs
+from ..replication.copies import Pools
+from ..replication.removal import ReplicaRemoval
+from .checks import (
+    addresses,
+    boot_order,
+    clones,
+    cloud_init,
+    containers,
+    hardware,
+    imports,
+    moves,
+    new_guests,
+    passwords,
+    removal,
+    settings,
+    storage_names,
+    stray_volumes,
+    unused_options,
+    volumes,
+)
+from .options.cloud_init import PASSWORD
+from .planning import arm, effects, prediction
+from .planning.nodes import choose_nodes
+from .planning.plan import GuestPlan, plan_change
+from .planning.request import GuestRequest
+from .reading.settings import GuestState
+
+Check = Callable[[GuestPlan, ClusterView], Iterable[Finding]]
+
+# For each listed guest as a whole, even if nothing changes
+GUEST_CHECKS: Mapping[GuestKind, Sequence[Check]] = {
+    VM: (
+        unused_options.check_unused_options,
+        cloud_init.check_cloud_init,
+        boot_order.check_boot_order,
+        hardware.check_hardware,
+    ),
+    CONTAINER: (unused_options.check_unused_options,),
+}
+# For each creation and update. Each group sees all changes before the next one runs.
+CHANGE_CHECKS: Mapping[GuestKind, Sequence[Sequence[Check]]] = {
+    VM: (
+        (cloud_init.check_instance_id,),
+        (imports.check_imported_vm,),
+        (imports.check_imported_disks, passwords.check_password_hash, cloud_init.check_drive_bus),
+    ),
+    CONTAINER: ((containers.check_lxc_lines,), (containers.check_required_options,)),
+}
+
+
+def _run_checks(checks: Sequence[Check], plans: Iterable[GuestPlan], view: ClusterView) -> Iterator[Finding]:
+    for plan in plans:
+        for check in checks:
+            yield from check(plan, view)
 
 
 class Review:
-    """Serves one run of one module: first C(existing), then C(new) and C(addresses) if there are changes."""
+    """Serves one run: first C(review_existing_guests), then C(review_changes) if there are any.
 
-    def __init__(self, guest: GuestGoal, api: Api, items: Sequence[Wanted]) -> None:
-        self._guest = guest
+    That chooses the nodes of new guests, so the run goes on with C(changes) and their C(plans), which are by VMID.
+    """
+
+    def __init__(self, request: GuestRequest, api: Api, view: ClusterView, rebuilt: Collection[str]) -> None:
+        self._request = request
+        self._definition = request.definition
+        self._kind = request.definition.kind
         self._api = api
-        self._items = {item.key: item for item in items if not guest.gone(item.values)}
-        self._outlooks: dict[str, Outlook] = {}
+        self._view = view
+        self._rebuilt = rebuilt
+        self._items: dict[str, Wanted] = {}
+        self._whole_guests: dict[str, GuestPlan] = {}
+        self.predecessors = guards.Predecessors()
+        self.changes: dict[str, Change] = {}
+        self.plans: dict[str, GuestPlan] = {}
 
-    def existing(self, rows: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:
-        for item in self._items.values():
-            row = rows.get(item.key)
-            if row is None or creation.is_marked(row.get("description"), item.values.get(self._guest.title)):
-                continue
-            present = read_present(self._guest, [row])[item.key]
-            try:
-                after = self._applied(item, with_formats(present, self._guest.parts))
-            except Invalid:
-                # the plan refuses it
-                continue
-            # a device that cannot be read still occupies its slot
-            after["unreadable"] = list(row["omitted"])
-            yield from self._judge(item, present.values, after, new=False)
+    def review_existing_guests(self, items: Sequence[Wanted], present: Mapping[str, Present]) -> Iterator[Finding]:
+        self._items = {item.key: item for item in items if not self._definition.gone(item.values)}
+        existing = [(item, present[vmid]) for vmid, item in self._items.items() if vmid in present]
+        for item, guest in existing:
+            if self._request.state == "gathered":
+                break
+            if plan := prediction.predict_existing_guest(self._request, item, guest, self._view):
+                yield from self._review_whole_guest(plan)
+        for item, guest in existing:
+            is_rewritten = PASSWORD in item.values and (item.always or not item.values[PASSWORD])
+            if not is_rewritten and GuestState.from_row(guest.raw).has_password:
+                plan = plan_change(self._kind, Change("keep", item.key, item, guest))
+                yield from passwords.check_stored_password(plan, self._view)
 
-    def new(self, changes: Sequence[Change], cloning: Cloning) -> Iterator[Finding]:
-        """Also refuses what a copy would only reject once it exists."""
-        planned = {change.key: change for change in changes}
-        volumes = VolumeChecks(self._api, self._guest.type, self._guest.parts)
+    def review_changes(self, changes: Sequence[Change], settled: Mapping[str, Wanted]) -> Iterator[Finding]:
+        """C(settled): the items by VMID, with the VMIDs of their sources."""
         for change in changes:
-            if change.action != "create":
-                continue
-            item = self._items.get(change.key, change.goal)
-            if not self._guest.copied(change.goal.values):
-                yield from self._judge(item, {}, change.goal.values, new=True)
-            elif before := self._inherited(change, planned, cloning):
-                yield from self._copy(change, item, before, volumes)
-
-    def _copy(self, change: Change, item: Wanted, before: Item, volumes: VolumeChecks) -> Iterator[Finding]:
-        try:
-            after = self._applied(item, before)
-        except Invalid as error:
-            yield error.finding.inside(item.where)
+            self._store(change)
+        if not self._api.installed:
+            yield from _run_checks([storage_names.check_storages_on_debian], self.plans.values(), self._view)
             return
-        yield from self._judge(item, before, after, new=True)
-        yield from volumes.between(change, before, after)
-        if change.goal.values.get("clone"):
-            yield from storage_choice.of_added_volumes(self._guest, self._api, change, before, after)
-        # the item of a copy may leave out required keys, but only those that its source has
-        whole = {name: value for name, value in after.items() if value is not None and name not in ("clone", "source")}
-        inherited = set(self._guest.check(before))
-        for finding in self._guest.check(whole):
-            if finding not in inherited:
-                yield finding.inside(item.where)
+        yield from self._definition.problems(self._api, changes)
+        yield from _run_checks([storage_names.check_storage_names], self.plans.values(), self._view)
+        yield from _run_checks([settings.check_name, settings.check_lock], self.plans.values(), self._view)
+        for plan in self._list_staying():
+            yield from self._review_settings(plan)
+        yield from self._review_pools()
+        yield from self._review_volumes()
+        yield from self._review_removals()
+        if self._list_new():
+            yield from self._review_creations(settled)
+        if self._list_staying():
+            yield from addresses.check_addresses(list(self._whole_guests.values()), self._view, self._list_removed())
+        yield from self._review_for_kind()
+        self._summarize_new_guests()
 
-    def predicted(self, vmid: str) -> Item | None:
-        return self._outlooks[vmid].after if vmid in self._outlooks else None
+    def _store(self, change: Change) -> None:
+        self.changes[change.key] = change
+        self.plans[change.key] = plan_change(self._kind, change)
 
-    def addresses(self, changes: Sequence[Change]) -> Iterator[Finding]:
-        removed = {change.key for change in changes if change.action == "delete"}
-        return used_addresses.conflicts(self._api, self._outlooks, removed)
+    def _list_staying(self) -> list[GuestPlan]:
+        return [plan for plan in self.plans.values() if not plan.is_removal]
 
-    def _judge(self, item: Wanted, before: Item, after: Item, *, new: bool) -> list[Finding]:
-        listed_source = str(item.values.get("clone")) in (self._api.options.get("written_as") or {})
-        outlook = Outlook(item, Written.of(self._api, item), before, after, new, listed_source)
-        self._outlooks[item.key] = outlook
-        found = list(ineffective.findings(outlook, self._guest.parts))
-        if self._guest.type == "qemu":
-            found += cloud_init_data.findings(outlook)
-            found += boot_order.findings(outlook)
-            found += ineffective.of_vm(outlook)
-        return list(dict.fromkeys(found))
+    def _list_new(self) -> list[GuestPlan]:
+        return [plan for plan in self.plans.values() if plan.is_new]
 
-    def _applied(self, item: Wanted, before: Item) -> Item:
-        """Raises C(Invalid)."""
-        return {**before, **self._guest.prepare(item.values, before)}
+    def _list_removed(self) -> list[str]:
+        return [vmid for vmid, plan in self.plans.items() if plan.is_removal]
 
-    def _inherited(self, change: Change, planned: Mapping[str, Change], cloning: Cloning) -> Item | None:
-        """Return a copy as Proxmox creates it, or None if its source cannot be read yet."""
-        values = change.goal.values
-        if values.get("source"):
-            copy = self._imported(values)
-        else:
-            source = self._outlooks.get(str(values["clone"]))
-            copy = cloning.predicted(change, planned, source.after if source and source.new else None)
-        if copy is None:
-            return None
-        for one in self._guest.fields:
-            if one.transient and one.option != "node":
-                copy.pop(one.option, None)
-        notes = creation.marked(None, values.get(self._guest.title))
-        return {**copy, "template": False, "running": False, "description": notes}
+    def _review_whole_guest(self, plan: GuestPlan) -> Iterable[Finding]:
+        self._whole_guests[plan.vmid] = plan
+        return dict.fromkeys(_run_checks(GUEST_CHECKS[self._kind], [plan], self._view))
 
-    def _imported(self, values: Item) -> Item | None:
-        try:
-            found = foreign.described(self._api, values["node"], values["source"]["volume"])
-        except ApiError:
-            # foreign.findings reports it
-            return None
-        row = self._guest.parsed(foreign.settings(found, ())) | {"vmid": "0"}
-        copy = read_present(self._guest, [row])["0"].values
-        disks, copy["networks"] = foreign.devices(found, values["source"], values)
-        for slot, described in (found.get("disks") or {}).items():
-            if isinstance(described, Mapping) and described.get("size"):
-                disks[slot]["size"] = f"{int(described['size']) // 1024}K"
-        copy["disks"] = {**copy.get("disks", {}), **disks}
-        if "efidisk0" in (found.get("disks") or {}):
-            copy["efidisk"] = {"storage": values["source"]["storage"], **(values.get("efidisk") or {})}
-        return {**copy, "node": values["node"]}
+    def _review_settings(self, plan: GuestPlan) -> Iterator[Finding]:
+        yield from _run_checks([settings.check_firmware, moves.check_moves, moves.check_originals], [plan], self._view)
+        # Proxmox refuses to add a volume that cannot be replicated, but not to move one there
+        replicated = {slot: storage for slot, storage in plan.moves.items() if plan.to_set.disks[slot].replicate}
+        if replicated:
+            for finding in Pools(self._api).unfit(runs.configured(self._api, int(plan.vmid)), replicated):
+                yield finding.inside("move_volumes").inside(plan.where)
+        yield from _run_checks([settings.check_unreadable_slots, settings.check_start], [plan], self._view)
+
+    def _review_pools(self) -> Iterator[Finding]:
+        yield from _run_checks([settings.check_pool], self.plans.values(), self._view)
+        losses = PoolLosses(self._api)
+        for vmid, plan in self.plans.items():
+            if plan.left_pool and (lost := losses.describe(plan.left_pool, plan.to_set.pool or None)):
+                note = f"the guest leaves the pool {plan.left_pool}, and loses {lost}"
+                self.changes[vmid] = replace(self.changes[vmid], note=note)
+                yield plan.warn("pool", note)
+
+    def _review_volumes(self) -> Iterator[Finding]:
+        removed = self._list_removed()
+        for plan in self.plans.values():
+            if plan.is_removal:
+                yield from removal.check_linked_clones(plan, self._view, removed)
+            elif plan.existing or plan.starts_empty:
+                yield from volumes.check_volumes(plan, self._view)
+        yield from removal.check_shared_volumes(list(self.plans.values()), self._view)
+
+    def _review_removals(self) -> Iterator[Finding]:
+        removed = self._list_removed()
+        if removed and self._request.require_backup is not None:
+            removals = [self.changes[vmid] for vmid in removed]
+            yield from guards.unsaved(self._api, self._kind.type, removals, self._request.require_backup)
+        for vmid in removed:
+            plan = self.plans[vmid]
+            for finding in ReplicaRemoval(self._api, plan.guest.node, self._kind.type, int(vmid)).warnings():
+                yield finding.inside(plan.where)
+
+    def _review_creations(self, settled: Mapping[str, Wanted]) -> Iterator[Finding]:
+        view = self._view
+        if self._request.protect_backups:
+            yield from self._find_predecessors()
+        listed_vmids = {*settled, *self.plans, *self._request.keep}
+        yield from new_guests.check_namesakes(self._list_new(), view, listed_vmids)
+        yield from self._place_new_guests(settled)
+        removed = self._list_removed()
+        for plan in self._list_new():
+            if plan.wanted.clone:
+                plan = prediction.add_clone_source(self._definition, plan, self.changes, view)
+                yield from clones.check_clone(plan, view, removed)
+        yield from self._review_predictions()
+        new = self._list_new()
+        yield from _run_checks([new_guests.check_vmid_range], new, view)
+        yield from _run_checks([clones.check_target_version], new, view)
+        new_vmids = [plan.vmid for plan in new]
+        for plan in new:
+            yield from new_guests.check_free_vmid(plan, view)
+            if plan.vmid not in self._rebuilt:
+                whole = self._whole_guests.get(plan.vmid, plan)
+                yield from stray_volumes.check_stray_volumes(whole, view, self._request.ignore_volumes)
+            yield from new_guests.check_node(plan, view)
+            yield from clones.check_source_name(plan, view, list(settled.values()))
+            yield from clones.check_source_vmid(plan, view, new_vmids)
+            yield from new_guests.check_files(plan, view)
+
+    def _find_predecessors(self) -> Iterator[Finding]:
+        names = {int(plan.vmid): plan.wanted.name for plan in self._list_new()}
+        yield from self.predecessors.find(self._api, self._kind.type, names)
+        # a rebuild gives the data up on purpose
+        found = self.predecessors.found
+        self.predecessors.found = [
+            predecessor for predecessor in found if str(predecessor.backup.vmid) not in self._rebuilt
+        ]
+
+    def _place_new_guests(self, settled: Mapping[str, Wanted]) -> Iterator[Finding]:
+        choice = choose_nodes(self._list_new(), self._view)
+        yield from choice.findings
+        for plan in self._list_new():
+            change, node = self.changes[plan.vmid], choice.nodes.get(plan.vmid)
+            if node is None:
+                continue
+            change = replace(change, wanted=replace(change.goal, values={**change.goal.values, "node": node}))
+            if self._kind is VM and plan.starts_empty:
+                wanted = parse_options(settled.get(plan.vmid, change.goal).values)
+                change, warnings = arm.adapt_creation(
+                    change, wanted, self._view.nodes.get(node, Node(node)).architecture
+                )
+                yield from warnings
+            self._store(change)
+
+    def _review_predictions(self) -> Iterator[Finding]:
+        """Also refuse what a copy would only reject once it exists."""
+        changes = list(self.changes.values())
+        for new in prediction.predict_new_guests(self._request, self._items, changes, self._view).values():
+            if new.plan:
+                yield from self._review_whole_guest(new.plan)
+            if new.plan and new.plan.wanted.is_copy:
+                yield from volumes.check_volumes(new.plan, self._view)
+            if new.plan and new.plan.wanted.clone:
+                yield from storage_names.check_added_volumes(new.plan, self._view)
+            yield from new.refusals
+
+    def _review_for_kind(self) -> Iterator[Finding]:
+        # a batch belongs to a run of the roles, which grant the ranges themselves
+        if self._kind is CONTAINER and not (self._api.forecast and self._api.forecast.of_batch):
+            yield from _run_checks([containers.check_id_ranges], self._list_staying(), self._view)
+        for checks in CHANGE_CHECKS[self._kind]:
+            yield from _run_checks(checks, self._list_staying(), self._view)
+
+    def _summarize_new_guests(self) -> None:
+        for plan in self._list_new():
+            whole = self._whole_guests.get(plan.vmid, plan)
+            self.plans[plan.vmid] = whole
+            self.changes[plan.vmid] = replace(self.changes[plan.vmid], note=effects.summarize_new_guest(whole.after))

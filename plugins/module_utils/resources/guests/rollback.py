@@ -19,7 +19,8 @@ from ...core import wording
 from ...core.changes import judge
 from ...core.effects import DESTROYS, INTERRUPTS
 from ...core.findings import Finding, listed, missing
-from .. import storage_types
+from ...guests import storage_types
+from ...guests.config import Section
 from ..replication import runs
 from .actions import Named, each, named
 from .rollback_start import await_start
@@ -41,7 +42,6 @@ ARGUMENTS: dict[str, Any] = {
 _LEFT_OUT = re.compile(
     r"digest|description|lock|parent|snaptime|vmstate|vmgenid|running.*|unused\d+|cipassword|lxc", re.ASCII
 )
-_VOLUME = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|rootfs|mp)\d*")
 
 
 @dataclass(frozen=True)
@@ -134,8 +134,7 @@ def _settings(api: Api, guest: Named, snapshot: str | None = None) -> dict[str, 
 
 
 def _volumes(settings: Mapping[str, Any]) -> set[str]:
-    texts = [str(value) for name, value in settings.items() if _VOLUME.fullmatch(name)]
-    return {text.partition(",")[0] for text in texts if "media=cdrom" not in text}
+    return {disk.location for disk in Section.from_answer(settings).disks.values() if disk.holds_data}
 
 
 def _plan(api: Api, guest: Named) -> Rollback:

@@ -14,7 +14,7 @@ from typing import Any
 from ...core.findings import Invalid, expected
 from ...core.kinds import Kind, option_name, parse_property_string
 from ...core.parsers import KIB, read_bytes, size_text
-from ..storage_types import UNITS, rounded_up
+from ...guests.storage_types import UNITS, rounded_up
 
 GIB = 2**30
 

@@ -2,23 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The devices of a guest, the same from an item of C(vm) or C(container) and from a configuration in the API."""
+"""The devices that tie a guest to nodes, the same from an item of C(vm) or C(container) and from its configuration."""
 
 from __future__ import annotations
 
-import contextlib
-import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ...core.findings import Invalid
-from ...core.kinds import parse_property_string
-from ...core.resource import Item
-
-_VOLUME = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+|rootfs")
-_PASSED = re.compile(r"(?:hostpci|usb)\d+")
-_NETWORK = re.compile(r"net\d+")
-_SINGLE = {"rootfs": "rootfs", "efidisk": "efidisk0", "tpmstate": "tpmstate0"}
+from ...guests.config import Section
+from ...guests.devices import CLOUD_INIT_VOLUME, Nic
+from ...guests.options import GuestOptions, parse_options
+from .state import State
 
 
 @dataclass(frozen=True)
@@ -32,61 +26,35 @@ class Volume:
 
 @dataclass(frozen=True)
 class Equipment:
-    """C(devices): entries as the modules take them, by slot. C(clone_storage): of the disks that a clone is still to get."""
-
-    devices: Mapping[str, Item]
-    clone_storage: str | None = None
+    guest: GuestOptions | Section
 
     @classmethod
-    def of_item(cls, item: Item) -> Equipment:
-        devices = {slot: item.get(option) for option, slot in _SINGLE.items()}
-        for option in ("disks", "mounts", "networks", "pci", "usb"):
-            if isinstance(item.get(option), Mapping):
-                devices.update(item[option])
-        return cls({slot: entry for slot, entry in devices.items() if isinstance(entry, dict)}, item.get("storage"))
+    def find(cls, state: State, vmid: str) -> Equipment | None:
+        known = state.guest(vmid)
+        if known is None:
+            return None
+        if known.is_item:
+            return cls(parse_options(known.values))
+        return cls(Section.from_answer(known.values))
 
-    @classmethod
-    def of_config(cls, config: Mapping[str, object]) -> Equipment:
-        devices: dict[str, Item] = {}
-        for slot, text in config.items():
-            with contextlib.suppress(Invalid):
-                if _VOLUME.fullmatch(slot):
-                    devices[slot] = parse_property_string(str(text), "file")
-                elif _PASSED.fullmatch(slot) or _NETWORK.fullmatch(slot):
-                    devices[slot] = parse_property_string(str(text), "host")
-        return cls(devices)
+    def list_nics(self) -> list[Nic]:
+        return [self.guest.nics[slot] for slot in sorted(self.guest.nics)]
 
-    def networks(self) -> dict[str, Item]:
-        return self._in(_NETWORK)
-
-    def volumes(self) -> Iterator[Volume]:
+    def list_volumes(self) -> Iterator[Volume]:
         """Leave out cloud-init drives, which Proxmox generates again on any node."""
-        if self.clone_storage:
-            yield Volume("its cloned disks", self.clone_storage, replicable=True)
-        for slot, entry in self._in(_VOLUME).items():
-            source = _source(entry)
-            if entry.get("media") == "cloudinit" or re.search(r"vm-\d+-cloudinit", source):
-                continue
-            if storage := entry.get("storage") or "".join(re.findall(r"^([^/:]+):", source)):
-                is_image = entry.get("media") == "cdrom" or ":iso/" in source
-                yield Volume(slot, storage, _is_on(entry.get("replicate", True)) and not is_image)
+        if isinstance(self.guest, GuestOptions) and self.guest.storage:
+            yield Volume("its cloned disks", self.guest.storage, replicable=True)
+        for slot in sorted(self.guest.disks):
+            disk = self.guest.disks[slot]
+            if disk.needed_storage and not (disk.is_cloud_init or CLOUD_INIT_VOLUME.search(disk.location)):
+                is_image = disk.is_cd_drive or ":iso/" in disk.location
+                yield Volume(slot, disk.needed_storage, disk.replicate and not is_image)
 
-    def of_the_node(self) -> Iterator[str]:
+    def list_slots_of_the_node(self) -> Iterator[str]:
         """Yield the slots with a path or a device that only one node is known to have."""
-        for slot, entry in self._in(_VOLUME).items():
-            if _source(entry).startswith("/") and not _is_on(entry.get("shared")):
+        for slot, disk in sorted(self.guest.disks.items()):
+            if disk.location.startswith("/") and not disk.shared:
                 yield slot
-        for slot, entry in self._in(_PASSED).items():
-            if entry.get("host") not in (None, "spice"):
+        for slot, device in sorted(self.guest.passthrough.items()):
+            if device.has_bus_address:
                 yield slot
-
-    def _in(self, slots: re.Pattern[str]) -> dict[str, Item]:
-        return {slot: entry for slot, entry in sorted(self.devices.items()) if slots.fullmatch(slot)}
-
-
-def _source(entry: Item) -> str:
-    return str(entry.get("source") or entry.get("file") or entry.get("volume") or "")
-
-
-def _is_on(value: object) -> bool:
-    return str(value).lower() in ("1", "on", "yes", "true")

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 
 from ...core.findings import Finding, listed
 from ...core.resource import Item
-from .. import storage_types
+from ...guests import storage_types
 from ..replicas import guest_of
 from ..storage import Storage
 from .equipment import Equipment, Volume
@@ -57,7 +57,7 @@ def _is_local(storage: Item) -> bool:
 
 
 def _local_volumes(state: State, guest: Equipment) -> list[Volume]:
-    return [one for one in guest.volumes() if _is_local(state.items(Storage).get(one.storage, {}))]
+    return [one for one in guest.list_volumes() if _is_local(state.items(Storage).get(one.storage, {}))]
 
 
 def _replicates(state: State, volume: Volume) -> bool:
@@ -78,7 +78,7 @@ def _by_storage(place: str, problem: str, volumes: list[Volume], hint: str) -> I
 
 def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, Item]) -> Iterator[Finding]:
     """Warn of what a guest lacks on one of the C(allowed) nodes. C(jobs): all replication jobs."""
-    guest = state.guest(vmid)
+    guest = Equipment.find(state, vmid)
     pinned_to_one = len(allowed) == 1 < len(state.nodes())
     if guest is None or pinned_to_one:
         return
@@ -93,11 +93,11 @@ def of_ha_guest(state: State, vmid: str, allowed: set[str], jobs: Mapping[str, I
         yield Finding("", problem, f"Add a replication job, {_RESTRICT}", warning=True)
     if local and targets:
         yield from _of_lagging_jobs(state, vmid, allowed)
-    for storage in sorted({one.storage for one in guest.volumes() if one not in local}):
+    for storage in sorted({one.storage for one in guest.list_volumes() if one not in local}):
         if lacking := _lacking(state, storage, allowed):
             problem = f"HA may recover the guest on {listed(lacking)}, where its storage {storage} is not available"
             yield Finding("", problem, f"Extend nodes of the storage, {_RESTRICT}", warning=True)
-    if slots := list(guest.of_the_node()):
+    if slots := list(guest.list_slots_of_the_node()):
         general = "HA cannot move the guest, because it uses a device or path of its node"
         hint = "Use a hardware mapping for a device, and shared: true for a path that all nodes have"
         yield Finding("", f"{general}: {listed(slots)}", hint, warning=True, general=general)
@@ -123,7 +123,7 @@ def of_replication(state: State, jobs: Mapping[str, Item], places: Mapping[str, 
             continue
         if (other := first.setdefault((vmid, target), name)) != name:
             yield Finding(place, f"job {other} already replicates guest {vmid} to {target}", warning=True)
-        guest = state.guest(vmid)
+        guest = Equipment.find(state, vmid)
         if guest is None or jobs[name].get("disable"):
             continue
         volumes = [one for one in _local_volumes(state, guest) if one.replicable]

@@ -11,17 +11,18 @@ from collections.abc import Iterable, Iterator, Mapping
 from ...core.findings import Finding, listed
 from ...core.resource import Item
 from ...node.interfaces import vlans
+from .equipment import Equipment
 from .state import State
 
 
 def findings(state: State, places: Mapping[str, str]) -> Iterator[Finding]:
     for vmid, place in places.items():
-        guest = state.guest(vmid)
+        guest = Equipment.find(state, vmid)
         if guest is None:
             continue
-        for slot, network in guest.networks().items():
-            if vlans.of_guest(network):
-                yield from of_network(state, state.homes(vmid), network, f"{place}.networks.{slot}")
+        for nic in guest.list_nics():
+            if vlans.of_guest(nic.keys):
+                yield from of_network(state, state.homes(vmid), dict(nic.keys), f"{place}.networks.{nic.slot}")
 
 
 def of_network(state: State, nodes: Iterable[str], network: Item, place: str) -> Iterator[Finding]:

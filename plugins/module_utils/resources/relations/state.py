@@ -12,7 +12,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from http import HTTPStatus
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from ...api.connection import Api
 from ...core.changes import Wanted, read_present
@@ -22,10 +22,16 @@ from ...core.grouping import collecting
 from ...core.resource import Item, Resource
 from ..cluster import Guest, Node
 from ..replication.job_state import Job
-from .equipment import Equipment
 
 # How long a run waits for a node that it only asks for the sake of a warning
 _PATIENCE = 5.0
+
+
+class KnownGuest(NamedTuple):
+    """An item of C(vm) or C(container), or else a configuration as the API returns it."""
+
+    values: Mapping[str, object]
+    is_item: bool
 
 
 class State(Protocol):
@@ -36,7 +42,7 @@ class State(Protocol):
 
     def nodes(self) -> set[str]: ...
 
-    def guest(self, vmid: str) -> Equipment | None: ...
+    def guest(self, vmid: str) -> KnownGuest | None: ...
 
     def homes(self, vmid: str) -> set[str]:
         """Return the node of a guest, or all that it may be on."""
@@ -111,12 +117,12 @@ class LiveState:
     def nodes(self) -> set[str]:
         return {str(row["node"]) for row in self._get(Node.path)}
 
-    def guest(self, vmid: str) -> Equipment | None:
+    def guest(self, vmid: str) -> KnownGuest | None:
         if vmid in self._forecast.guests:
-            return Equipment.of_item(self._forecast.guests[vmid])
+            return KnownGuest(self._forecast.guests[vmid], is_item=True)
         row = self._row(vmid)
         config = row and self._ask_node(row["node"], f"{row['type']}/{vmid}/config")
-        return Equipment.of_config(config) if config else None
+        return KnownGuest(config, is_item=False) if config else None
 
     def homes(self, vmid: str) -> set[str]:
         known = self._row(vmid) or self._forecast.guests.get(vmid, {})

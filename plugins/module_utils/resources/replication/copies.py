@@ -19,7 +19,7 @@ from ...api.connection import Api
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding, listed
 from ...core.kinds import read_bool
-from .. import storage_types
+from ...guests import storage_types
 from ..backups.saved import Saved
 from .job_state import Job
 
@@ -106,10 +106,10 @@ def staying(node: str, volumes: Collection[str], reason: str) -> Finding:
 
 def replicated(guest: Saved) -> dict[str, str]:
     """Return the volume IDs by slot that a guest does not exempt from replication."""
-    found = {slot: text for slot, text in guest.settings.items() if slot.startswith("unused")}
-    for volume in guest.volumes:
-        if volume.storage and not volume.cdrom and "replicate=0" not in guest.settings[volume.slot].split(","):
-            found[volume.slot] = volume.source
+    found = {slot: disk.location for slot, disk in guest.config.unused_disks.items()}
+    for slot, disk in sorted(guest.config.disks.items()):
+        if disk.storage and disk.holds_data and disk.replicate:
+            found[slot] = disk.volume
     return found
 
 

@@ -12,10 +12,10 @@ from ...api.connection import Api
 from ...core.changes import Change
 from ...core.errors import ApiError, ConnectionLost
 from ...core.findings import Finding
-from .. import storage_types
+from ...guests import storage_types
+from ...guests.volume_id import VolumeId
 from ..backups.saved import Saved
 from ..cluster import Guest
-from ..volume_ids import VolumeId
 from .copies import Pools, replicated
 
 

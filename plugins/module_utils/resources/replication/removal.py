@@ -8,12 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import partial
 from http import HTTPStatus
 
 from ...api.connection import Api
 from ...core.errors import ApiError
 from ...core.findings import Finding
-from .. import linked_clones
+from ...guests.cluster_view import ClusterView, read_listing
+from ...guests.lazy import LazyLookup
+from ...guests.volume_users import list_linked_clones
 from ..backups import gaps
 from . import copies, runs
 from .job_state import Job
@@ -46,7 +49,8 @@ class ReplicaRemoval:
         replicas = self._replicas()
         pools = copies.Pools(self.api)
         removable = [one for one in replicas if not one.kept]
-        if any(linked_clones.of_template(self.api, self.node, one.volumes) for one in removable):
+        view = ClusterView(listings=LazyLookup(partial(read_listing, self.api)))
+        if any(list_linked_clones(view, self.node, one.volumes) for one in removable):
             # Proxmox refuses to remove this template
             return []
         marked = [one.job for one in removable if self._mark(one.job)]

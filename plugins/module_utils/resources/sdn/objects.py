@@ -21,7 +21,7 @@ from ...core.findings import Finding
 from ...core.kinds import BOOL, INT, LIST, SET, Kind, array, properties, texts
 from ...core.parsers import read_mac
 from ...core.resource import Field, Item, Reference, Variant
-from .. import cluster
+from .. import guest_references
 from ..cluster import Node
 from .common import PATH, Row, SdnObject, read_ip, read_network
 from .fabrics import Fabric, FabricNode
@@ -238,8 +238,8 @@ class Vnet(SdnObject):
             ordered.append(first)
         return ordered
 
-    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[str]]:
-        return cluster.uses(api, identities, {"": cluster.BRIDGE})
+    def users(self, api: Any, identities: Sequence[str]) -> Mapping[str, Sequence[object]]:
+        return guest_references.find_users(api, identities, guest_references.list_bridges)
 
 
 def _tag(values: Item) -> tuple[Any, Any]:

@@ -41,8 +41,9 @@ class Adopted(StandIn):
         resource, api = self.resource(), Api(self, on_ceph=True)
         found = Found()
         present = read_present(resource, resource.rows(api))
-        (item,) = resource.inventory_value(items_of(resource, present, found, Screen(api, found.notes)))
-        return item, [*found.notes, *resource.unreadable(api)]
+        items = items_of(resource, present, found, Screen(api, found.notes))
+        (item,) = resource.inventory_value(items)
+        return item, [*found.notes, *resource.unreadable(api), *resource.describe_omissions(items, present)]
 
     def attempt(self, item, **arguments):
         return self.module(self.resource, config=[{"vmid": "100", **item}], **arguments)

@@ -86,4 +86,4 @@ class Node(StandIn):
         return result["msg"]
 
     def of(self, entry, what, method="GET", **params):
-        return self.call(method, f"/nodes/pve1/{KINDS[entry['kind']].type}/{entry['vmid']}/{what}", **params)
+        return self.call(method, f"/nodes/pve1/{KINDS[entry['kind']].kind.type}/{entry['vmid']}/{what}", **params)

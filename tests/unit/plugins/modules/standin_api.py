@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import importlib
 import itertools
 import json
@@ -23,6 +24,9 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.repeated im
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.resource import Resource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import dns
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.options.definition import (
+    GuestDefinition,
+)
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import run_module
 
@@ -43,6 +47,13 @@ def runner(resource: type[Resource]) -> type[ResourceModule]:
     """The class that runs the module of a resource."""
     place, _dot, name = resource.runner.rpartition(".")
     return getattr(importlib.import_module(f"{PACKAGE}.{place}"), name)
+
+
+@functools.cache
+def _share(definition):
+    """All tests use one instance of a guest's definition, so state on it would show."""
+    instance = definition()
+    return lambda: instance
 
 
 def _at_once(ctx: registry.Context, kind: str, ident: str, work: Callable[..., None], **arguments: Any) -> str:
@@ -132,7 +143,8 @@ class StandIn:
 
     def module(self, resource: type[Resource], *, check: bool = False, **arguments: Any) -> dict[str, Any]:
         """Runs the module of a resource; C(writes) has the calls of this run only."""
-        return self.run(lambda connect: runner(resource)(resource, connect).run(), check=check, **arguments)
+        make = _share(resource) if issubclass(resource, GuestDefinition) else resource
+        return self.run(lambda connect: runner(resource)(make, connect).run(), check=check, **arguments)
 
     def run(self, start: Callable[[Any], None], *, check: bool = False, **arguments: Any) -> dict[str, Any]:
         """Runs C(start(connect))."""

@@ -10,13 +10,8 @@ import shutil
 from types import SimpleNamespace
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import (
-    node_files,
-    owned_volumes,
-    passwords,
-    raw_lines,
-    records,
-)
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files, records
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import cluster
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
 from pvestandin import dispatch, guests, peers, proxy, pvefiles
 
@@ -45,7 +40,7 @@ class Cluster(StandIn):
         # the environment says which node answers, so only one can at a time
         serial = contextlib.nullcontext(SimpleNamespace(map=map))
         monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: serial)
-        for module in (node_files, passwords, owned_volumes, raw_lines, records):
+        for module in (node_files, cluster, records):
             monkeypatch.setattr(module, "Machine", lambda: Machine(self.root))
 
     def set_offline(self, *offline):

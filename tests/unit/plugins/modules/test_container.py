@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import reader
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import existing
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.slots import merged, read_size
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.contract_guests import FILES, TEMPLATE
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
@@ -299,8 +300,8 @@ def test_no_size_is_the_one_that_a_volume_has(api: StandIn) -> None:
 
 
 def test_the_list_of_guests_tells_late_what_is_a_template(api: StandIn, monkeypatch: Any) -> None:
-    listed = Container._listed
-    monkeypatch.setattr(Container, "_listed", lambda self, api: [{**row, "template": 0} for row in listed(self, api)])
+    listed = existing.list_guest_rows
+    monkeypatch.setattr(existing, "list_guest_rows", lambda *given: [{**row, "template": 0} for row in listed(*given)])
     golden = {**DNS, "vmid": "900", "hostname": "golden", "mounts": {}, "template": True}
     del golden["name"]
     run(api, golden, {"vmid": "121", "clone": 900, "storage": "tank"})

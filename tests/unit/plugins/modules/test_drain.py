@@ -17,7 +17,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import
 from ansible_collections.baremetal.proxmox.plugins.module_utils.gate import checks
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import converge, drain, ha
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.ha_forecast import Rule
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration, reading, settling
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import migration, settling
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import existing
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     FILES,
@@ -51,7 +52,7 @@ def fixture_clock(api, _machine, monkeypatch):  # noqa: F811
                 manager.turn(node)
 
     clock.sleep = sleep
-    for module in (checks, connection, converge, drain, ha, migration, reading, settling):
+    for module in (checks, connection, converge, drain, ha, migration, existing, settling):
         monkeypatch.setattr(module, "Deadline", functools.partial(Deadline, clock=lambda: clock.now, sleep=sleep))
     # the environment says which node answers
     monkeypatch.setattr(peers, "ThreadPoolExecutor", lambda max_workers: ThreadPoolExecutor(1))

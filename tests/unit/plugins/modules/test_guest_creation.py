@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import guest_items
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import errors, wording
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.run import ResourceModule
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.run import GuestModule
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.approval import unapproved
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
@@ -70,7 +70,7 @@ def test_approved_plan_covers_the_run_after_a_failed_start(node, monkeypatch, na
 
     def plan(entry):
         changes = []
-        real = ResourceModule.result
+        real = GuestModule.result
 
         def result(*arguments, **limits):
             found = real(*arguments, **limits)
@@ -78,7 +78,7 @@ def test_approved_plan_covers_the_run_after_a_failed_start(node, monkeypatch, na
             return found
 
         with monkeypatch.context() as here:
-            here.setattr(ResourceModule, "result", result)
+            here.setattr(GuestModule, "result", result)
             node.attempt(entry, check=True)
         return [line(STEPS["resources.cluster"], "pve1", one) for one in changes]
 

@@ -15,7 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.filter.guest_items import gue
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history import reading, recorder, store
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.history.events import Origin
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.rebuild import request
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.options import rebuild_time
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster, Killed
 
@@ -298,7 +298,7 @@ def test_new_guest_is_only_rebuilt_by_a_later_request(site, monkeypatch):
     monkeypatch.setattr(time, "time", lambda: clock() + 60)
     # a backup after the request does not outdate it
     os.utime(site.pve / "nodes/pve2/qemu-server/310.conf", (clock() + 50, clock() + 50))
-    assert site.converge(asked(VM, rebuild=request.text(clock() + 30)))["rebuilt"] == [310]
+    assert site.converge(asked(VM, rebuild=rebuild_time.format_time(clock() + 30)))["rebuilt"] == [310]
     assert not site.runs(310)
 
 
@@ -506,7 +506,7 @@ def test_template_is_only_rebuilt_with_its_linked_clones(site):
 
 @pytest.mark.parametrize("value", [datetime.date(2024, 3, 1), "2024-03-01T02:00:00+02:00", "2024-03-01 00:00 UTC"])
 def test_forms_of_a_time(value):
-    assert request.FIELD.read(value) == "2024-03-01 00:00:00"
+    assert rebuild_time.FIELD.read(value) == "2024-03-01 00:00:00"
 
 
 def test_another_source_is_reported_once_with_its_guests(site):

@@ -8,8 +8,8 @@ import random
 import re
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import gathering
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.container import Container
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import omissions
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.guest_adoption import Adopted
 from pvestandin import schema
@@ -40,7 +40,7 @@ TEXTS = {
 
 
 def settings(resource):
-    params = schema.description("PUT", f"/nodes/{{node}}/{resource.type}/{{vmid}}/config")["params"]
+    params = schema.description("PUT", f"/nodes/{{node}}/{resource.kind.type}/{{vmid}}/config")["params"]
     return {key.replace("[n]", "0"): one for key, one in params.items() if key not in CALL}
 
 
@@ -74,7 +74,9 @@ def test_keys_without_an_option():
         known = "|".join(
             [*(one.name for one in resource.fields if not one.transient), *(one.slot for one in resource.parts)]
         )
-        found |= {key: gathering.reason(key) for key in settings(resource) if not re.fullmatch(known, key)}
+        found |= {
+            key: omissions.explain_missing_option(key) for key in settings(resource) if not re.fullmatch(known, key)
+        }
     assert found == LEFT_OUT
 
 

@@ -16,7 +16,7 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.image_names import stored_name
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.image_files.names import stored_name
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.images import content_type
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.guests.keys import KINDS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import backup, guest, resources

@@ -9,7 +9,10 @@ from __future__ import annotations
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.client import Client
 from ansible_collections.baremetal.proxmox.plugins.module_utils.api.connection import Api
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.cluster import STORAGE, uses
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guest_references import (
+    find_users,
+    list_storages,
+)
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.test_guest_migrate import (
     fixture_api,  # noqa: F401
@@ -44,7 +47,7 @@ def test_a_node_that_has_just_failed_is_not_asked(api):
     api.send = answer
     assert "130 is on the node pve3, which is offline" in api.module(VirtualMachine, config=CONFIG)["msg"]
     assert [one["vmid"] for one in api.module(VirtualMachine, state="gathered")["gathered"]] == ["110", "111"]
-    assert "perhaps" in uses(Api(Client(api)), ["nas"], {"": STORAGE})["nas"][0]
+    assert "perhaps" in str(find_users(Api(Client(api)), ["nas"], list_storages)["nas"][0])
     assert [path for path in asked if path.startswith("/nodes/pve3/")] == []
 
 

@@ -2,102 +2,90 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What stands against destroying the old guest. The checks of every new guest and C(supplies) ask whether it can be replaced."""
+"""What stands against destroying the old guest. Other checks ask whether it can be replaced."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
 from ....api import guest_locks
-from ....core.changes import Change, Present, Wanted
+from ....core.changes import Present, Wanted
 from ....core.findings import Finding, listed
-from ...backups.guards import unsaved
-from ...new_vmids import NewVmids
-from .. import origins
-from ..goal import GuestGoal
-from ..owned_volumes import HINT, OtherUsers, Owner
-from ..slots import given
+from ....guests import volume_users
+from ....guests.cluster_view import ClusterView
+from ....guests.options import parse_options
+from ...replication.copies import Replica
+from ..checks.settings import advise_on_lock
+from ..options.consent import explain_stale_consent
+from ..options.rebuild_time import OPTION
+from ..reading.settings import GuestState
 from .journal import Rebuild
-from .request import OPTION
-from .ties import TiedGuest
 
 
-def obstacles(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, doomed: Collection[str]) -> Iterator[Finding]:
-    """C(doomed): the VMIDs of all guests that this run destroys for a rebuild."""
-    item, old = rebuild.item, rebuild.old
-    if old is None:
-        return
-    for finding in (
-        *_of_old_guest(guest, tied, rebuild, old),
-        *_of_source(rebuild),
-        *_of_others(tied, rebuild, doomed),
-    ):
-        yield finding.inside(item.where)
-    if (age := tied.api.options.get("require_backup")) is not None:
-        yield from unsaved(tied.api, guest.type, [Change("delete", item.key, item, old)], age)
-
-
-def listed_users(guest: GuestGoal, users: OtherUsers, rebuild: Rebuild, wanted: Sequence[Wanted]) -> Iterator[Finding]:
-    """Find the items that attach or copy a volume of the old guest."""
-    owner = Owner(rebuild.entry.node, rebuild.volumes)
-    for item in wanted:
-        for place, entry in guest.volumes(item.values):
-            for key in ("source", "file", "import_from"):
-                volume = users.volume_at(owner, entry.get(key, ""))
-                if volume:
-                    problem = f"the rebuild of {rebuild.item.key} would destroy {volume}"
-                    yield item.finding(f"{place}.{key}", problem)
-
-
-def existing_users(users: OtherUsers, rebuild: Rebuild, leaving: Collection[str]) -> Iterator[Finding]:
-    """C(leaving): the VMIDs that this run removes or rebuilds."""
-    if not rebuild.volumes:
-        return
-    staying = [use for use in users.uses if use.vmid not in leaving]
-    for loss in users.losses(Owner(rebuild.entry.node, rebuild.volumes), staying):
-        yield rebuild.item.finding(OPTION, f"it {loss}", HINT)
-
-
-def _of_old_guest(guest: GuestGoal, tied: TiedGuest, rebuild: Rebuild, old: Present) -> Iterator[Finding]:
-    values, name = rebuild.item.values, rebuild.entry.name
-    consent = f"{old.key} {name}".strip()
-    allowed = tied.api.options.get("allow_rebuild") or ()
-    if name and values.get(guest.title) not in (None, name) and not values.get("rename"):
-        yield Finding("vmid", f"belongs to the {guest.name} {name}", "Correct the VMID or the name")
+def check_old_guest(rebuild: Rebuild, old: Present, allowed: Collection[str]) -> Iterator[Finding]:
+    """C(allowed): the option C(allow_rebuild)."""
+    item, guest, wanted = rebuild.item, rebuild.guest, rebuild.wanted
+    options, lock = parse_options(old.values), GuestState.from_row(old.raw).lock
+    consent = f"{guest.vmid} {guest.name}".strip()
+    if guest.name and wanted.name not in ("", guest.name) and not wanted.rename:
+        yield item.finding("vmid", f"belongs to the {guest.kind.noun} {guest.name}", "Correct the VMID or the name")
     elif consent not in allowed:
-        if reason := guest.explain_stale_consent(old.key, old.raw, allowed):
-            yield Finding(OPTION, f"not rebuilt, because {reason}")
+        if reason := explain_stale_consent(guest.vmid, options.name, allowed):
+            yield item.finding(OPTION, f"not rebuilt, because {reason}")
         else:
             problem = f"not rebuilt, because {listed(rebuild.volumes) or 'its configuration'} would be lost"
-            yield Finding(OPTION, problem, f"To rebuild it, set allow_rebuild: ['{consent}']")
-    if old.values.get("protection"):
-        yield Finding(OPTION, f"the {guest.name} is protected", "First run with protection: false and without rebuild")
-    if old.raw["lock"] not in (None, "suspended", guest_locks.BACKUP):
-        hint = guest.explain({"vmid": old.key}, "is locked") or ""
-        yield Finding(OPTION, f"the {guest.name} is locked ({old.raw['lock']})", hint.removesuffix("."))
+            yield item.finding(OPTION, problem, f"To rebuild it, set allow_rebuild: ['{consent}']")
+    if options.protection:
+        hint = "First run with protection: false and without rebuild"
+        yield item.finding(OPTION, f"the {guest.kind.noun} is protected", hint)
+    if lock not in ("", "suspended", guest_locks.BACKUP):
+        yield item.finding(OPTION, f"the {guest.kind.noun} is locked ({lock})", advise_on_lock(guest.kind, guest.vmid))
 
 
-def _of_source(rebuild: Rebuild) -> Iterator[Finding]:
-    values = rebuild.item.values
-    sources = origins.sources(values)
-    has_iso = any(disk.get("file", "none") != "none" for disk in given(values.get("disks")).values())
-    boots_from_network = any(device.startswith("net") for device in values.get("boot") or ())
-    if not (sources or has_iso or boots_from_network):
-        yield Finding(OPTION, "the new guest would be empty", "Name an image, an ISO image, a clone or a source")
-    if sources.get("clone") == rebuild.item.key:
-        yield Finding("clone", "the rebuild would destroy its own source")
+def check_source(rebuild: Rebuild) -> Iterator[Finding]:
+    item, wanted = rebuild.item, rebuild.wanted
+    has_disc = any(drive.has_disc for drive in wanted.drives.values())
+    boots_from_network = any(device.startswith("net") for device in wanted.boot)
+    if not (wanted.list_origins() or has_disc or boots_from_network):
+        yield item.finding(OPTION, "the new guest would be empty", "Name an image, an ISO image, a clone or a source")
+    if wanted.clone == item.key:
+        yield item.finding("clone", "the rebuild would destroy its own source")
 
 
-def _of_others(tied: TiedGuest, rebuild: Rebuild, doomed: Collection[str]) -> Iterator[Finding]:
+def check_dependents(
+    rebuild: Rebuild, view: ClusterView, doomed: Collection[str], replicas: Sequence[Replica]
+) -> Iterator[Finding]:
+    """C(doomed): the VMIDs of all guests that this run destroys for a rebuild."""
+    item = rebuild.item
     if clones := [vmid for vmid in rebuild.clones if vmid not in doomed]:
         hint = "Create the new template under another VMID, or rebuild these guests too"
-        yield Finding(OPTION, f"the template has linked clones: {listed(clones)}", hint)
-    if rebuild.entry.ties.ha and rebuild.item.values.get("template"):
-        yield Finding("template", "a template cannot be an HA resource", "Remove the guest from HA first")
-    for replica in tied.replicas(rebuild.entry.node):
+        yield item.finding(OPTION, f"the template has linked clones: {listed(clones)}", hint)
+    if rebuild.entry.ties.ha and rebuild.wanted.template:
+        yield item.finding("template", "a template cannot be an HA resource", "Remove the guest from HA first")
+    for replica in replicas:
         if replica.kept and replica.volumes:
             problem = f"its replica on {replica.job.target} cannot be deleted, because {replica.kept}"
-            yield Finding(OPTION, problem, f"Repair or remove the replication job {replica.job.id} first")
-    if NewVmids.read(tied.api, tied.machine).unique:
+            yield item.finding(OPTION, problem, f"Repair or remove the replication job {replica.job.id} first")
+    if view.forbids_used_vmids():
         problem = "the datacenter option next-id does not allow a VMID that was used before"
-        yield Finding(OPTION, problem, "Turn enforce off first")
+        yield item.finding(OPTION, problem, "Turn enforce off first")
+
+
+def check_listed_users(rebuild: Rebuild, view: ClusterView, items: Sequence[Wanted]) -> Iterator[Finding]:
+    """Find the items that attach or copy a volume of the old guest."""
+    doomed = volume_users.DoomedVolumes(rebuild.entry.node, rebuild.volumes)
+    for item in items:
+        for disk in parse_options(item.values).disks.values():
+            for key, location in (("source", disk.source), ("file", disk.file), ("import_from", disk.import_from)):
+                if volume := doomed.find_volume_at(view, location):
+                    problem = f"the rebuild of {rebuild.item.key} would destroy {volume}"
+                    yield item.finding(f"{disk.option}.{key}", problem)
+
+
+def check_existing_users(rebuild: Rebuild, view: ClusterView) -> Iterator[Finding]:
+    """C(view) is without the guests that this run removes or rebuilds."""
+    if not rebuild.volumes:
+        return
+    doomed = volume_users.DoomedVolumes(rebuild.entry.node, rebuild.volumes)
+    for loss in doomed.describe_losses(view, volume_users.list_volume_uses(view)):
+        yield rebuild.item.finding(OPTION, f"it {loss}", volume_users.DETACH_HINT)

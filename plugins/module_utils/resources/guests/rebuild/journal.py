@@ -10,8 +10,10 @@ from dataclasses import asdict, dataclass, field
 
 from ....core.changes import Present, Wanted
 from ....core.errors import ProxmoxError
+from ....guests.guest import KINDS, Guest
+from ....guests.options import GuestOptions, parse_options
 from ..records import Records
-from .ties import Ties
+from .attachments import Ties
 
 
 @dataclass
@@ -65,12 +67,20 @@ class Rebuild:
     clones: list[str] = field(default_factory=list)
 
     @property
+    def wanted(self) -> GuestOptions:
+        return parse_options(self.item.values)
+
+    @property
+    def guest(self) -> Guest:
+        return Guest(self.item.key, KINDS[self.entry.kind], self.entry.node, self.entry.name)
+
+    @property
     def starts(self) -> bool:
         """Whether the guest runs afterwards. A default for new guests does not start one that was stopped."""
-        values = self.item.values
-        if values.get("template"):
+        wanted = self.wanted
+        if wanted.template:
             return False
-        stated = values.get("running") is not None and "running" not in (values.get("create_only") or ())
-        if stated or self.entry.template:
-            return bool(values.get("running"))
+        is_enforced = wanted.running is not None and "running" not in wanted.create_only
+        if is_enforced or self.entry.template:
+            return bool(wanted.running)
         return self.entry.running

@@ -11,8 +11,7 @@ from collections.abc import Iterator, Mapping
 
 from ....core import effects
 from ....core.changes import Change, outcome
-from ....core.resource import Item
-from ..goal import GuestGoal
+from ..options.definition import GuestDefinition, Values
 from .journal import Rebuild
 
 # Settings that the new guest gets without an option
@@ -21,34 +20,38 @@ _FILLED_IN = re.compile(
 )
 
 
-def declared(guest: GuestGoal, rebuild: Rebuild, creation: Change | None) -> effects.Declared:
+def declare_rebuild(definition: GuestDefinition, rebuild: Rebuild, creation: Change | None) -> effects.Declared:
     """The rest of an interrupted rebuild has no other values than the whole, so that an approved plan covers it."""
     vmid = rebuild.item.key
-    new: Item = {}
+    new: Values = {}
     if creation:
-        new = dict(_flat(outcome(guest, creation)[1]))
-    old: Item = {}
+        new = dict(_flatten(outcome(definition, creation)[1]))
+    old: Values = {}
     impact: list[str] = []
     details = ["the rest of an interrupted run"]
     lost = {"volumes": rebuild.volumes, "snapshots": rebuild.snapshots}
     if rebuild.old:
-        old = {**_changing(guest, rebuild.old.values, new, copied=guest.copied(rebuild.item.values)), **lost}
+        old = {**_select_changing_values(definition, rebuild.old.values, new, copied=rebuild.wanted.is_copy), **lost}
         impact.append(effects.DESTROYS)
         if rebuild.old.raw["running"]:
             impact.append(effects.INTERRUPTS)
         details = [*rebuild.volumes, *(f"snapshot {name}" for name in rebuild.snapshots)]
         if details:
             details[0] = f"loses {details[0]}"
-    action = "cancel the rebuild of" if rebuild.withdrawn else "rebuild"
-    line = effects.Change(action, f"{guest.module} {vmid}", tuple(impact), old, new, tuple(details), rebuild.entry.name)
+    action = "rebuild"
+    if rebuild.withdrawn:
+        action = "cancel the rebuild of"
+    line = effects.Change(
+        action, f"{definition.module} {vmid}", tuple(impact), old, new, tuple(details), rebuild.entry.name
+    )
     return effects.Declared({"action": action, "item": vmid, **lost}, line)
 
 
-def _changing(guest: GuestGoal, old: Item, new: Item, *, copied: bool) -> Item:
+def _select_changing_values(definition: GuestDefinition, old: Values, new: Values, *, copied: bool) -> Values:
     """Return the old values that the new guest will not have. What a copy gets from its source is unknown."""
-    defaults = {one.option: one.default for one in guest.fields}
+    defaults = {field.option: field.default for field in definition.fields}
     found = {}
-    for path, value in _flat(old):
+    for path, value in _flatten(old):
         if path not in new and (copied or _FILLED_IN.fullmatch(path)):
             continue
         if copied and path.endswith(".storage"):
@@ -58,9 +61,9 @@ def _changing(guest: GuestGoal, old: Item, new: Item, *, copied: bool) -> Item:
     return found
 
 
-def _flat(values: Mapping[str, object], prefix: str = "") -> Iterator[tuple[str, object]]:
+def _flatten(values: Mapping[str, object], prefix: str = "") -> Iterator[tuple[str, object]]:
     for key, value in values.items():
         if isinstance(value, Mapping):
-            yield from _flat(value, f"{prefix}{key}.")
+            yield from _flatten(value, f"{prefix}{key}.")
         else:
             yield f"{prefix}{key}", value

@@ -17,24 +17,27 @@ from ....api.connection import Api
 from ....core.changes import Change, Present
 from ....core.errors import ApiError
 from ....core.findings import Finding
-from ..writing import GuestWriter
+from ....guests.guest import Guest
+from ..options.definition import GuestDefinition
+from ..reading.settings import GuestState
 
 _WRONG_DIGEST = "f" * 40
 # an option that only the call for a creation takes
 _UNKNOWN = "not defined in schema"
 
 
-def rejected(guest: GuestWriter, api: Api, creation: Change, old: Present) -> Iterator[Finding]:
+def find_rejected_settings(definition: GuestDefinition, api: Api, creation: Change, old: Present) -> Iterator[Finding]:
     """Find the new values that Proxmox would refuse after the old guest is destroyed. Devices are not sent."""
     form = {}
-    for name in guest.plain(creation.to_set):
-        field, value = guest.field(name), creation.to_set[name]
+    for name in definition.select_plain_settings(creation.to_set):
+        field, value = definition.field(name), creation.to_set[name]
         if not (field.transient or field.secret) and value != old.values.get(field.option):
             form[name] = field.kind.write(value)
     if not form:
         return
+    guest = Guest(old.key, definition.kind, GuestState.from_row(old.raw).node)
     try:
-        api.put(f"/nodes/{old.raw['location']}/{guest.type}/{old.key}/config", **form, digest=_WRONG_DIGEST)
+        api.put(f"{guest.path}/config", **form, digest=_WRONG_DIGEST)
     except ApiError as error:
         if "SSH public key validation error" in error.reason:
             yield creation.finding("sshkeys", "Proxmox rejects one of these keys")

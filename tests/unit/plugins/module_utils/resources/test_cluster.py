@@ -10,10 +10,18 @@ from typing import Any
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import cluster
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import guest_references
 
 NAMES = ["nas", "san", "snip", "lab", "pci:gpu", "usb:key", "dir:media"]
-ALL = {"": (*cluster.STORAGE, *cluster.BRIDGE), **cluster.MAPPING}
+
+
+def list_all(config):
+    for references in (guest_references.list_storages, guest_references.list_bridges, guest_references.list_mappings):
+        yield from references(config)
+
+
+def find_users(api, names, references):
+    return {name: list(map(str, uses)) for name, uses in guest_references.find_users(api, names, references).items()}
 
 
 class Api:
@@ -56,10 +64,10 @@ class Api:
 )
 def test_what_a_setting_refers_to(setting: str, value: str, name: str | None) -> None:
     expected = {name: [f"VM 110 ({setting})"]} if name else {}
-    assert cluster.uses(Api({setting: value, "cores": 4}), NAMES, ALL) == expected
+    assert find_users(Api({setting: value, "cores": 4}), NAMES, list_all) == expected
 
 
 def test_a_guest_on_a_node_that_is_offline_may_use_anything() -> None:
     error = ApiError(595, "GET", "/nodes/pve3/qemu/110/config", "No route to host")
-    found = cluster.uses(Api(error), ["nas"], {"": cluster.STORAGE})
+    found = find_users(Api(error), ["nas"], guest_references.list_storages)
     assert found == {"nas": ["VM 110 (perhaps: its node does not answer)"]}

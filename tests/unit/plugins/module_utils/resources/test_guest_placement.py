@@ -6,13 +6,15 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.changes import Change, Wanted
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.cluster_view import ClusterView, Node
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.guest import VM
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.options import parse_options
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.placement import Placement
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.nodes import choose_nodes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.planning.plan import GuestPlan
 
 GIB = 2**30
 NODES = {"pve1": 64, "pve2": 64, "pve3": 32}
@@ -24,7 +26,7 @@ def rows(*names: str) -> list[dict[str, Any]]:
 
 
 def placement(*more: dict[str, Any]) -> Placement:
-    return Placement([*rows(*NODES), *more])
+    return Placement(ClusterView.from_resources([*rows(*NODES), *more]))
 
 
 def guest(node: str, gib: int, vmid: int = 100, **more: Any) -> dict[str, Any]:
@@ -36,14 +38,14 @@ def anywhere(_node: str) -> bool:
 
 
 def test_guests_are_spread_by_memory() -> None:
-    found = placement(guest("pve1", 16), guest("pve2", 99, template=1))
+    found = placement(guest("pve1", 16), guest("pve2", 99, vmid=900, template=1))
     for expected in ("pve2", "pve2", "pve3", "pve1", "pve2"):
         assert found.choose(8 * GIB, {"ceph"}, anywhere) == expected
         found.promise(expected, 8 * GIB)
 
 
 def test_who_may_not_see_the_memory_of_nodes_can_create_guests() -> None:
-    found = Placement([{"type": "node", "node": one, "status": "online"} for one in ("pve2", "pve1")])
+    found = Placement(ClusterView({name: Node(name) for name in ("pve2", "pve1")}))
     found.promise("pve1", GIB)
     assert (found.choose(GIB, (), anywhere), found.percent("pve1")) == ("pve1", 0)
 
@@ -59,7 +61,7 @@ def test_only_nodes_with_storages_and_images_count() -> None:
 
 
 def test_the_node_of_another_guest_is_the_last_choice() -> None:
-    found = placement(guest("pve1", 1, vmid=120), guest("pve2", 32), guest("pve3", 16))
+    found = placement(guest("pve1", 1, vmid=120), guest("pve2", 32), guest("pve3", 16, vmid=101))
     assert found.nodes[120] == "pve1"
     assert found.choose(GIB, {"ceph"}, anywhere) == "pve1"
     assert found.choose(GIB, {"ceph"}, anywhere, {"pve1"}) == "pve2"
@@ -76,23 +78,15 @@ def test_the_node_of_another_guest_is_the_last_choice() -> None:
     ],
 )
 def test_new_guests_are_apart(nodes: list[str], given: dict[int, str], chosen: list[str], warnings: list[str]) -> None:
-    answers = {"/cluster/resources": rows(*nodes), "/nodes": [{"node": one, "status": "online"} for one in nodes]}
-    answers["/cluster/ha/status/manager_status"] = {"manager_status": {}}
-    api = SimpleNamespace(
-        get=lambda path, **_: answers[path],
-        expected=lambda _kind: (),
-        client=SimpleNamespace(node="pve1", version=(9, 2, 11)),
-        options={},
-        host="pve1",
-    )
-    new = [
-        Change(
-            "create",
+    plans = [
+        GuestPlan(
             str(vmid),
-            Wanted(str(vmid), f"config[{vmid}]", None, {"apart_from": [other], "node": given.get(vmid)}),
+            VM,
+            where=f"config[{vmid}]",
+            wanted=parse_options({"apart_from": [other], "node": given.get(vmid)}),
         )
         for vmid, other in ((120, 121), (121, 120))
     ]
-    findings = list(VirtualMachine().problems(api, new))
-    assert [change.goal.values["node"] for change in new] == chosen
-    assert ([str(one) for one in findings], all(one.warning for one in findings)) == (warnings, True)
+    choice = choose_nodes(plans, ClusterView.from_resources(rows(*nodes)))
+    assert [choice.nodes[plan.vmid] for plan in plans] == chosen
+    assert ([str(one) for one in choice.findings], all(one.warning for one in choice.findings)) == (warnings, True)

@@ -1,0 +1,138 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Creates a clone, and brings it to its node. C(planning/clone_route.py) decides how."""
+
+from __future__ import annotations
+
+import contextlib
+from dataclasses import replace
+
+from ....api import guest_locks
+from ....api.connection import Api
+from ....core import workers
+from ....core.changes import Change, refuse
+from ....core.errors import ProxmoxError, TaskError
+from ....core.kinds import TAGS
+from ....guests import volume_users
+from ....guests.cluster_view import ClusterView
+from ....guests.config import Section
+from ....guests.guest import CONTAINER, VM, Guest
+from ....guests.options import GuestOptions, parse_options
+from ....guests.values import get_text
+from ....lease.away import HOME_TAG
+from .. import located
+from ..checks.clones import check_route
+from ..options import notes
+from ..options.definition import Values
+from ..options.tags import select_own_tags
+from ..planning.clone_route import CloneRoute
+from ..reading.cluster import read_cluster
+from ..reading.settings import parse_guest
+from . import lock_timeouts
+from .session import Session, write_text
+
+_MOVING_TASKS = ("qmigrate", "vzmigrate", "qmmove", "move_volume")
+
+
+def create_clone(session: Session, change: Change) -> None:
+    """Its notes call the clone unfinished if the next run could not tell otherwise what it lacks."""
+    api, wanted, view = session.api, parse_options(change.goal.values), read_cluster(session.api)
+    source = view.guests[wanted.clone]
+    config = _read_current_config(api, source)
+    route = _plan_route(session, view, source, config, wanted)
+    refuse([finding.inside(change.where) for finding in check_route(route)])
+    parameters = _choose_parameters(route, config.settings.get("description"))
+    if config.settings.get("lock") == guest_locks.BACKUP:
+        guest_locks.await_backup(api, source.path)
+    api.post(f"{source.path}/clone", newid=change.key, **parameters)
+    tags = config.settings.get("tags", "")
+    if HOME_TAG in tags:
+        clone = Guest(change.key, session.kind, get_text(parameters, "target") or source.node)
+        write_text(api, clone, "tags", ";".join(select_own_tags(TAGS.read(tags))))
+
+
+def _choose_parameters(route: CloneRoute, source_notes: str | None) -> Values:
+    wanted = route.wanted
+    parameters: Values = {route.kind.name_setting: wanted.name or None, "full": wanted.full}
+    parameters.update(storage=route.first_storage, pool=wanted.pool or None)
+    if route.kind is VM:
+        parameters["format"] = route.first_format
+    if route.is_full and route.source.template:
+        parameters["full"] = True
+    if not route.takes_detour:
+        parameters["target"] = wanted.node or None
+    if route.takes_detour or route.is_scattered:
+        parameters["description"] = notes.mark_in_transit(source_notes, wanted.name)
+    elif wanted.create_only or wanted.cipassword:
+        parameters["description"] = notes.mark_unfinished(source_notes, wanted.name)
+    return parameters
+
+
+def deliver_clone(session: Session, change: Change) -> None:
+    """End the detour of a clone, from wherever an earlier run has left it."""
+    api = session.api
+    clone = _await_moves(api, change.key)
+    wanted = parse_options(change.goal.values)
+    route = _plan_route(session, read_cluster(api), clone, _read_current_config(api, clone), wanted)
+    if clone.node != route.target:
+        _migrate(api, clone, route)
+    clone = replace(clone, node=route.target)
+    config = _read_current_config(api, clone)
+    if not volume_users.list_templates(config.disks.values()):
+        _move_volumes(api, clone, config, route)
+    write_text(api, clone, "description", notes.remove_transit_mark(config.settings.get("description")))
+
+
+def _migrate(api: Api, clone: Guest, route: CloneRoute) -> None:
+    parameters = {}
+    if route.stranded_storages and clone.kind is VM:
+        parameters["targetstorage"] = route.storage
+    elif route.stranded_storages:
+        parameters["target-storage"] = route.storage
+    # several at once could starve corosync
+    with workers.claimed({"migration": 1}):
+        api.post(f"{clone.path}/migrate", target=route.target, **parameters)
+
+
+def _move_volumes(api: Api, clone: Guest, config: Section, route: CloneRoute) -> None:
+    """The volumes that they leave are this run's own copies."""
+    for slot in route.volume_storages:
+        disk, storage = config.disks[slot], route.find_final_storage(slot)
+        if disk.storage == storage:
+            continue
+        if clone.kind is CONTAINER:
+            upid = api.post(f"{clone.path}/move_volume", volume=slot, storage=storage, delete=True)
+        else:
+            new_format = route.find_moved_format(slot)
+            upid = api.post(f"{clone.path}/move_disk", disk=slot, storage=storage, format=new_format, delete=True)
+        lock_timeouts.free_moved(api, clone.path, upid, disk.volume)
+
+
+def _await_moves(api: Api, vmid: str) -> Guest:
+    """Wait for the tasks that a killed run has started on a guest, and return where it is then."""
+    for task in api.get(f"/nodes/{_locate(api, vmid).node}/tasks", source="active", vmid=vmid):
+        if task["type"] in _MOVING_TASKS and not task.get("endtime"):
+            with contextlib.suppress(TaskError):
+                api.client.task(task["upid"], api.patience)
+    return _locate(api, vmid)
+
+
+def _locate(api: Api, vmid: str) -> Guest:
+    row = located.guests(api).get(vmid)
+    if row is None:
+        raise ProxmoxError("somebody has removed it.")
+    return Guest.from_row(row)
+
+
+def _read_current_config(api: Api, guest: Guest) -> Section:
+    """A clone does not get the pending changes."""
+    return Section.from_answer(api.get(f"{guest.path}/config", current=True))
+
+
+def _plan_route(
+    session: Session, view: ClusterView, source: Guest, config: Section, wanted: GuestOptions
+) -> CloneRoute:
+    values = parse_guest(session.definition, source.vmid, config.settings).values
+    return CloneRoute(session.kind, parse_options({**values, "node": source.node}), wanted, view)

@@ -1,0 +1,40 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Options that do not fit the hardware that a VM has or inherits (PVE/API2/Qemu.pm)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....core.findings import Finding
+from ....guests.cluster_view import ClusterView
+from ....guests.config import DEFAULT_MEMORY
+from ....guests.devices import Disk
+from ..planning.plan import GuestPlan
+
+
+def check_hardware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
+    before, after = plan.before, plan.after
+    is_resized = after.memory not in (None, before.memory) or after.balloon not in (None, before.balloon)
+    memory = after.memory or DEFAULT_MEMORY
+    if is_resized and not plan.starts_empty and (after.balloon or 0) > memory:
+        yield plan.refuse("memory", f"{memory} MiB is less than balloon, {after.balloon} MiB")
+    if after.agent and after.agent != before.agent and "enabled" not in after.agent:
+        yield plan.refuse("agent.enabled", "required with the other keys of agent")
+    old_tpm, tpm = before.disks.get("tpmstate0"), after.disks.get("tpmstate0")
+    if old_tpm and tpm and tpm.tpm_version != old_tpm.tpm_version:
+        yield plan.refuse("tpmstate.version", f"cannot change, because the TPM state is for {old_tpm.tpm_version}")
+    old_efi, efi = before.disks.get("efidisk0"), after.disks.get("efidisk0")
+    if old_efi and efi:
+        yield from _check_efi_disk(plan, efi, old_efi)
+
+
+def _check_efi_disk(plan: GuestPlan, disk: Disk, old: Disk) -> Iterator[Finding]:
+    reason = "the existing EFI disk keeps its content"
+    hint = "Remove the EFI disk in one run, and add it again in the next"
+    if disk.pre_enrolled_keys != old.pre_enrolled_keys:
+        yield from plan.warn_of_unused("efidisk.pre_enrolled_keys", reason, hint)
+    if disk.efi_type != old.efi_type:
+        yield from plan.warn_of_unused("efidisk.efitype", reason, hint)

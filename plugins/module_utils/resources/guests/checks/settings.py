@@ -1,0 +1,89 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a change is meant for this guest, and whether the guest takes it now."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....api import guest_locks
+from ....core.findings import Finding, missing
+from ....guests.cluster_view import ClusterView
+from ....guests.guest import GuestKind
+from ....guests.options import GuestOptions
+from ..planning.plan import GuestPlan
+from .items import advise_on_item
+
+
+def check_name(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
+    """A guest with another name than its item is probably not the one that was meant."""
+    name, noun = plan.before.name, plan.kind.noun
+    if not (plan.existing and name):
+        return
+    if plan.is_removal and plan.wanted.name not in ("", name):
+        yield plan.refuse("vmid", f"belongs to the {noun} {name}", "Correct the VMID or the name")
+    if plan.to_set.name and not plan.wanted.rename:
+        problem = f"already used by the {noun} {name} on {plan.existing.node}"
+        yield plan.refuse("vmid", problem, f"To rename that {noun}, set rename: true")
+
+
+def check_lock(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
+    """This only warns, because its task may end in time. The run waits for a backup, and a start resumes a hibernated VM."""
+    if plan.existing is None or plan.existing.lock in ("", guest_locks.BACKUP):
+        return
+    only_switches = plan.is_removal or plan.changed == {"running"}
+    if plan.existing.lock == "suspended" and only_switches:
+        return
+    problem = f"the {plan.kind.noun} is locked ({plan.existing.lock}), so Proxmox refuses this change"
+    yield plan.warn("", problem, advise_on_lock(plan.kind, plan.vmid))
+
+
+def advise_on_lock(kind: GuestKind, vmid: str) -> str:
+    return f"Wait until its task has ended. If none is running, remove the lock with '{kind.tool} unlock {vmid}'"
+
+
+def check_firmware(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
+    """An item that removes the EFI disk does so on purpose."""
+    if "efidisk0" not in plan.before.disks:
+        for finding in advise_on_item(plan.after):
+            yield finding.inside(plan.where)
+
+
+def check_unreadable_slots(plan: GuestPlan, _view: ClusterView) -> Iterator[Finding]:
+    """A slot that cannot be read is not free."""
+    if plan.existing is None:
+        return
+    for slot, option in _list_device_options(plan.to_set):
+        if slot in plan.existing.omitted:
+            problem = f"cannot be read: {plan.existing.omitted[slot]}"
+            yield plan.refuse(option, problem, "Correct the guest's configuration file")
+
+
+def _list_device_options(options: GuestOptions) -> Iterator[tuple[str, str]]:
+    for slot, disk in options.disks.items():
+        yield slot, disk.option
+    for slot in options.nics:
+        yield slot, f"networks.{slot}"
+    for slot in options.ipconfig:
+        yield slot, f"ipconfig.{slot}"
+    for slot, device in options.passthrough.items():
+        yield slot, f"{device.option}.{slot}"
+    for slot in options.numa_cpus:
+        yield slot, f"numa_nodes.{slot}"
+
+
+def check_start(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    """The start that completes an interrupted creation cannot be left out."""
+    if plan.existing and plan.to_set.running and plan.existing.node in view.maintenance:
+        yield plan.refuse("running", view.maintenance[plan.existing.node], "End the maintenance first")
+
+
+def check_pool(plan: GuestPlan, view: ClusterView) -> Iterator[Finding]:
+    pool = plan.to_set.pool
+    if not pool:
+        return
+    pools = {*view.list_pools(), *view.planned.pools}
+    if pool not in pools:
+        yield plan.refuse_for_now("pool", missing("pool", pool, pools), "Create the pool first", absent=f"pool {pool}")

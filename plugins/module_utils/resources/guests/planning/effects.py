@@ -1,0 +1,81 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the plan says about a change: its effects on an existing guest, and one line about a new one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....core.effects import DESTROYS, INTERRUPTS, MOVES_DATA
+from ....guests.guest import CONTAINER, VM
+from ....guests.options import GuestOptions
+from ..reading.settings import GuestState
+from .plan import GuestPlan
+
+# Settings that never wait for a restart (vmconfig_hotplug_pending in PVE/QemuServer.pm and PVE/LXC/Config.pm).
+# For the others, only Proxmox can tell, and only afterwards.
+_COMMON = {"description", "hookscript", "onboot", "pool", "protection", "startup", "tags"}
+_APPLIED_AT_ONCE = {VM: {*_COMMON, "name"}, CONTAINER: {*_COMMON, "hostname", "cores", "memory", "swap"}}
+
+
+def list_effects(plan: GuestPlan) -> Iterator[str]:
+    if plan.existing is None:
+        return
+    if plan.is_removal or plan.to_set.template or _detaches_disk(plan):
+        yield DESTROYS
+    if plan.existing.running and (_stops_guest(plan, plan.existing) or _disconnects_device(plan)):
+        yield INTERRUPTS
+    if plan.left_pool:
+        yield INTERRUPTS
+    if plan.moves:
+        yield MOVES_DATA
+
+
+def _detaches_disk(plan: GuestPlan) -> bool:
+    return any(disk.holds_data and slot not in plan.after.disks for slot, disk in plan.before.disks.items())
+
+
+def _stops_guest(plan: GuestPlan, existing: GuestState) -> bool:
+    if plan.is_removal or plan.to_set.running is False:
+        return True
+    may_be_pending = existing.pending or plan.changed - _APPLIED_AT_ONCE[plan.kind]
+    return bool(may_be_pending) and plan.wanted.restart
+
+
+def _disconnects_device(plan: GuestPlan) -> bool:
+    for slot, old_disk in plan.before.disks.items():
+        disk = plan.after.disks.get(slot)
+        if old_disk.holds_data and (disk is None or disk.source != old_disk.source):
+            return True
+    for slot, old_nic in plan.before.nics.items():
+        if slot not in plan.after.nics or not plan.after.nics[slot].has_same_link(old_nic):
+            return True
+    for slot, device in plan.before.passthrough.items():
+        # a shared directory only changes at the next start
+        if device.option != "virtiofs" and plan.after.passthrough.get(slot) != device:
+            return True
+    return False
+
+
+def summarize_new_guest(guest: GuestOptions) -> str:
+    """Return its node, size, volumes and addresses, for whoever approves the plan."""
+    facts = ["node chosen by the run"]
+    if guest.node:
+        facts = [f"on {guest.node}"]
+    if guest.clone:
+        facts.append(f"clone of {guest.clone}")
+    if guest.cores:
+        facts.append(f"cores {guest.cores}")
+    if guest.memory:
+        facts.append(f"memory {guest.memory} MiB")
+    for slot, disk in guest.disks.items():
+        if disk.storage and disk.holds_data and not disk.is_firmware_state:
+            facts.append(f"{slot} {disk.size or 'as large as its source'} on {disk.storage}")
+    addresses: list[str] = []
+    for nic in (*guest.nics.values(), *guest.ipconfig.values()):
+        addresses += filter(None, (nic.ip, nic.ip6))
+    if addresses:
+        facts.append(f"address {' '.join(addresses)}")
+    return ", ".join(facts)

@@ -1,0 +1,145 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Chooses the nodes that the user has left open for new guests."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+
+from ....core.findings import Finding, listed
+from ....core.parsers import MIB
+from ....guests.cluster_view import ClusterView
+from ....guests.config import DEFAULT_MEMORY, Section
+from ....guests.options import GuestOptions
+from ....guests.storages import INACTIVE_HINT
+from ..placement import Placement
+from .plan import GuestPlan
+
+
+@dataclass(frozen=True)
+class NodeChoice:
+    """C(nodes) are by VMID. A clone that stays beside its source has none."""
+
+    nodes: dict[str, str] = field(default_factory=dict)
+    findings: list[Finding] = field(default_factory=list)
+
+
+def choose_nodes(plans: Sequence[GuestPlan], view: ClusterView) -> NodeChoice:
+    """Also find the guests that are not apart, or for which no memory is left."""
+    choice = NodeChoice({plan.vmid: plan.wanted.node for plan in plans if plan.wanted.node})
+    _divert_clones(plans, view, choice)
+    placement = Placement(view, view.maintenance)
+    # those that have a node come first, so that others can avoid it
+    for plan in sorted(plans, key=lambda plan: plan.vmid not in choice.nodes):
+        if plan.vmid not in choice.nodes and plan.wanted.clone and not plan.wanted.source:
+            choice.findings.extend(_place_beside_source(plan, placement))
+            continue
+        if plan.vmid not in choice.nodes:
+            choice.nodes[plan.vmid] = _choose_node(plan.wanted, view, placement)
+        if not plan.wanted.clone:
+            choice.findings.extend(_check_active_storages(plan, choice.nodes[plan.vmid], view))
+        choice.findings.extend(_place_on_node(plan, choice.nodes[plan.vmid], placement))
+    return choice
+
+
+def _divert_clones(plans: Sequence[GuestPlan], view: ClusterView, choice: NodeChoice) -> None:
+    """Choose a node for the clones of a guest on a node in maintenance. That requires shared storages."""
+    shared = {storage.name for storage in view.listed_storages.values() if storage.is_shared}
+    placement = Placement(view, view.maintenance)
+    for plan in plans:
+        source = view.guests.get(plan.wanted.clone)
+        if plan.wanted.node or source is None or source.node not in view.maintenance:
+            continue
+        config = view.configs.get(source.path) or Section()
+        storages = config.list_data_storages()
+        if plan.wanted.storage and (plan.wanted.full or not config.is_template):
+            storages.add(plan.wanted.storage)
+        node = placement.choose(source.memory, storages, bool)
+        if node and storages <= shared:
+            choice.nodes[plan.vmid] = node
+            placement.promise(node, source.memory)
+        else:
+            problem = f"{view.maintenance[source.node]}, and no other node shares the storages of this clone"
+            choice.findings.append(plan.refuse("clone", problem, "End the maintenance first"))
+
+
+def _choose_node(wanted: GuestOptions, view: ClusterView, placement: Placement) -> str:
+    storages, memory = _list_needed_storages(wanted), _count_memory(wanted)
+    avoided = set(_locate_partners(wanted, placement).values())
+    has_files = partial(_has_files, view, wanted.list_files().values())
+
+    def is_ready(node: str) -> bool:
+        return not any(view.is_inactive(node, storage) for storage in storages) and has_files(node)
+
+    node = placement.choose(memory, storages, is_ready, avoided) or placement.choose(
+        memory, storages, has_files, avoided
+    )
+    # without one, the node of this connection has the problems to name
+    return node or view.find_local_node()
+
+
+def _has_files(view: ClusterView, volumes: Collection[str], node: str) -> bool:
+    return all(volume in view.find_files_like(node, volume) for volume in volumes)
+
+
+def _place_on_node(plan: GuestPlan, node: str, placement: Placement) -> Iterator[Finding]:
+    for vmid, partner_node in _locate_partners(plan.wanted, placement).items():
+        if partner_node == node:
+            yield plan.warn("apart_from", f"guest {vmid} is on the same node, {node}")
+    placement.promise(node, _count_memory(plan.wanted))
+    placement.nodes[int(plan.vmid)] = node
+    percent, limit = placement.percent(node), plan.wanted.overcommit
+    if limit and percent > limit:
+        problem = f"{percent} % of the memory of {node} would be allocated to guests, {limit} % are allowed"
+        yield plan.refuse("overcommit", problem)
+
+
+def _place_beside_source(plan: GuestPlan, placement: Placement) -> Iterator[Finding]:
+    if not plan.wanted.clone.isdecimal():
+        return
+    source = int(plan.wanted.clone)
+    node = placement.nodes.get(source) or placement.templates.get(source)
+    if node is None:
+        return
+    placement.promise(node, _count_memory(plan.wanted))
+    placement.nodes[int(plan.vmid)] = node
+    for vmid, partner_node in _locate_partners(plan.wanted, placement).items():
+        if partner_node == node:
+            yield plan.warn("apart_from", f"guest {vmid} is on the same node, {node}", "Set node")
+    if plan.wanted.overcommit and placement.percent(node) > plan.wanted.overcommit:
+        problem = f"has no effect, because a clone is created on the node of its source, {node}"
+        yield plan.warn("overcommit", problem, "Set node")
+
+
+def _check_active_storages(plan: GuestPlan, node: str, view: ClusterView) -> Iterator[Finding]:
+    """This is only a warning, because an earlier phase of the same run may set up the disks."""
+    options = _list_needed_storages(plan.wanted)
+    for storage in sorted(options):
+        if not view.is_inactive(node, storage):
+            continue
+        problem = f"storage {storage} is not active on {node}"
+        if others := view.list_nodes_with(storage):
+            problem += f", only on {listed(others)}"
+        yield plan.warn(options[storage], problem, INACTIVE_HINT)
+
+
+def _locate_partners(wanted: GuestOptions, placement: Placement) -> dict[str, str]:
+    return {vmid: placement.nodes[int(vmid)] for vmid in wanted.apart_from if int(vmid) in placement.nodes}
+
+
+def _count_memory(wanted: GuestOptions) -> int:
+    return (wanted.memory or DEFAULT_MEMORY) * MIB
+
+
+def _list_needed_storages(wanted: GuestOptions) -> dict[str, str]:
+    """Return the storages that a new guest needs, each with an option that names it."""
+    options = {}
+    for option, storage in wanted.list_storages().items():
+        options[storage] = option
+    if wanted.source:
+        options[wanted.source.storage] = "source.storage"
+    return options
