@@ -18,7 +18,7 @@ from .values import get_switch, get_text, split_keys
 
 DEFAULT_MEMORY = 512
 _SETTING = re.compile(r"([a-z][\w.-]*)\s*[:=]\s*(.*?)\s*")
-_PENDING = ("PENDING", "pve:pending")
+_PENDING = ("pending", "pve:pending")
 
 
 @dataclass(frozen=True)
@@ -122,7 +122,7 @@ class GuestConfig:
         settings = current
         for line in text.split("\n"):
             title = line.strip().strip("[]")
-            if line.startswith("[") and title in _PENDING:
+            if line.startswith("[") and title.lower() in _PENDING:
                 settings = pending
             elif line.startswith("["):
                 settings = {}

@@ -37,10 +37,6 @@ def is_rounded(actual: str, wanted: str) -> bool:
     return any(number_of_bytes(actual) == rounded_up(size, unit) for unit in UNITS)
 
 
-def is_unlimited(entry: Entry) -> bool:
-    return "size" in entry and number_of_bytes(entry["size"]) == 0
-
-
 def device(name: str, entry: Kind, short: str | None = None) -> Kind:
     """A kind of dict for one device. Null takes away a key."""
 

@@ -121,3 +121,17 @@ def test_clones_to_other_nodes_take_turns_on_shared_lvm(estate, storage, at_once
 
     assert sorted(estate.begun("qmclone")) == ["101", "102"]
     assert estate.most(kind="qmclone") == at_once
+
+
+def test_guest_that_vanishes_before_its_update_is_created_again(estate, monkeypatch):
+    estate.apply(VirtualMachine, {"vmid": 100, "name": "a"})
+    send = estate.send
+
+    def remove_first(method, path, params, timeout):
+        if method != "GET" and path.endswith("/100/config"):
+            estate.task("DELETE", estate.path(100))
+        return send(method, path, params, timeout)
+
+    monkeypatch.setattr(estate, "send", remove_first)
+    result = estate.module(VirtualMachine, config=[{"vmid": 100, "name": "a", "cores": 2}])
+    assert (result.get("msg"), estate.node_of(100), str(estate.config(100)["cores"])) == (None, "pve1", "2")

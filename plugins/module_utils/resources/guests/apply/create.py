@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ....core.changes import Change
 from ....guests.guest import VM, Guest
 from ....guests.options import GuestOptions, parse_options
@@ -28,6 +30,10 @@ from .update import complete_guest
 
 def create_guest(session: Session, change: Change, form: Form) -> None:
     wanted = parse_options(change.goal.values)
+    if not wanted.node and (wanted.source or not wanted.clone):
+        # somebody has removed the guest since its update was planned
+        values = {**change.goal.values, "node": session.api.client.node}
+        change = replace(change, wanted=replace(change.goal, values=values))
     if wanted.source:
         _import_vm(session, change.key, change.goal.values)
     elif wanted.clone:
