@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import TaskError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import storage_types
+from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.devices import Disk
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.volume_id import VolumeId
 
 ANSWERS = [json.loads(line) for line in Path(__file__).with_name("storage_plugins_9.2.jsonl").read_text().splitlines()]
@@ -69,7 +70,7 @@ def test_nothing_is_refused_for_an_unknown_type():
     ],
 )
 def test_volume_ids(setting, expected):
-    found = VolumeId.in_setting(setting)
+    found = VolumeId.parse(Disk.from_text("scsi0", setting).location)
     assert (found and (found.owner, found.format, found.is_base, found.template)) == expected
 
 
