@@ -13,7 +13,8 @@ pve_verify_services:
 pve_verify_ceph_mons: "{{ pve_ceph_mons | default([]) }}"
 pve_verify_ha_guests: >-
   {{ pve_ha_guests | default([]) | selectattr('sid', 'defined') | map(attribute='sid') | list
-     + pve_ha_guests | default([]) | rejectattr('sid', 'defined') | selectattr('name', 'defined') | map(attribute='name') | list }}
+     + pve_ha_guests | default([]) | rejectattr('sid', 'defined') | selectattr('name', 'defined')
+     | map(attribute='name') | list }}
 pve_verify_known: {}
 pve_verify_checks: []
 pve_verify_notifications: false
