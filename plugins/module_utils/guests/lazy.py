@@ -12,14 +12,14 @@ from typing import Generic, Protocol, TypeVar
 
 _Key = TypeVar("_Key")
 _Value = TypeVar("_Value")
-_Question = TypeVar("_Question", contravariant=True)
-_Answer = TypeVar("_Answer", covariant=True)
+_Question_contra = TypeVar("_Question_contra", contravariant=True)
+_Answer_co = TypeVar("_Answer_co", covariant=True)
 
 
-class Lookup(Protocol[_Question, _Answer]):
+class Lookup(Protocol[_Question_contra, _Answer_co]):
     """A table whose keys cannot be listed."""
 
-    def get(self, key: _Question, /) -> _Answer | None: ...
+    def get(self, key: _Question_contra, /) -> _Answer_co | None: ...
 
 
 class LazyLookup(Generic[_Key, _Value]):

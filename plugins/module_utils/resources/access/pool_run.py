@@ -21,7 +21,7 @@ from ..run import ResourceModule, Run
 
 OPTION = "guest_pools"
 # By VMID, the pool that the item of a guest names. None: it says that the guest is in no pool.
-GuestPools = Mapping[str, str | None]
+GuestPools = Mapping[str, "str | None"]
 
 
 class Part(Options, Protocol):
@@ -44,7 +44,7 @@ def find_conflicts(pools: Sequence[Wanted], guest_pools: GuestPools) -> Iterator
                 problem = f"lists guest {vmid}, which has pool: {own or 'null'}"
                 yield item.finding("vms", problem, "Take it out of this list, or set its pool to this one")
         if item.absent and item.key in guest_pools.values():
-            vmid = next(vmid for vmid, pool in guest_pools.items() if pool == item.key)
+            vmid = min(vmid for vmid, pool in guest_pools.items() if pool == item.key)
             yield item.finding("", f"cannot be absent, because guest {vmid} names this pool")
 
 

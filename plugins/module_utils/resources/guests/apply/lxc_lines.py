@@ -28,7 +28,7 @@ def write_lines(api: Api, container: Guest, old_lines: Sequence[str], lines: Seq
     new = "\n".join([*kept, *lines, "", *sections])
     swap_config(api, container, old, new)
     if ignored := sorted(_list_keys(lines) - _list_keys(read_lines(api, container))):
-        swap_config(api, container, new, old)
+        swap_config(api, container, old=new, new=old)
         raise InputError(f"lxc: Proxmox VE does not accept {', '.join(ignored)}. The previous lines are restored.")
 
 

@@ -12,7 +12,7 @@ from ipaddress import IPv4Interface, IPv6Interface, ip_interface
 from ....guests.values import get_table, get_text
 from ..options.definition import Keys, Values
 
-Address = IPv4Interface | IPv6Interface
+Address = IPv4Interface | IPv6Interface  # pylint: disable=unsupported-binary-operation
 
 
 def parse_fixed_address(text: str) -> Address | None:
