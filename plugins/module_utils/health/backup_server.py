@@ -18,13 +18,12 @@ from ..core.timed_calls import TimedCalls
 from ..node import hangs
 from ..node.hardware import bonds
 from ..node.machine import Machine
-from . import server_pools
+from . import server_jobs, server_pools
 from .check import DAY
 
 Row = dict[str, Any]
 SERVICES = ("proxmox-backup", "proxmox-backup-proxy")
 _DATASTORES = "/etc/proxmox-backup/datastore.cfg"
-_JOBS = {"gc": "garbage collection", "prune": "prune job", "verify": "verification job", "sync": "sync job"}
 # MaintenanceMode::check in pbs-api-types
 _IN_MAINTENANCE = re.compile(r"maintenance mode: |datastore is being (?:unmounted|deleted)")
 _ESTIMATE_SECONDS = 7 * DAY
@@ -49,7 +48,7 @@ def read(client: Client, machine: Machine | None = None) -> dict[str, Any]:
                 one["damaged"] = sorted(_damaged(client, f"/admin/datastore/{one['name']}"))
             except ApiError as error:
                 one["error"] = error.reason
-    return {**found, "datastores": stores, "jobs": list(_jobs(client))}
+    return {**found, "datastores": stores, "jobs": server_jobs.read(client)}
 
 
 def certificate_expires(client: Client) -> int | None:
@@ -108,33 +107,6 @@ def _own_state(client: Client, machine: Machine) -> Row:
     found["filesystems"] = machine.filesystems()
     found["bonds"] = bonds.states(machine)
     return {"hostname": machine.hostname, **found}
-
-
-def _jobs(client: Client) -> Iterator[Row]:
-    for path, kind in _JOBS.items():
-        options = {"sync-direction": "all"} if path == "sync" and client.version >= (3, 3) else {}
-        for row in client.get(f"/admin/{path}", **options):
-            state, ended = row.get("last-run-state"), row.get("last-run-endtime")
-            if path == "gc" and state is None:
-                state, ended = _last_collection(client, row["store"])
-            yield {
-                "kind": kind,
-                "id": row.get("id") or row["store"],
-                "store": row["store"],
-                "scheduled": bool(row.get("schedule")) and not row.get("disable"),
-                "result": state,
-                "failed": state is not None and state != "OK" and not state.startswith("WARNINGS"),
-                "time": ended,
-            }
-
-
-def _last_collection(client: Client, store: str) -> tuple[str | None, int | None]:
-    """Return the result and the end of the last garbage collection. /admin/gc has neither before the first success."""
-    # the newest one may still be running
-    for task in client.get("/nodes/localhost/tasks", typefilter="garbage_collection", store=store, limit=2):
-        if task.get("status"):
-            return task["status"], task.get("endtime")
-    return None, None
 
 
 def _full_at(row: Mapping[str, Any]) -> float | None:
