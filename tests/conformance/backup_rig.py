@@ -126,7 +126,7 @@ class Site(rig.Rig):
         return log
 
     def disk(self, volid: str, node: str = "pve1") -> Path:
-        """The file of a volume. It only exists after a restore, or when a test writes it."""
+        """The file of a volume."""
         storage, _colon, name = volid.partition(",")[0].partition(":")
         file = self.root(node) / "srv" / storage / "images" / name
         file.parent.mkdir(parents=True, exist_ok=True)

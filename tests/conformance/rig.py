@@ -8,6 +8,7 @@ import importlib
 import io
 import json
 import os
+import re
 import shutil
 import socket
 import ssl
@@ -107,6 +108,15 @@ class Rig:
         (root / "etc/resolv.conf").write_text("search example.test\nnameserver 127.0.0.1\n")
         machine.make(root, node)
         machine.make_proxy_control(root)
+
+    def write(self, name: str, text: str) -> None:
+        """Write a file in /etc/pve. A guest gets the volumes that its file names."""
+        (self.pve / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.pve / name).write_text(text)
+        if guest := re.fullmatch(r"nodes/([^/]+)/(qemu|lxc)(?:-server)?/(\d+)\.conf", name):
+            node, kind, vmid = guest.groups()
+            with mock.patch.dict(os.environ, self.environment(node)):
+                importlib.import_module("pvestandin.guest_volumes").provide(kind, node, vmid)
 
     def start(self) -> None:
         code = "from pvestandin import server; server.serve()"

@@ -48,8 +48,7 @@ def _prepare(cluster: rig.Rig) -> None:
         directory = "pve1/qemu-server" if guest["type"] == "qemu" else "pve2/lxc"
         files[f"nodes/{directory}/{guest['id']}.conf"] = "\n".join(lines)
     for name, text in files.items():
-        (cluster.pve / name).parent.mkdir(parents=True, exist_ok=True)
-        (cluster.pve / name).write_text(text)
+        cluster.write(name, text)
 
 
 @pytest.fixture(scope="module")

@@ -29,11 +29,6 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[backup_rig.Site]:
         yield made
 
 
-def write(site: backup_rig.Site, name: str, text: str) -> None:
-    (site.pve / name).parent.mkdir(parents=True, exist_ok=True)
-    (site.pve / name).write_text(text)
-
-
 def replayed(site: backup_rig.Site, number: int, **params: Any) -> Any:
     call = CALLS[number]
     status, reason, body = site.call(call.method, unquote_to_bytes(call.path), {**call.params, **params})
@@ -70,7 +65,7 @@ def test_token_on_a_namespace_sees_no_size(site: backup_rig.Site) -> None:
 
 
 def test_backup_on_a_backup_server(site: backup_rig.Site) -> None:
-    write(site, "nodes/pve1/qemu-server/201.conf", "name: linked\n")
+    site.write("nodes/pve1/qemu-server/201.conf", "name: linked\n")
     site.task("POST", "/nodes/pve1/vzdump", {"vmid": 201, "storage": "pbs", "notes-template": "{{guestname}}"})
     made = ("ctime", "encrypted", "size")
     assert steady(replayed(site, 5), *made) == steady(CALLS[5].answer, *made)
@@ -79,7 +74,7 @@ def test_backup_on_a_backup_server(site: backup_rig.Site) -> None:
 def test_restore_over_a_container_numbers_its_volumes_anew(site: backup_rig.Site) -> None:
     site.data("POST", "/storage", {"type": "dir", "storage": "nas", "path": "/mnt/nas", "content": "rootdir"})
     before = "".join(f"{key}: {value}\n" for key, value in CALLS[8].answer["data"].items() if key != "digest")
-    write(site, "nodes/pve3/lxc/140.conf", before.replace("disk-2", "disk-0").replace("disk-3", "disk-1"))
+    site.write("nodes/pve3/lxc/140.conf", before.replace("disk-2", "disk-0").replace("disk-3", "disk-1"))
     site.task("POST", "/nodes/pve3/vzdump", {"vmid": 140, "storage": "pbs"})
     (backup,) = site.data("GET", "/nodes/pve3/storage/pbs/content", {"vmid": 140})
     call, root = CALLS[7], site.root_ticket()
@@ -98,16 +93,16 @@ def rounds(site: backup_rig.Site, count: int, *nodes: str) -> None:
 
 
 def migrate(site: backup_rig.Site, wishes: dict[str, str]) -> None:
-    write(site, "ha/crm_commands", "".join(f"migrate {sid} {node}\n" for sid, node in wishes.items()))
+    site.write("ha/crm_commands", "".join(f"migrate {sid} {node}\n" for sid, node in wishes.items()))
 
 
 @pytest.fixture(scope="module")
 def managed(site: backup_rig.Site) -> backup_rig.Site:
     """pve1 has been in maintenance, and its guests are back from pve3."""
-    write(site, "ha/resources.cfg", SERVICES)
-    write(site, "ha/manager_status", json.dumps({"master_node": "pve2", "node_request": {"pve1": {}}}))
+    site.write("ha/resources.cfg", SERVICES)
+    site.write("ha/manager_status", json.dumps({"master_node": "pve2", "node_request": {"pve1": {}}}))
     for node, kind, vmid in (("pve3", "lxc", 123), ("pve3", "qemu", 110), ("pve2", "qemu", 111)):
-        write(site, guests.file(node, vmid, kind), "memory: 128\n")
+        site.write(guests.file(node, vmid, kind), "memory: 128\n")
     for node in site.nodes:
         (site.root(node) / "run/pve-ha-crm.pid").write_text(str(os.getpid()))
     rounds(site, 2)

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from pvestandin import containers, guests, lxc_start, paths
+from pvestandin import containers, devices, guests, lxc_start, paths
 from pvestandin.api import guest
 from pvestandin.cfs import server
 
@@ -61,9 +61,8 @@ def test_a_machine_without_guests(root: Path) -> None:
 def test_what_is_made_of_a_new_one(root: Path) -> None:
     (root / "etc/pve/storage.cfg").write_text("zfspool: tank\n\tpool tank\n")
     (root / "etc/pve/datacenter.cfg").write_text("mac_prefix: AA:BB\n")
-    made = guests.completed(
-        7, {"tags": "b;a", "net0": "virtio,bridge=x", "scsi0": "tank:4,ssd=1", "scsi1": "local:2", "ide2": "none"}
-    )
+    asked = {"tags": "b;a", "net0": "virtio,bridge=x", "scsi0": "tank:4,ssd=1", "scsi1": "local:2", "ide2": "none"}
+    made = guests.completed(devices.written("qemu", "7", asked, set()))
     assert made["tags"] == "a;b"
     assert re.fullmatch(r"virtio=AA:BB(:[0-9A-F]{2}){4},bridge=x", made["net0"])
     assert made["scsi0"] == "tank:vm-7-disk-0,size=4G,ssd=1"

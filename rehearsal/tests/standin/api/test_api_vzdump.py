@@ -6,7 +6,7 @@ import tarfile
 import tempfile
 
 import pytest
-from pvestandin import containers, paths
+from pvestandin import containers, guest_volumes, paths
 from pvestandin.backups import dump, stores
 from pvestandin.backups.model import ROOT
 
@@ -55,6 +55,7 @@ def backup(node, monkeypatch):
     node.write("storage.cfg", STORAGES)
     node.write("nodes/pve1/qemu-server/310.conf", MACHINE)
     node.write("nodes/pve1/lxc/320.conf", CONTAINER)
+    guest_volumes.adopt()
 
     def make(vmid, **given):
         dump.job("pve1", [vmid], {"storage": "dumps", **given}, -1)

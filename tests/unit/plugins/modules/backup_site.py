@@ -76,7 +76,6 @@ class Site(StandIn):
             self.write(name, text)
         (self.pve / "nodes/pve2").mkdir()
         self.data = BOOTS + os.urandom(4096)
-        self.disk(110).parent.mkdir(parents=True)
         self.disk(110).write_bytes(self.data.ljust(2**20, b"\0"))
 
     def _execute(self, command, timeout, **given):

@@ -35,6 +35,7 @@ _STANDIN = str(Path(__file__).resolve().parents[4] / "rehearsal/src/pve_rehearsa
 if _STANDIN not in sys.path:
     sys.path.insert(0, _STANDIN)
 
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_files import with_volumes  # noqa: E402
 from pvestandin import dispatch, faults, network_sdn, peers, registry, tasklist, tasks  # noqa: E402
 from pvestandin.api import network  # noqa: E402
 
@@ -103,9 +104,11 @@ class StandIn:
         peers.forget()
         registry.load()
 
-    def write(self, name: str, text: str) -> None:
+    def write(self, name: str, text: str, *, volumes: bool = True) -> None:
+        """Without C(volumes), a guest's file names volumes that do not exist."""
         (self.pve / name).parent.mkdir(parents=True, exist_ok=True)
-        (self.pve / name).write_text(text)
+        with with_volumes(name) if volumes else contextlib.nullcontext():
+            (self.pve / name).write_text(text)
 
     def read(self, name: str) -> str:
         return (self.pve / name).read_text()

@@ -22,6 +22,7 @@ from pvestandin import maintenance
 
 REPLACE = {"allow_replace": ["110 web"]}
 DISK = "guests/images/110/vm-110-disk-0.raw"
+ROOTFS = "guests/images/120/vm-120-disk-0.raw"
 
 
 def append(site, vmid, text):
@@ -242,7 +243,7 @@ def test_full_storage(site):
     assert site.writes == []
     result = site.restore(110, check_space=False)
     assert "could not be restored" in result["msg"] and "No space left" in result["msg"]
-    assert (sorted(site.guests()), site.volumes(), site.journal().restores) == ([120], [], {})
+    assert (sorted(site.guests()), site.volumes(), site.journal().restores) == ([120], [ROOTFS], {})
 
 
 def test_failure_leaves_what_the_vmid_had_before(site):
@@ -252,7 +253,7 @@ def test_failure_leaves_what_the_vmid_had_before(site):
     site.write("firewall/110.fw", "[OPTIONS]\nenable: 1\n")
     site.write("user.cfg", "acl:1:/vms/110:root@pam:PVEVMUser:\n")
     assert site.restore({"vmid": 110, "node": "pve1"})["failed"]
-    assert (sorted(site.guests()), site.volumes()) == ([120], [DISK]) and site.holds(110)
+    assert (sorted(site.guests()), site.volumes()) == ([120], [DISK, ROOTFS]) and site.holds(110)
     assert "enable" in site.read("firewall/110.fw") and "/vms/110" in site.read("user.cfg")
 
 
@@ -272,7 +273,7 @@ def test_replacement_is_tried_first(site):
         ("POST", "/nodes/pve1/qemu/110/status/start", {}),
     ]
     assert result["changes"][0].changes[0].effects == ("destroys", "interrupts")
-    assert site.holds(110) and site.volumes() == [DISK]
+    assert site.holds(110) and site.volumes() == [DISK, ROOTFS]
 
 
 def test_damaged_backup_replaces_nothing(site):
@@ -281,7 +282,7 @@ def test_damaged_backup_replaces_nothing(site):
     site.call("POST", "/nodes/pve1/qemu/110/status/start")
     before = site.guests()
     assert "failed, and the guest is unchanged" in site.restore(110, **REPLACE)["msg"]
-    assert (site.guests(), site.volumes(), site.running()) == (before, [DISK], [110])
+    assert (site.guests(), site.volumes(), site.running()) == (before, [DISK, ROOTFS], [110])
     assert site.disk(110).read_bytes() == b"later"
 
 
@@ -338,7 +339,7 @@ def test_killed_after_every_change(site, options):
         except Killed:
             result = site.restore({"vmid": 110, "node": "pve1"}, **options)
             assert not result["failed"], (fuse, result)
-        assert (sorted(site.guests()), site.volumes(), site.running()) == ([110, 120], [DISK], [110]), fuse
+        assert (sorted(site.guests()), site.volumes(), site.running()) == ([110, 120], [DISK, ROOTFS], [110]), fuse
         assert site.holds(110) and not site.journal().restores
         if site.fuse is not None:
             break
@@ -353,12 +354,12 @@ def test_killed_with_its_task(site, options, skip):
     site.kill_next_task(skip)
     with pytest.raises(Killed):
         site.restore({"vmid": 110, "node": "pve1"}, **options)
-    assert site.volumes()
+    assert set(site.volumes()) - {ROOTFS}
     predicted = site.restore({"vmid": 110, "node": "pve1"}, **options, check=True)
     result = site.restore({"vmid": 110, "node": "pve1"}, **options)
     assert result["changes"] == predicted["changes"]
     assert result["changes"][0]["action"] == "remove the interrupted restore of"
-    assert (sorted(site.guests()), site.volumes()) == ([110, 120], [DISK]) and site.holds(110)
+    assert (sorted(site.guests()), site.volumes()) == ([110, 120], [DISK, ROOTFS]) and site.holds(110)
 
 
 def test_guest_that_has_taken_the_place_of_a_killed_restore_stays(site):
@@ -369,7 +370,7 @@ def test_guest_that_has_taken_the_place_of_a_killed_restore_stays(site):
         site.restore({"vmid": 110, "node": "pve1"})
     site.write("nodes/pve1/qemu-server/110.conf", "name: shop\nscsi0: guests:110/vm-110-disk-0.raw,size=1M\n")
     assert not site.restore()["changed"]
-    assert ("shop" in site.guests()[110], site.volumes(), site.journal().restores) == (True, [DISK], {})
+    assert ("shop" in site.guests()[110], site.volumes(), site.journal().restores) == (True, [DISK, ROOTFS], {})
 
 
 def test_volume_that_proxmox_did_not_list_stays(site):

@@ -15,7 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.slow_tasks import SlowEstate
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Killed
-from pvestandin import devices, faults, pvefiles
+from pvestandin import faults, pvefiles
 from pvestandin.errors import Failure
 from pvestandin.storage import volumes
 
@@ -25,15 +25,6 @@ DISK = {"storage": "files", "size": "1M", "format": "raw"}
 
 
 def estate_in(directory, monkeypatch):
-    """The stand-in alone would give an empty volume no file."""
-
-    def with_file(*arguments, allocated=devices.allocated, **options):
-        volume = allocated(*arguments, **options)
-        if volume.startswith("files:"):
-            volumes.allocate(volume, 1024)
-        return volume
-
-    monkeypatch.setattr(devices, "allocated", with_file)
     estate = SlowEstate(directory, monkeypatch)
     estate.write("storage.cfg", estate.read("storage.cfg") + "dir: files\n\tpath /srv\n\tcontent images,rootdir\n\n")
     return estate

@@ -47,6 +47,7 @@ def _replicated(site, monkeypatch):
         storages += f"\nzfspool: {pool}\n\tpool {pool}\n\tcontent images,rootdir\n"
     site.write("storage.cfg", site.read("storage.cfg") + storages)
     site.disk(110).unlink()
+    site.disk(120).unlink()
     for vmid, folder, volume in ((110, "qemu-server", DISK), (120, "lxc", ROOTFS)):
         name = f"nodes/pve1/{folder}/{vmid}.conf"
         site.write(name, site.read(name).replace(f"guests:{vmid}/vm-{vmid}-disk-0.raw", volume))

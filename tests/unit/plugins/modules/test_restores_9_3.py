@@ -108,4 +108,4 @@ def test_storages_that_only_take_disks(site):
     with pytest.raises(Killed):
         site.restore(110)
     assert not site.restore(110)["failed"]
-    assert site.holds(110) and site.volumes() == ["guests/images/110/vm-110-disk-0.raw"]
+    assert site.holds(110) and site.volumes() == [f"guests/images/{vmid}/vm-{vmid}-disk-0.raw" for vmid in (110, 120)]

@@ -7,13 +7,13 @@ from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
-from . import containers, devices, guests, passwords, paths, pvefiles, tasks, usercfg
+from . import containers, devices, guest_volumes, guests, passwords, paths, pvefiles, tasks, usercfg
 from .devices import Config
 from .errors import ApiError, Failure, bad_parameters
 from .filelock import file_lock
 from .guests import Guest
+from .storage import activation, features, placeholders, volumes
 from .storage import config as storage
-from .storage import features, placeholders, volumes
 from .text import split_list, truth
 
 
@@ -259,6 +259,7 @@ def start(of: str, node: str, vmid: str) -> None:
     require_unlocked(sort, guest.current)
     _apply(sort, guest, set(split_list(guest.pending.pop("delete", ""))), lambda _key: True)
     guests.write(node, vmid, guest, of)
+    guest_volumes.activate(of, guest.current)
     guests.switch(vmid, True)
 
 
@@ -302,6 +303,7 @@ def resize(of: str, node: str, vmid: str, slot: str, size: str) -> None:
     volid, given = devices.parse(str(guest.current[slot]))
     if volid.endswith((".subvol", ".vmdk")):
         raise Failure("can't resize this image format")
+    activation.require(volid, of)
     now = features.real_size(volid, devices.number_of_bytes(given.get("size", "0")))
     new = devices.number_of_bytes(size.removeprefix("+")) + (now if size.startswith("+") else 0)
     if new < now:
@@ -310,6 +312,7 @@ def resize(of: str, node: str, vmid: str, slot: str, size: str) -> None:
         if of == "lxc":
             raise Failure("disk is already at specified size")
         return
+    volumes.resize(volid, new)
     guest.current[slot] = devices.join(volid, {**given, "size": devices.size(new / (1 << 30))})
     guests.write(node, vmid, guest, of)
 

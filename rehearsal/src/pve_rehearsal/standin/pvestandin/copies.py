@@ -8,7 +8,7 @@ from . import configs, containers, devices, guests, pvefiles, usercfg
 from .configs import SORTS
 from .devices import Config
 from .errors import Failure
-from .storage import features, volumes
+from .storage import activation, features, volumes
 
 _MAC = re.compile(r"(?:[0-9A-F]{2}:){5}[0-9A-F]{2}")
 _LEFT_OUT = re.compile(
@@ -32,6 +32,9 @@ def clone(
     """C(changes): what the clone has differently. Not C(full): volumes of a template are only referred to."""
     guest = guests.read(node, vmid, of)
     source = guest.snapshots[snapshot] if snapshot else guest.current
+    for key in filter(SORTS[of].volume.fullmatch, source):
+        if "media=cdrom" not in str(source[key]):
+            activation.require(devices.parse(str(source[key]))[0], of)
     made: Config = {}
     for key, value in sorted(source.items()):
         if key.startswith("net"):
@@ -39,7 +42,7 @@ def clone(
         elif SORTS[of].volume.fullmatch(key):
             taken = {str(one).partition(",")[0] for one in made.values()}
             made[key] = _copied(of, str(value), new, taken, storage, form, full)
-            _copy_data(of, str(value), made[key])
+            _copy(of, str(value), made[key])
         elif not _LEFT_OUT.fullmatch(key):
             made[key] = value
     if of == "qemu":
@@ -54,9 +57,17 @@ def clone(
         usercfg.join_pool(new, pool)
 
 
-def _copy_data(of: str, source: str, target: str) -> None:
-    if of == "qemu" and source != target and "media=cdrom" not in source:
-        volumes.copy(devices.parse(source)[0], devices.parse(target)[0], devices.size_of(target))
+def _copy(of: str, source: str, target: str) -> None:
+    """Allocate the volume of the setting C(target). The files of a container are not in its volumes."""
+    old, new = devices.parse(source)[0], devices.parse(target)[0]
+    if old == new:
+        return
+    if "-cloudinit" in new:
+        volumes.provide(new, devices.CLOUD_INIT_SIZE)
+    elif of == "qemu":
+        volumes.copy(old, new, devices.size_of(target) or volumes.size_of(old))
+    else:
+        volumes.allocate(new, devices.size_of(target))
 
 
 def _copied(of: str, value: str, new: str, taken: set[str], storage: str | None, form: str | None, full: bool) -> str:
@@ -107,6 +118,7 @@ def template(of: str, node: str, vmid: str) -> None:
 def move(of: str, node: str, vmid: str, slot: str, storage: str, form: str | None, delete: bool) -> None:
     guest = guests.read(node, vmid, of)
     volid, given = devices.parse(str(guest.current[slot]))
+    activation.require(volid, of)
     form = form or (volid.rpartition(".")[2] if "." in volid else None)
     if of == "lxc" and "size" in given:
         features.require_size(storage, devices.number_of_bytes(given["size"]))
@@ -115,7 +127,7 @@ def move(of: str, node: str, vmid: str, slot: str, storage: str, form: str | Non
     else:
         moved = devices.allocated(of, storage, vmid, guest.volumes, form=form)
     guest.current[slot] = devices.join(moved, given)
-    _copy_data(of, volid, guest.current[slot])
+    _copy(of, volid, guest.current[slot])
     if delete:
         volumes.free(volid)
     else:

@@ -1,7 +1,6 @@
 """What is stored of a guest's settings: types, names of new volumes, MAC addresses, the order of the parts of a value.
 
-Volumes are only names here (get_next_vm_diskname of PVE/Storage/Plugin.pm), except imported ones in directories. Formats of the
-settings are those of the API.
+New volumes are named as by get_next_vm_diskname of PVE/Storage/Plugin.pm. Formats of the settings are those of the API.
 """
 
 from __future__ import annotations
@@ -13,8 +12,9 @@ import uuid
 from typing import Any
 
 from . import datacenter, paths, pvefiles, schema
+from .errors import ApiError
 from .storage import config as storage
-from .storage import features, imports
+from .storage import features, imports, volumes
 from .text import split_list, truth
 
 Config = dict[str, Any]
@@ -25,6 +25,7 @@ VOLUMES = {
 }
 NEW = re.compile(r"([^:\s]+):(\d+(?:\.\d+)?)")
 PREFIX = "BC:24:11"
+CLOUD_INIT_SIZE = 4 << 20
 _BLOCKS = ("rbd", "zfspool", "lvm", "lvmthin", "iscsi", "iscsidirect", "zfs")
 _UNITS = {"K": 10, "M": 20, "G": 30, "T": 40}
 _FILES = {"iso": "template/iso", "import": "import"}
@@ -55,11 +56,21 @@ def join(first: str, given: dict[str, str]) -> str:
 
 
 def written(kind: str, vmid: str, settings: Config, taken: set[str]) -> Config:
-    """Settings as they are stored. C(taken): the volumes that the guest has."""
-    result, taken = {}, set(taken)
+    """Settings as they are stored, with new volumes allocated. C(taken): the volumes that the guest has."""
+    made: list[str] = []
+    try:
+        return _written(kind, vmid, settings, set(taken), made)
+    except ApiError:
+        for volid in made:
+            volumes.free(volid)
+        raise
+
+
+def _written(kind: str, vmid: str, settings: Config, taken: set[str], made: list[str]) -> Config:
+    result = {}
     for key, value in sorted(settings.items(), key=lambda item: (item[0] != "rootfs", item[0])):
         if VOLUMES[kind].fullmatch(key):
-            value = _volume(kind, vmid, key, str(value), taken)
+            value = _volume(kind, vmid, key, str(value), taken, made)
             taken.add(value.partition(",")[0])
         elif re.fullmatch(r"net\d+", key):
             value = _network(kind, str(value))
@@ -102,14 +113,17 @@ def identity() -> str:
     return str(uuid.uuid4())
 
 
-def _volume(kind: str, vmid: str, key: str, value: str, taken: set[str]) -> str:
-    """A new one gets its name and size; paths and existing ones stay."""
+def _volume(kind: str, vmid: str, key: str, value: str, taken: set[str], made: list[str]) -> str:
+    """A new one gets its name and size, and joins C(made); paths and existing ones stay."""
     volid, given = parse(value)
     volid = volid or given.pop("file", "") or given.pop("volume", "")
     name, _colon, what = volid.partition(":")
     form, source = given.pop("format", None), given.pop("import-from", None)
     if what == "cloudinit":
-        return join(cloudinit(name, vmid), {**given, "media": "cdrom"})
+        drive = cloudinit(name, vmid)
+        made += [] if drive in taken else [drive]
+        volumes.provide(drive, CLOUD_INIT_SIZE)
+        return join(drive, {**given, "media": "cdrom"})
     if given.get("media") == "cdrom":
         return join(volid, {**given, **_size_of_file(name, what)})
     new = NEW.fullmatch(volid)
@@ -127,11 +141,13 @@ def _volume(kind: str, vmid: str, key: str, value: str, taken: set[str]) -> str:
     if not form and source and not source.startswith("/") and source.endswith((".raw", ".qcow2", ".vmdk")):
         # resolve_dst_disk_format of PVE/QemuServer.pm
         form = source.rpartition(".")[2]
-    made = allocated(kind, name, vmid, taken, form=form)
+    volid = allocated(kind, name, vmid, taken, form=form)
     if source:
-        copied = imports.copy(source, made)
+        copied = imports.copy(source, volid)
         gib = float(imports.UNKNOWN_GIB) if copied is None else copied / (1 << 30)
-    return join(made, {**given, "size": size(gib)})
+    volumes.register(volid, number_of_bytes(size(gib)))
+    made.append(volid)
+    return join(volid, {**given, "size": size(gib)})
 
 
 def cloudinit(name: str, vmid: str) -> str:
@@ -155,6 +171,7 @@ def allocated(kind: str, name: str, vmid: str, taken: set[str], *, form: str | N
     else:
         form = form or (kind == "qemu" and section.get("format")) or "raw"
         subvolume, suffix, directory = form == "subvol", f".{form}", f"{vmid}/"
+    taken = taken | volumes.taken(name, vmid)
     used = {match[1] for one in taken if (match := re.match(rf"{re.escape(name)}:.*-{vmid}-disk-(\d+)(?!.*/)", one))}
     number = next(number for number in range(256) if str(number) not in used)
     return f"{name}:{directory}{'subvol' if subvolume else 'vm'}-{vmid}-disk-{number}{suffix}"

@@ -17,6 +17,8 @@ from .errors import Failure
 from .text import decode_text, digest, encode_text
 
 GIVEN = "/etc/pve-standin-guests.json"
+ADOPTED = "/var/lib/pve-standin/volumes-adopted"
+"""Exists once the guests that the node had before its API first started have their volumes."""
 RUNNING = "/run/pve-standin-guests"
 """Which of them run: a file of each node, or for containers with processes a directory."""
 _DIRECTORIES = {"qemu": "qemu-server", "lxc": "lxc"}
@@ -124,7 +126,7 @@ def _machine(one: Config) -> Config:
         "scsi0": f"local:{one['vmid']}/vm-{one['vmid']}-disk-0.raw,iothread=1,size=1G",
         "scsihw": "virtio-scsi-single",
     }
-    return completed(one["vmid"], values)
+    return completed(values)
 
 
 def _container(one: Config) -> Config:
@@ -145,9 +147,8 @@ def _container(one: Config) -> Config:
 _FIRST = {"qemu": _machine, "lxc": _container}
 
 
-def completed(vmid: int | str, asked: Config) -> Config:
-    """What is written for a new virtual machine: names of volumes, MAC addresses, identities."""
-    values = devices.written("qemu", str(vmid), asked, set())
+def completed(values: Config) -> Config:
+    """What is written for a new virtual machine besides its settings: boot order and identities."""
     order = _bootable(values)
     qemu = ".".join(str(part) for part in ((10, 0, 13) if paths.release()[0] >= 9 else (9, 2, 0)))
     made = {

@@ -1,6 +1,6 @@
 """What stands against the migration of a guest, and the migration itself (PVE/QemuMigrate.pm, PVE/LXC/Migrate.pm).
 
-No volume is copied: the configuration moves to its new node.
+The configuration moves to its new node, and so do the local volumes, but without their data.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from .devices import Config
 from .errors import Failure
 from .guests import Guest
 from .section import Sections
+from .storage import activation, features, records, volumes
 from .storage import config as storage
-from .storage import features
 from .text import truth
 
 HA_COMMANDS = "ha/crm_commands"
@@ -81,8 +81,8 @@ def _is_mapped(family: str, name: str, node: str) -> bool:
 
 
 def unavailable_storages(sections: Sections, current: Config, node: str) -> list[str]:
-    volumes = [devices.parse(str(current[key]))[0] for key in current if devices.VOLUMES["qemu"].fullmatch(key)]
-    names = {volid.partition(":")[0] for volid in volumes if ":" in volid} & sections.ids.keys()
+    drives = [devices.parse(str(current[key]))[0] for key in current if devices.VOLUMES["qemu"].fullmatch(key)]
+    names = {volid.partition(":")[0] for volid in drives if ":" in volid} & sections.ids.keys()
     return sorted(
         name
         for name in names
@@ -176,8 +176,7 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     if error := replication.run_to(vmid, target):
         _log(f"ERROR: {error}")
         raise Failure("migration aborted")
-    if storages:
-        _rename(of, guest, storages)
+    left = _send_volumes(of, vmid, guest, target, storages or "1", replicating.replicatable(vmid) if job else [])
     if running and of == "qemu":
         _note_formats(guest)
     guests.switch(vmid, False)
@@ -187,6 +186,8 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     paths.pve(guests.file(node, vmid, of)).rename(new)
     if of == "lxc":
         containers.locate(vmid, target, str(guest.current.get("rootfs", "")))
+    for volid in left:
+        volumes.free(volid)
     replication.follow(vmid, node, target)
     if running:
         start(of, target, vmid)
@@ -209,13 +210,36 @@ def _mapped(old: str, storages: str) -> str:
     return old if new == "1" else new
 
 
-def _rename(of: str, guest: Guest, storages: str) -> None:
-    shared = {name for name, section in storage.read().ids.items() if truth(section.get("shared"))}
-    for key, value in guest.current.items():
-        old, _colon, rest = str(value).partition(":")
-        is_iso = "media=cdrom" in rest and "-cloudinit" not in rest
-        if devices.VOLUMES[of].fullmatch(key) and rest and old not in shared and not is_iso:
-            guest.current[key] = f"{_mapped(old, storages)}:{rest}"
+def _send_volumes(of: str, vmid: str, guest: Guest, target: str, storages: str, replicated: list[str]) -> list[str]:
+    """Allocate the local volumes on the target, and give the guest their names. Return those that the source has to free."""
+    local = [one for one in local_disks(guest, of) if volumes.owner(one) and not records.is_shared(one)]
+    sent = sorted(set(local) - set(replicated))
+    for volid in sent:
+        try:
+            activation.require(volid, of)
+        except Failure as error:
+            _log(f"ERROR: {error.message}")
+            raise Failure("migration aborted") from error
+    for volid in sent:
+        new = _name_on_target(of, vmid, volid, _mapped(volid.partition(":")[0], storages), target)
+        volumes.provide(new, volumes.size_of(volid), target)
+        for part in (guest.current, guest.pending, *guest.snapshots.values()):
+            for key in [key for key, value in part.items() if str(value).partition(",")[0] == volid]:
+                part[key] = new + str(part[key]).removeprefix(volid)
+    return sent
+
+
+def _name_on_target(of: str, vmid: str, volid: str, name: str, target: str) -> str:
+    """A disk gets the next free name if the target has its own (volume_import of the plugins)."""
+    old, _colon, rest = volid.partition(":")
+    if devices.on_blocks(name) and not devices.on_blocks(old):
+        rest = records.name_of(volid).rpartition(".")[0]
+    elif devices.on_blocks(old) and not devices.on_blocks(name):
+        rest = f"{volumes.owner(volid)}/{rest}.{features.format_of(volid)}"
+    taken = {one.volid for one in records.of_storage(name, vmid, target) if not one.freed}
+    if f"{name}:{rest}" in taken and "-disk-" in rest:
+        return devices.allocated(of, name, vmid, taken, form=features.format_of(volid))
+    return f"{name}:{rest}"
 
 
 def start(of: str, target: str, vmid: str) -> None:

@@ -10,7 +10,7 @@ from typing import Any
 from . import devices, faults, guests, peers, pvefiles
 from .errors import Failure
 from .storage import config as storage
-from .storage import datasets
+from .storage import datasets, records
 from .text import truth
 
 NEW = {"fail_count": 0, "last_sync": 0, "last_try": 0}
@@ -62,6 +62,7 @@ def _prepare_target(ledger: datasets.Ledger, name: str, target: str, wanted: lis
     for volid in list(there):
         if name in there[volid] and volid not in wanted:
             del there[volid]
+            records.drop(volid, target)
     return there
 
 
@@ -69,8 +70,17 @@ def _at_source(ledger: datasets.Ledger, name: str) -> dict[str, dict[str, str]]:
     return ledger.snapshots.setdefault(pvefiles.guests()[name.partition("-")[0]]["node"], {})
 
 
+def _source(volid: str, node: str) -> records.Record:
+    if record := records.get(volid, node):
+        return record
+    pool = storage.read().ids[volid.partition(":")[0]]["pool"]
+    raise Failure(f"zfs error: cannot open '{pool}/{records.name_of(volid)}': dataset does not exist")
+
+
 def _send(ledger: datasets.Ledger, name: str, target: str) -> None:
-    volumes = replicatable(name.partition("-")[0])
+    vmid = name.partition("-")[0]
+    volumes = replicatable(vmid)
+    sources = [_source(volid, pvefiles.guests()[vmid]["node"]) for volid in volumes]
     here, there = _at_source(ledger, name), _prepare_target(ledger, name, target, volumes)
     unrelated = [one for one in volumes if one in there and not there[one].items() & here.get(one, {}).items()]
     if unrelated:
@@ -78,6 +88,8 @@ def _send(ledger: datasets.Ledger, name: str, target: str) -> None:
     for volid in volumes:
         here.setdefault(volid, {})[name] = uuid.uuid4().hex
         there[volid] = dict(here[volid])
+    for record in sources:
+        records.put(record, target)
 
 
 def _clean(ledger: datasets.Ledger, name: str, job: Mapping[str, Any]) -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, unquote_plus, urlsplit
 
-from . import auth, dispatch, faults, paths, registry, requestlog, web
+from . import auth, dispatch, faults, guest_volumes, paths, registry, requestlog, web
 from .errors import ApiError
 
 PORT = int(os.environ.get("PVE_STANDIN_PORT", "8006"))
@@ -175,4 +175,5 @@ def create(port: int = PORT, address: str = "") -> web.Server:
 
 
 def serve(ready: Any = lambda: None) -> None:
+    guest_volumes.adopt()
     web.run(create(address=os.environ.get("PVE_STANDIN_LISTEN", "")), ready)

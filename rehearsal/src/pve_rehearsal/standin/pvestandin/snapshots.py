@@ -10,7 +10,9 @@ from .configs import SORTS, Sort
 from .devices import Config
 from .errors import Failure
 from .guests import Guest
+from .storage import activation
 from .storage import config as storage
+from .storage import volumes as stored
 from .text import hash_order, truth
 
 _OWN = {"snaptime", "snapstate", "vmstate", "lock", "digest", "description"}
@@ -65,6 +67,8 @@ def create(of: str, node: str, vmid: str, name: str, description: str | None, vm
     volumes = _volumes(sort, guest.current)
     if not possible(sort, guest.current):
         raise Failure("snapshot feature is not available")
+    for volid in volumes:
+        activation.require(volid, of)
     made = {**_copied(guest.current), "snaptime": int(time.time())}
     if description:
         made["description"] = description
@@ -72,6 +76,8 @@ def create(of: str, node: str, vmid: str, name: str, description: str | None, vm
         place = volumes[0].partition(":")[0] if volumes else "local"
         state = f"vm-{vmid}-state-{name}"
         made |= {"vmstate": f"{place}:{state if devices.on_blocks(place) else f'{vmid}/{state}.raw'}", **_RUNNING}
+        # __snapshot_save_vmstate of PVE/QemuConfig.pm
+        stored.provide(made["vmstate"], 2 * guests.memory(guest.current) + (500 << 20))
     guest.snapshots[name] = made
     guest.current["parent"] = name
     guests.write(node, vmid, guest, of)
@@ -100,6 +106,8 @@ def delete(of: str, node: str, vmid: str, name: str) -> None:
             del values["parent"]
             values |= {"parent": gone["parent"]} if gone.get("parent") else {}
     guests.write(node, vmid, guest, of)
+    if "vmstate" in gone:
+        stored.free(str(gone["vmstate"]))
 
 
 def rollback(of: str, node: str, vmid: str, name: str, start: bool) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from .. import configs, guests, ha, maintenance, paths, pvefiles, states, tasks
+from .. import configs, guest_volumes, guests, ha, maintenance, paths, pvefiles, states, tasks
 from ..configs import Sort
 from ..devices import Config
 from ..errors import ApiError, Failure
@@ -178,6 +178,7 @@ def start_all(ctx: Context, params: dict[str, Any]) -> str:
 def start_all_work(node: str, vms: list[str], force: bool) -> None:
     while not pvefiles.quorate():
         time.sleep(1)
+    guest_volumes.adopt()
     for vmid, known in pvefiles.guests().items():
         if known["node"] != node or (vms and vmid not in vms) or guests.running(vmid):
             continue

@@ -13,7 +13,7 @@ from ..errors import Failure, bad_parameters
 from ..permissions import Permissions
 from ..registry import Context, endpoint
 from ..section import Section
-from ..storage import config, files, placeholders, probe, volumes
+from ..storage import config, features, files, placeholders, probe, volumes
 from ..text import encode_text, truth
 from . import vzdump
 
@@ -128,12 +128,19 @@ def remove(ctx: Context, params: dict[str, Any]) -> str:
         return vzdump.remove(ctx, params)
     if kind not in files.LISTED and (owner := volumes.owner(f"{storage}:{name}")):
         Permissions().check(ctx.user, f"/storage/{storage}", ["Datastore.Allocate"])
-        return tasks.start(ctx, "imgdel", f"{owner}@{storage}", volumes.free, volid=f"{storage}:{name}")
+        return tasks.start(ctx, "imgdel", f"{owner}@{storage}", free_work, volid=f"{storage}:{name}")
     if kind not in files.LISTED or "/" in file:
         raise Failure(f"unable to parse directory volume name '{name}'")
     Permissions().check(ctx.user, f"/storage/{storage}", ["Datastore.Allocate"])
     volume = f"{storage}:{name}"
     return tasks.start(ctx, "imgdel", storage, remove_work, target=_target(section, kind, file), volume=volume)
+
+
+def free_work(volid: str) -> None:
+    if features.is_used_base(volid):
+        raise Failure(f"base volume '{volid.partition(':')[2]}' is still in use by linked clones")
+    volumes.free(volid)
+    print(f"Removed volume '{volid}'")
 
 
 def remove_work(target: str, volume: str) -> None:

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import paths
+from .. import paths, pvefiles
 from ..backups import stores
-from ..ceph import images
 from ..errors import bad_parameters
 from ..formats import VOLUME_TYPES
 from ..permissions import Permissions
@@ -86,7 +85,7 @@ def status(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     section = sections.ids[params["storage"]]
     found = probe.information(params["storage"], section)
     if not paths.is_machine() and section["type"] in ("lvm", "lvmthin", "rbd", "zfspool"):
-        # in a directory, their volumes are only names, which they always take
+        # in a directory, their volumes are only records, which they always take
         found["active"] = found["enabled"]
     return found
 
@@ -98,23 +97,25 @@ def import_metadata(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
 
 @endpoint("GET", f"{_ONE}/content")
 def content(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-    """Files, backups, and those volumes of guests that are more than a name."""
     name, kind = params["storage"], params.get("content")
+    vmid = str(params["vmid"]) if params.get("vmid") is not None else None
     section = config.get(config.read(), name)
     found = [volume for one in ([kind] if kind else files.LISTED) for volume in files.listed(name, section, one)]
-    if section["type"] == "rbd" and kind in (None, "images", "rootdir"):
-        found += [{**image, "content": "images"} for image in images.listed(name, section)]
     allowed_types = {VOLUME_TYPES.get(one, one) for one in section["content"]}
     if wanted := allowed_types & {"images", "rootdir"} & ({kind} if kind else allowed_types):
+        stores.enabled(name)
+        if section["type"] == "dir":
+            probe.activate(name, section)
+        known = pvefiles.guests()
         # list_volumes of PVE/Storage/Plugin.pm: without a container of its VMID, a volume counts as an image
-        for image in volumes.with_linked_clones(name, volumes.listed(name, section)):
-            own = "rootdir" if any(paths.at("/etc/pve/nodes").glob(f"*/lxc/{image['vmid']}.conf")) else "images"
+        for image in sorted(volumes.listed(name, section, vmid), key=lambda one: one["volid"].lower()):
+            own = "rootdir" if known.get(str(image["vmid"]), {}).get("type") == "lxc" else "images"
             found += [{**image, "content": own}] if own in wanted else []
     if "backup" in section["content"] and kind in (None, "backup"):
-        vmid, allowed = str(params["vmid"]) if "vmid" in params else None, Permissions()
+        allowed = Permissions()
         backups = stores.get(name, activate=True).listed(vmid)
         found += [one for one in backups if _may_see(allowed, ctx.user, name, one.get("vmid"))]
-    return [volume for volume in found if params.get("vmid") is None or str(params["vmid"]) == str(volume.get("vmid"))]
+    return [volume for volume in found if vmid in (None, str(volume.get("vmid")))]
 
 
 def _may_see(allowed: Permissions, user: str, storage: str, vmid: int | None) -> bool:

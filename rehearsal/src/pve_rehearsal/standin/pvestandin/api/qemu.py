@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import configs, guests, pvefiles, reservations, tasks, usercfg, vmids
+from .. import configs, devices, guests, pvefiles, reservations, tasks, usercfg, vmids
 from ..configs import MACHINE
 from ..errors import Failure, forbidden
 from ..permissions import Permissions
@@ -39,7 +39,7 @@ def create(ctx: Context, params: dict[str, Any]) -> str:
 
 
 def create_work(node: str, vmid: str, values: dict[str, Any], start: bool, pool: str | None) -> None:
-    guests.write(node, vmid, guests.Guest(guests.completed(vmid, values)))
+    guests.write(node, vmid, guests.Guest(guests.completed(devices.written("qemu", vmid, values, set()))))
     if pool:
         usercfg.join_pool(vmid, pool)
     guests.switch(vmid, start)

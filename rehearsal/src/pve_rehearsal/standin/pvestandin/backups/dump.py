@@ -15,8 +15,8 @@ from .. import configs, containers, devices, faults, guests, ha, paths, pvefiles
 from ..devices import Config
 from ..errors import ApiError, Failure
 from ..filelock import file_lock
+from ..storage import activation, extents, volumes
 from ..storage import config as storage
-from ..storage import extents, volumes
 from ..text import truth
 from . import stores
 from .model import ROOT, Backup, Interrupted, Store, interruptible
@@ -140,6 +140,9 @@ def _guest(store: Store, node: str, vmid: str, options: dict[str, Any]) -> None:
         if stopped:
             guests.switch(vmid, False)
         _log_volumes(kind, current)
+        for _slot, volid, wanted, _reason in included(kind, current):
+            if wanted:
+                activation.require(volid, kind)
         if kind == "qemu":
             _log_sections(guests.read(node, vmid))
         name = _save(store, kind, vmid, current, options)

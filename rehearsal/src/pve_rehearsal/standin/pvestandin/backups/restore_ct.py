@@ -105,7 +105,6 @@ def _allocate(vmid: str, mounts: Config, old: guests.Guest, made: set[str]) -> C
     for slot, value in named.items():
         volid = devices.parse(value)[0]
         if volid not in str(mounts[slot]):
-            volumes.allocate(volid, devices.size_of(value))
             made.add(volid)
     return named
 

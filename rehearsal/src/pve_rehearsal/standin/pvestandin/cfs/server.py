@@ -216,6 +216,7 @@ def _database(local: bool) -> MemDb:
             db.create("corosync.conf", 0, now)
             db.write("corosync.conf", 0, now, conf.read_bytes(), 0, True)
     elif db.created:
+        paths.at(guests.ADOPTED).unlink(missing_ok=True)
         for path, text in guests.given(paths.node_name()).items():
             _lay(db, path, text.encode(), now)
     return db

@@ -6,7 +6,7 @@ import sys
 from typing import Any
 
 from .. import paths, registry
-from ..commandline import Command, run
+from ..commandline import Command, exit_with_task, run
 
 
 def _show_status(data: list[dict[str, Any]]) -> None:
@@ -39,11 +39,15 @@ def _show_content(data: list[dict[str, Any]]) -> None:
 def main() -> int:
     registry.load()
     here = {"node": paths.node_name()}
+    owner = {"storage": next((word.partition(":")[0] for word in sys.argv[2:] if ":" in word), "")}
     commands = {
         "add": Command("POST", "/storage", ("type", "storage"), asked="password"),
         "set": Command("PUT", "/storage/{storage}", ("storage",), asked="password"),
         "remove": Command("DELETE", "/storage/{storage}", ("storage",)),
         "status": Command("GET", "/nodes/{node}/storage", (), here, _show_status),
         "list": Command("GET", "/nodes/{node}/storage/{storage}/content", ("storage",), here, _show_content),
+        "free": Command(
+            "DELETE", "/nodes/{node}/storage/{storage}/content/{volume}", ("volume",), here, exit_with_task, None, owner
+        ),
     }
     return run("pvesm", commands, sys.argv[1:])

@@ -1,4 +1,4 @@
-"""Volumes on ZFS, as far as replication needs them: which node has them, and with which snapshots.
+"""Volumes on ZFS, as far as replication needs them: which snapshots they have on which node.
 
 One file in /etc/pve stands for the pools and the replication state of all nodes, so that a job needs no connection to its target.
 """
@@ -6,7 +6,6 @@ One file in /etc/pve stands for the pools and the replication state of all nodes
 from __future__ import annotations
 
 import json
-import re
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -15,6 +14,7 @@ from typing import Any
 
 from .. import paths, pvefiles
 from ..errors import Failure
+from . import records
 
 _FILE = "standin-replication.json"
 
@@ -47,26 +47,13 @@ def edit() -> Iterator[Ledger]:
             pvefiles.write(_FILE, json.dumps(asdict(ledger)))
 
 
-def listed(storage: str) -> list[dict[str, Any]]:
-    """Return the volumes of this node's guests, and those that a job has left here."""
-    node = paths.node_name()
-    texts = [file.read_text() for file in paths.pve(f"nodes/{node}").glob("*/*.conf")]
-    texts += read().snapshots.get(node, {})
-    pattern = rf"(?<![\w.-]){re.escape(storage)}:((?:base[\w-]+/)?(vm|base|subvol|basevol)-(\d+)-disk-\d+)(?![\d/])"
-    rows = []
-    for name, kind, vmid in sorted(set(re.findall(pattern, "\n".join(texts)))):
-        form = "subvol" if kind.endswith("vol") else "raw"
-        rows.append({"volid": f"{storage}:{name}", "name": name, "vmid": int(vmid), "format": form, "size": 0})
-    return rows
-
-
 def destroy(volid: str) -> None:
     """A running C(zfs send) holds the snapshots of its volume."""
     node = paths.node_name()
-    if volid not in read().snapshots.get(node, {}):
-        return
-    with edit() as ledger:
-        for job in filter(ledger.is_sending, ledger.snapshots[node][volid]):
-            snapshot = f"{volid.partition(':')[2]}@__replicate_{job}__"
-            raise Failure(f"zfs error: cannot destroy snapshot {snapshot}: it's being held.")
-        del ledger.snapshots[node][volid]
+    if volid in read().snapshots.get(node, {}):
+        with edit() as ledger:
+            for job in filter(ledger.is_sending, ledger.snapshots[node][volid]):
+                snapshot = f"{volid.partition(':')[2]}@__replicate_{job}__"
+                raise Failure(f"zfs error: cannot destroy snapshot {snapshot}: it's being held.")
+            del ledger.snapshots[node][volid]
+    records.drop(volid)

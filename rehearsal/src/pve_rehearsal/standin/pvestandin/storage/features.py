@@ -35,7 +35,7 @@ def base_of(volid: str) -> str | None:
 
 
 def linked_clones(storage: str) -> list[str]:
-    """Return those that this node sees on a storage. They are only names in the configurations."""
+    """Return those on a storage that this node sees and that a guest uses."""
     node = "*" if truth(_section(storage).get("shared")) else paths.node_name()
     texts = [file.read_text() for file in paths.pve("nodes").glob(f"{node}/*/*.conf")]
     volumes = re.findall(rf"(?m)^\w+: *({re.escape(storage)}:[^,\s]+)", "\n".join(texts))

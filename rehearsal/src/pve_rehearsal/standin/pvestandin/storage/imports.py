@@ -17,8 +17,7 @@ from xml.etree import ElementTree
 
 from .. import paths, programs
 from ..errors import Failure, not_implemented
-from ..section import Section
-from . import config, files, placeholders
+from . import config, files, image_files, placeholders
 
 _SPACES = {
     "ovf": "http://schemas.dmtf.org/ovf/envelope/1",
@@ -33,12 +32,12 @@ UNKNOWN_GIB = 2
 
 
 def copy(source: str, volume: str) -> int | None:
-    """The size of the image in bytes. Only directories have files of guests: elsewhere, a volume is just a name."""
+    """The size of the image in bytes. Only directories have files of guests: elsewhere, the data is not copied."""
     storage, _colon, name = volume.partition(":")
     section = config.read().ids.get(storage, {})
     if not section.get("path") or _is_placeholder(source):
         return None
-    target = _images(section) / name
+    target = image_files.directory(section) / name
     target.parent.mkdir(parents=True, exist_ok=True)
     with _opened(source, target.parent) as (path, form):
         known = ["-f", form] if form else []
@@ -66,10 +65,6 @@ def _is_placeholder(source: str) -> bool:
     file = _file(source)
     # the second one is an OVA archive
     return placeholders.is_one(file) or placeholders.is_one(file.parent)
-
-
-def _images(section: Section) -> Path:
-    return paths.at(str(section["path"])) / str(section.get("content-dirs", {}).get("images", "images")).lstrip("/")
 
 
 @contextmanager

@@ -1,15 +1,16 @@
-"""The bytes of guests' volumes: sparse files in directories, and images on RBD (PVE/Storage/Plugin.pm, RBDPlugin.pm).
+"""The volumes of guests, and their bytes (PVE/Storage/Plugin.pm, RBDPlugin.pm).
 
-A volume is only a name until a restore, an import or a test makes its file or image. On other storages it stays a name.
+In a directory, a volume is a sparse file. On RBD, it becomes an image when it gets data. Otherwise it is only its record.
 """
 
 from __future__ import annotations
 
+import os
 import re
-import shutil
 import subprocess
 import tempfile
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import IO, Any
 
@@ -17,7 +18,8 @@ from .. import paths, programs
 from ..ceph import images
 from ..errors import Failure
 from ..section import Section
-from . import config, datasets, extents, features
+from . import config, datasets, extents, features, image_files, records
+from .records import Record, name_of
 
 _SECONDS = 120
 _QCOW2 = b"QFI\xfb"
@@ -35,23 +37,18 @@ def owner(volid: str) -> str | None:
     return match[1] if match and not volid.startswith("/") else None
 
 
-def _directory(section: Section) -> Path:
-    return paths.at(str(section["path"])) / str(section.get("content-dirs", {}).get("images", "images")).lstrip("/")
-
-
 def _section(volid: str) -> Section:
     return config.read().ids.get(volid.partition(":")[0], {})
 
 
-def _name(volid: str) -> str:
-    """Of a linked clone, without that of its base."""
-    return re.split("[:/]", volid)[-1]
-
-
 def file(volid: str) -> Path | None:
     """Where a volume of a directory is, or would be."""
-    section, vmid = _section(volid), owner(volid)
-    return _directory(section) / vmid / _name(volid) if section.get("path") and vmid else None
+    section = _section(volid)
+    if not (section.get("path") and owner(volid)):
+        return None
+    if record := records.get(volid):
+        image_files.follow(section, record)
+    return image_files.path(section, volid)
 
 
 def _on_ceph(section: Section) -> bool:
@@ -68,101 +65,173 @@ def _rbd(volid: str, *words: str, missing_ok: bool = False, **streams: Any) -> N
         raise Failure(f"rbd error: {done.stderr.decode(errors='replace').strip()}")
 
 
-def listed(storage: str, section: Section) -> list[dict[str, Any]]:
-    """Those in a directory or on ZFS, as the storage's content has them."""
-    if section.get("type") == "zfspool":
-        return datasets.listed(storage)
-    found = sorted(_directory(section).glob("[0-9]*/*")) if section.get("path") else []
-    return [
-        {
-            "volid": f"{storage}:{one.parent.name}/{one.name}",
-            "vmid": int(one.parent.name),
-            "format": one.suffix[1:],
-            "size": one.stat().st_size if one.is_file() else 0,
-            "used": one.stat().st_blocks * 512,
-            "ctime": int(one.stat().st_ctime),
-            "parent": None,
-        }
-        for one in found
-        if one.suffix in (".raw", ".qcow2", ".vmdk", ".subvol")
-    ]
+def _row(section: Section, record: Record) -> dict[str, Any]:
+    """list_images of the plugins."""
+    base, form = features.base_of(record.volid), features.format_of(record.volid)
+    row = {"volid": record.volid, "vmid": int(owner(record.volid) or 0), "format": form, "size": record.size}
+    if section.get("path"):
+        parent = f"../{record.volid.partition(':')[2].rsplit('/', 2)[0]}" if base else None
+        return {**row, "ctime": record.ctime, "parent": parent}
+    if section.get("type") in ("lvm", "lvmthin"):
+        return {**row, "ctime": str(record.ctime)}
+    return {**row, "name": name_of(record.volid), "parent": f"{base}@__base__" if base else None}
+
+
+def _files(storage: str, section: Section, vmid: str | None) -> list[dict[str, Any]]:
+    known: dict[str, Record] = {}
+    for record in records.of_storage(storage, vmid):
+        image_files.follow(section, record)
+        known |= {} if record.freed else {name_of(record.volid): record}
+    rows = []
+    for one in sorted(image_files.directory(section).glob(f"{vmid or '[0-9]*'}/*")):
+        if one.name not in known and one.suffix not in (".raw", ".qcow2", ".vmdk", ".subvol"):
+            continue
+        try:
+            status = one.stat()
+        except FileNotFoundError:
+            continue
+        size = status.st_size if one.is_file() else 0
+        record = known.get(one.name) or Record(f"{storage}:{one.parent.name}/{one.name}", size)
+        record = replace(record, size=max(size, record.size), ctime=int(status.st_ctime))
+        rows.append({**_row(section, record), "vmid": int(one.parent.name), "used": status.st_blocks * 512})
+    return rows
+
+
+def _without_images(storage: str, section: Section, vmid: str | None) -> list[dict[str, Any]]:
+    if section.get("path"):
+        return _files(storage, section, vmid)
+    return [_row(section, record) for record in records.of_storage(storage, vmid) if not record.freed]
+
+
+def listed(storage: str, section: Section, vmid: str | None = None) -> list[dict[str, Any]]:
+    """Those that this node sees, as the storage's content has them."""
+    rows = _without_images(storage, section, vmid)
+    if _on_ceph(section):
+        names = {row["name"] for row in rows}
+        rows += [one for one in images.listed(storage, section) if one["name"] not in names]
+    return [row for row in rows if vmid in (None, str(row["vmid"]))]
+
+
+def taken(storage: str, vmid: str) -> set[str]:
+    """Those whose names a new volume cannot have. Ceph is not asked."""
+    return {row["volid"] for row in _without_images(storage, _section(storage), vmid)}
+
+
+def _find(volid: str) -> dict[str, Any] | None:
+    storage, section = volid.partition(":")[0], _section(volid)
+    for lister in (_without_images, listed):
+        for row in lister(storage, section, owner(volid)):
+            if name_of(row["volid"]) == name_of(volid):
+                return row
+    return None
+
+
+def exists(volid: str) -> bool:
+    return _find(volid) is not None
+
+
+def size_of(volid: str) -> int:
+    """0 if it is lost."""
+    return int((_find(volid) or {}).get("size", 0))
 
 
 def describe(volid: str) -> dict[str, Any]:
     """Unlike the listing, this does not depend on the content types (info in PVE/API2/Storage/Content.pm)."""
-    storage, _colon, name = volid.partition(":")
-    section = config.get(config.read(), storage)
-    for row in listed(storage, section):
-        if row["volid"] != volid:
-            continue
-        if section.get("path"):
-            path = f"{section['path']}/images/{name}"
-        else:
-            path = f"{'' if row['format'] == 'subvol' else '/dev/zvol'}/{section['pool']}/{name}"
-        return {"path": path, "size": row["size"], "used": row.get("used", 0), "format": row["format"]}
-    raise Failure(f"volume_size_info on '{volid}' failed - no format")
-
-
-def with_linked_clones(storage: str, rows: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """A linked clone is listed behind the name of its base, also if it has no data here."""
-    found = {(row["vmid"], _name(row["volid"])): row for row in rows}
-    for volid in features.linked_clones(storage):
-        vmid = int(owner(volid) or 0)
-        row = found.setdefault((vmid, _name(volid)), {"vmid": vmid, "format": features.format_of(volid), "size": 0})
-        row["volid"] = volid
-    return list(found.values())
+    section, row, name = config.get(config.read(), volid.partition(":")[0]), _find(volid), name_of(volid)
+    if row is None:
+        raise Failure(f"volume_size_info on '{volid}' failed - no format")
+    if section.get("path"):
+        path = f"{section['path']}/images/{row['vmid']}/{name}"
+    elif section.get("vgname"):
+        path = f"/dev/{section['vgname']}/{name}"
+    elif section["type"] == "rbd":
+        path = f"rbd:{section.get('pool', 'rbd')}/{name}"
+    else:
+        path = f"{'' if row['format'] == 'subvol' else '/dev/zvol'}/{section.get('pool')}/{name}"
+    return {"path": path, "size": row["size"], "used": row.get("used", 0), "format": row["format"]}
 
 
 def of_guest(vmid: str, content: str) -> set[str]:
-    """The files and images with its VMID, on the storages of this node that have the content type."""
+    """Those with its VMID, on the storages of this node that have the content type."""
     found: list[dict[str, Any]] = []
     for name, section in config.read().ids.items():
         if content in section["content"] and config.enabled_here(section):
-            found += images.listed(name, section) if _on_ceph(section) else listed(name, section)
-    return {one["volid"] for one in found if str(one["vmid"]) == vmid}
+            found += listed(name, section, vmid)
+    return {one["volid"] for one in found}
+
+
+def register(volid: str, size: int) -> None:
+    """A file that is already there, such as an imported one, keeps its data."""
+    record = Record(volid, features.real_size(volid, size))
+    has_file = file(volid)
+    if not has_file or records.is_shared(volid):
+        records.put(record)
+    if has_file:
+        image_files.create(_section(volid), record)
 
 
 def allocate(volid: str, size: int) -> None:
-    if path := file(volid):
-        path.parent.mkdir(parents=True, exist_ok=True)
-        if path.suffix == ".subvol":
-            path.mkdir()
-            return
-        if path.exists():
-            raise Failure(f"disk image '{path}' already exists")
-        with path.open("xb") as stream:
-            stream.truncate(size)
-    elif _on_ceph(_section(volid)):
-        _rbd(volid, "create", "--size", f"{max(size, 1024) // 1024}K", _name(volid))
+    if (path := file(volid)) and path.exists():
+        raise Failure(f"disk image '{path}' already exists")
+    register(volid, size)
+
+
+def provide(volid: str, size: int, node: str | None = None) -> None:
+    """Allocate it on a node, unless it is there."""
+    if node in (None, paths.node_name()) or records.is_shared(volid):
+        if not exists(volid):
+            register(volid, size)
+    elif not records.get(volid, node):
+        records.put(Record(volid, features.real_size(volid, size)), node)
+
+
+def resize(volid: str, size: int) -> None:
+    if record := records.get(volid):
+        records.put(replace(record, size=features.real_size(volid, size)))
+    if (path := file(volid)) and path.is_file() and _is_raw(path):
+        os.truncate(path, size)
+    elif not record and owner(volid) and _on_ceph(_section(volid)):
+        _rbd(volid, "resize", "--no-progress", "--size", f"{size // 1024}K", name_of(volid))
 
 
 def free(volid: str) -> None:
-    if path := file(volid):
-        shutil.rmtree(path) if path.is_dir() else path.unlink(missing_ok=True)
-        if path.parent.is_dir() and not any(path.parent.iterdir()):
-            path.parent.rmdir()
-    elif owner(volid) and _on_ceph(_section(volid)):
-        _rbd(volid, "rm", "--no-progress", _name(volid), missing_ok=True)
-    else:
-        datasets.destroy(volid)
+    if file(volid):
+        image_files.forget(volid)
+        image_files.remove(_section(volid), volid)
+        return
+    if owner(volid) and _on_ceph(_section(volid)):
+        _rbd(volid, "rm", "--no-progress", name_of(volid), missing_ok=True)
+    datasets.destroy(volid)
 
 
 def rename(volid: str, new: str) -> None:
     """Within its storage."""
     if volid == new:
         return
-    if (path := file(volid)) and path.exists():
-        path.rename(path.with_name(_name(new)))
-    elif _on_ceph(_section(volid)):
-        _rbd(volid, "rename", _name(volid), _name(new), missing_ok=True)
+    path, record = file(volid), records.get(volid)
+    if path and path.exists():
+        size = size_of(volid)
+        image_files.forget(volid)
+        file(new)  # an earlier volume of that name goes first
+        path.rename(path.with_name(name_of(new)))
+        image_files.remove(_section(volid), volid)
+        register(new, size)
+    elif record and not path:
+        records.put(replace(record, volid=new))
+        records.drop(volid)
+    if _on_ceph(_section(volid)):
+        _rbd(volid, "rename", name_of(volid), name_of(new), missing_ok=True)
+
+
+def _is_raw(path: Path) -> bool:
+    with path.open("rb") as stream:
+        return stream.read(len(_QCOW2)) != _QCOW2
 
 
 def data(volid: str) -> Iterator[extents.Extent]:
     """What the guest sees on it, without the holes. Only an imported file is in qcow2 format, whatever the others' names say."""
     if (path := file(volid)) and path.is_file():
-        with path.open("rb") as stream:
-            raw = stream.read(len(_QCOW2)) != _QCOW2
-        if raw:
+        if _is_raw(path):
             yield from extents.of_file(path)
             return
         with tempfile.TemporaryDirectory(dir=path.parent) as directory:
@@ -170,7 +239,7 @@ def data(volid: str) -> Iterator[extents.Extent]:
             yield from extents.of_file(Path(directory, "raw"))
     elif _on_ceph(_section(volid)):
         with scratch() as stream:
-            _rbd(volid, "export-diff", "--no-progress", _name(volid), "-", missing_ok=True, stdout=stream)
+            _rbd(volid, "export-diff", "--no-progress", name_of(volid), "-", missing_ok=True, stdout=stream)
             stream.seek(0)
             yield from extents.read(stream)
 
@@ -187,18 +256,21 @@ def fill(volid: str, source: IO[bytes]) -> None:
                 stream.seek(offset)
                 stream.write(block)
     elif _on_ceph(_section(volid)):
-        _rbd(volid, "import-diff", "--no-progress", "-", _name(volid), input=source.read())
+        if record := records.get(volid):
+            _rbd(volid, "create", "--size", f"{max(record.size, 1024) // 1024}K", name_of(volid))
+            records.drop(volid)
+        _rbd(volid, "import-diff", "--no-progress", "-", name_of(volid), input=source.read())
     else:
         raise Failure(f"the stand-in cannot store data in '{volid}': use a directory or RBD")
 
 
 def copy(volid: str, new: str, size: int) -> None:
-    """A volume without data stays a name."""
+    """Allocate the new volume. It gets the data if its storage can hold any."""
     found = [extent for extent in data(volid) if any(extent[1])]
+    allocate(new, size)
     if found and (file(new) or _on_ceph(_section(new))):
         with scratch() as stream:
             extents.write(stream, size, found)
-            allocate(new, size)
             fill(new, stream)
 
 

@@ -1,0 +1,29 @@
+"""How the use of a lost volume fails (activate_volume of the plugins in PVE/Storage)."""
+
+from __future__ import annotations
+
+from ..errors import Failure
+from ..text import truth
+from . import config, features, records, volumes
+
+
+def require(volid: str, of: str = "qemu") -> None:
+    """Paths, images for CD drives, and storages that are not defined are taken on trust."""
+    section = config.read().ids.get(volid.partition(":")[0])
+    if section is None or not volumes.owner(volid) or volumes.exists(volid):
+        return
+    kind, name = section["type"], records.name_of(volid)
+    if kind == "lvmthin":
+        raise Failure(f"no such logical volume {section['vgname']}/{name}")
+    if kind == "lvm":
+        volume = f"{section['vgname']}/{name}"
+        raise Failure(f"can't activate LV '/dev/{volume}':   Failed to find logical volume \"{volume}\"")
+    if kind == "zfspool" and features.format_of(volid) == "subvol":
+        raise Failure(f"zfs error: cannot open '{section['pool']}/{name}': dataset does not exist")
+    if kind == "zfspool":
+        raise Failure(f"timeout: no zvol device link for '{volid.partition(':')[2]}' found after 300 sec.")
+    if kind == "rbd" and (of == "lxc" or truth(section.get("krbd"))):
+        raise Failure(f"can't map rbd volume {name}: rbd: sysfs write failed")
+    if kind == "rbd":
+        raise Failure("start failed: QEMU exited with code 1")
+    raise Failure(f"volume '{volid}' does not exist")
