@@ -22,9 +22,11 @@ options:
         C(python3-proxmoxer) and C(python3-requests).
       - V(ceph) requires C(python3-rados) where Ceph is installed.
       - V(packages) requires O(packages), V(guest_keys) requires O(guests).
+      - V(health), added in 0.6.0, looks at the node's guests and lists their storages, which may wake sleeping disks.
+        It also finds out why a storage is inactive.
     type: list
     elements: str
-    choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api]
+    choices: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api, health]
     default: [host, packages, cluster, ceph, services, storage, disks, ha, sdn, replication, guest_keys, api]
   packages:
     description: Debian packages whose versions to return.
@@ -413,7 +415,7 @@ node:
       elements: dict
       version_added: 0.5.0
     replication:
-      description: Replication jobs of this node's guests, each with C(id), and C(error) if the last run failed.
+      description: Replication jobs of this node's guests, each with C(id), and C(error) and C(target) if the last run failed.
       type: list
       elements: dict
     guest_keys:
@@ -429,6 +431,13 @@ node:
         - C(backup_fingerprint) is that of a Proxmox Backup Server on this machine.
         - C(certificates) has the remaining validity of the node's certificates in days, by file name.
       type: dict
+    readings:
+      description:
+        - Further data for P(baremetal.proxmox.verify_findings#filter), such as guests that have lost a volume. With V(health).
+        - The form of the entries may change with any release.
+      type: list
+      elements: dict
+      version_added: 0.6.0
 """
 
 import functools
@@ -531,7 +540,15 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node["sdn_runtime"] = parts
     if asked & CALLS:
         node |= _api(module, machine, asked & CALLS)
+    if "health" in asked:
+        node |= _health(machine, node)
     return {"changed": False, "node": node}
+
+
+def _health(machine: Machine, node: Any) -> Any:
+    from ..module_utils.health.sources import declared
+
+    return declared.of_node(machine, node)
 
 
 def _ceph(module: AnsibleModule, machine: Machine) -> dict[str, Any]:
@@ -556,7 +573,7 @@ def main() -> None:
             "gather": {
                 "type": "list",
                 "elements": "str",
-                "choices": PARTS,
+                "choices": [*PARTS, "health"],
                 "default": PARTS,
             },
             "packages": {"type": "list", "elements": "str", "default": []},

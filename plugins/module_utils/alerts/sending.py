@@ -31,11 +31,15 @@ _NOTIFY = Command(("perl", "-e", _SCRIPT))
 _LONGEST_TITLE = 160
 
 
-def message(place: str, node: str, troubles: Sequence[Trouble], *, ended: bool) -> dict[str, object]:
+def message(
+    place: str, node: str, troubles: Sequence[Trouble], *, ended: bool, consequences: Sequence[Trouble] = ()
+) -> dict[str, object]:
     """The end has the severity of the beginning, so that it reaches the same people."""
     severe_first = sorted(troubles, key=lambda one: (not one.severe, one.key))
     lines = [_plain(one.text) for one in severe_first]
     listing = "\n".join(f"- {line}" for line in lines)
+    if consequences:
+        listing += "\n\nAs a result:\n\n" + "\n".join(f"- {_plain(one.text)}" for one in consequences)
     heading = "These problems have ended" if ended else "New problems"
     return {
         "severity": "error" if any(one.severe for one in troubles) else "warning",

@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 import sys
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, nullcontext
 from dataclasses import replace
 from typing import TYPE_CHECKING, cast
@@ -168,20 +168,34 @@ class Round:
             self._send([one.trouble for one in ending if one.told], ended=True)
             ledger.close(ending)
             beginning = ledger.beginning()
-            self._send([one.trouble for one in beginning if one.trouble.tell == "both"], ended=False)
+            new = [one.trouble for one in beginning if one.trouble.tell == "both"]
+            self._send(new, ended=False, consequences=_guests_behind(new, ledger))
             for one in beginning:
                 one.told = True
         finally:
             self._save(ledger, path)
 
-    def _send(self, troubles: list[Trouble], *, ended: bool) -> None:
+    def _send(self, troubles: list[Trouble], *, ended: bool, consequences: Sequence[Trouble] = ()) -> None:
         if not troubles:
             return
-        data = sending.message(self.cluster.get("name") or self.name, self.name, troubles, ended=ended)
+        data = sending.message(
+            self.cluster.get("name") or self.name, self.name, troubles, ended=ended, consequences=consequences
+        )
         if not ended:
             data["text"] = f"{data['text']}\n\n{_advice(troubles)}"
         sending.send(self.machine, data)
         sys.stdout.write(f"{data['title']}\n")
+
+
+def _guests_behind(troubles: list[Trouble], ledger: Ledger) -> list[Trouble]:
+    """Return the consequences of these troubles that name guests. They get no message of their own."""
+    found = []
+    for key, incident in sorted(ledger.incidents.items()):
+        row = BY_ID.get(key.partition("/")[0])
+        is_present = not ledger.gone_for(incident) and incident.trouble.tell != "none"
+        if row and row.names_guests and is_present and any(incident.follows(one.key) for one in troubles):
+            found.append(incident.trouble)
+    return found
 
 
 def _advice(troubles: list[Trouble]) -> str:

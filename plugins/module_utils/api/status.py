@@ -23,6 +23,7 @@ VERSION_SECONDS = 10.0
 STORAGE_SECONDS = 60.0
 CALL_SECONDS = 20.0
 DAY = 86400
+NO_REASON = "not active on this node"
 
 Reader = Callable[[Client, str], dict[str, Any]]
 
@@ -93,7 +94,7 @@ def storage_states(client: Client, node: str) -> list[dict[str, Any]]:
     return [_storage(row) for row in rows]
 
 
-def hanging(machine: Machine, config: Iterable[dict[str, Any]], node: str) -> list[dict[str, Any]]:
+def hanging(machine: Machine, config: Iterable[Mapping[str, Any]], node: str) -> list[dict[str, Any]]:
     files = TimedCalls(hangs.MOUNT_SECONDS)
     found = []
     for row in config:
@@ -144,7 +145,11 @@ def _sdn(client: Client, node: str) -> dict[str, Any]:
 def _replication(client: Client, node: str) -> dict[str, Any]:
     """Replication jobs of the guests on this node (PVE/API2/Replication.pm)."""
     rows = client.get(f"/nodes/{node}/replication")
-    return {"replication": [{"id": row["id"], "error": row.get("error")} for row in rows]}
+    jobs = []
+    for row in rows:
+        target = {"target": row["target"]} if row.get("error") and "target" in row else {}
+        jobs.append({"id": row["id"], "error": row.get("error"), **target})
+    return {"replication": jobs}
 
 
 def _zone_error(client: Client, node: str, row: dict[str, Any]) -> str | None:
@@ -161,7 +166,7 @@ def _storage(row: dict[str, Any]) -> dict[str, Any]:
         "type": row["type"],
         "enabled": enabled,
         "active": active,
-        "error": "not active on this node" if enabled and not active else None,
+        "error": NO_REASON if enabled and not active else None,
     }
 
 

@@ -8,18 +8,18 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ..api import disk_health
 from ..api.client import Client
-from ..core.errors import ApiError, ProxmoxError
+from ..core.errors import ApiError
 from ..core.timed_calls import TimedCalls
 from ..node import hangs
-from ..node.hardware import bonds
 from ..node.machine import Machine
-from . import server_jobs, server_pools
+from . import server_jobs
 from .check import DAY
+from .sources import declared
+from .sources.probe import Probe
 
 Row = dict[str, Any]
 SERVICES = ("proxmox-backup", "proxmox-backup-proxy")
@@ -35,7 +35,7 @@ def read(client: Client, machine: Machine | None = None) -> dict[str, Any]:
     """RV(baremetal.proxmox.pbs_info#module:health). C(machine): the server, if this code runs on it."""
     found: Row = {"certificate_expires": certificate_expires(client)}
     if machine:
-        found["machine"] = _own_state(client, machine)
+        found["machine"] = declared.of_server(Probe(machine, services=SERVICES, server=client))
         if stores := around_hanging(machine):
             # the list of garbage collections opens each datastore
             return {**found, "datastores": stores, "jobs": []}
@@ -59,6 +59,19 @@ def certificate_expires(client: Client) -> int | None:
 def datastores(client: Client) -> list[Row]:
     """Return their space, without listing backups."""
     return [_datastore(row) for row in client.get("/status/datastore-usage")]
+
+
+def jobs_that_count(
+    jobs: Iterable[Mapping[str, Any]], stores: Sequence[Mapping[str, Any]], resting: Collection[str]
+) -> Iterator[Mapping[str, Any]]:
+    """Leave out the jobs of datastores that are in maintenance or C(resting), and those that have missed a removable disk."""
+    idle = {*resting, *(one["name"] for one in stores if one.get("maintenance"))}
+    unplugged = {one["name"] for one in stores if one.get("unplugged")}
+    for job in jobs:
+        # a job that has failed while the disk was plugged in still counts
+        missed_disk = job["store"] in unplugged and "is not mounted" in (job["result"] or "")
+        if job["store"] not in idle and not missed_disk:
+            yield job
 
 
 def around_hanging(machine: Machine) -> list[Row]:
@@ -92,21 +105,6 @@ def _configured(machine: Machine) -> dict[str, dict[str, str]]:
         name, _newline, settings = section.partition("\n")
         found[name.strip()] = dict(re.findall(r"(?m)^[ \t]+(\S+)[ \t]+(.*\S)", settings))
     return found
-
-
-def _own_state(client: Client, machine: Machine) -> Row:
-    found = disk_health.without_api(machine)
-    try:
-        zfs = server_pools.read(machine, client.get)
-    except ProxmoxError as error:
-        zfs = server_pools.Pools(errors=[str(error)])
-    found["zfs"] = zfs.pools
-    if zfs.errors:
-        found.setdefault("unread", {})["zfs"] = zfs.errors[0]
-    found["services"] = machine.services(SERVICES)
-    found["filesystems"] = machine.filesystems()
-    found["bonds"] = bonds.states(machine)
-    return {"hostname": machine.hostname, **found}
 
 
 def _full_at(row: Mapping[str, Any]) -> float | None:

@@ -16,8 +16,11 @@ FULL_PERCENT = 85
 
 
 def resources(client: Client) -> list[Row]:
+    return without_stale(client.get("/cluster/resources"))
+
+
+def without_stale(rows: list[Row]) -> list[Row]:
     """Proxmox keeps the last status of an offline node's storages and guests for five minutes."""
-    rows = client.get("/cluster/resources")
     gone = offline(rows)
     return [{**row, "status": "unknown"} if row.get("node") in gone and row["type"] != "node" else row for row in rows]
 

@@ -20,6 +20,8 @@ Data = Mapping[str, Any]
 DAY = 86400
 # Intervals in rounds of the watch. A login to the API costs a node more than all the rest of its round.
 OFTEN, SELDOM = 5, 15
+# For what wakes a sleeping disk
+HOURLY = 60
 
 
 class Consumer(Enum):
@@ -29,8 +31,9 @@ class Consumer(Enum):
 
 
 class Severity(Enum):
-    """All but a warning fail the verification. The watch sends a critical problem as an error."""
+    """All but a warning and a note fail the verification. The watch sends a critical problem as an error."""
 
+    NOTE = "note"
     WARNING = "warning"
     FAILURE = "failure"
     CRITICAL = "critical"
@@ -46,13 +49,24 @@ class Quiet(Enum):
 
 @dataclass(frozen=True)
 class Policy:
-    """The site's settings. C(known): reasons by the ID of a problem. Ages are like V(8d), and empty if not set."""
+    """The site's settings. C(known): reasons by the ID of a problem. Ages are like V(8d), and empty if not set.
+
+    C(is_deploying): the checks end a run that has done other work. C(list_running): the VMIDs and names of the guests that the
+    inventory wants to run. It is only called for a guest that does not.
+    """
 
     known: Mapping[str, str] = field(default_factory=dict)
     full_percent: int = FULL_PERCENT
     backup_age: str = ""
     intact_backup_age: str = ""
     drill_age: str = ""
+    is_deploying: bool = False
+    list_running: Callable[[], Collection[str]] = tuple
+
+    def wants_running(self, vmid: str, title: str) -> bool:
+        """C(title) ends with the name of the guest."""
+        wanted = self.list_running()
+        return vmid in wanted or title.rpartition(" ")[2] in wanted
 
 
 @dataclass(frozen=True)
@@ -82,6 +96,8 @@ class Fault:
     causes       the patterns that explain it, if not all those of the row
     patience     seconds before the watch sends it, if not the usual time
     announced    another program has sent its beginning
+    common       machines that have the same text share one sentence
+    contradicts  the inventory says otherwise, so that even a lenient row fails a deployment
     """
 
     text: str
@@ -95,6 +111,8 @@ class Fault:
     causes: Sequence[str] | None = None
     patience: float | None = None
     announced: bool = False
+    common: bool = False
+    contradicts: bool = False
 
 
 @dataclass(frozen=True)
@@ -117,6 +135,8 @@ class Check:
     rounds        its interval in the watch
     explained_by  patterns of the problems that cause it. One applies if the fault has all of its names.
     left_out      the reason for each consumer that does not use it
+    lenient       it only warns at the end of site.yml and upgrade.yml
+    names_guests  as a consequence, it comes first, keeps its hint, and is part of the alert about its cause
     """
 
     pattern: str
@@ -130,6 +150,8 @@ class Check:
     quiet: Quiet
     explained_by: Sequence[str]
     left_out: Mapping[Consumer, str]
+    lenient: bool = False
+    names_guests: bool = False
 
     @property
     def id(self) -> str:
@@ -152,12 +174,26 @@ class Rows(list[Check]):
         quiet: Quiet = Quiet.NEVER,
         explained_by: Sequence[str] = (),
         left_out: Mapping[Consumer, str] | None = None,
+        lenient: bool = False,
+        names_guests: bool = False,
     ) -> Callable[[Callable[[Reading, Context], Faults]], Check]:
         """Return a decorator that turns a function into a row."""
 
         def register(judge: Callable[[Reading, Context], Faults]) -> Check:
             row = Check(
-                pattern, reading, judge, title, advice, severity, limit, rounds, quiet, explained_by, left_out or {}
+                pattern,
+                reading,
+                judge,
+                title,
+                advice,
+                severity,
+                limit,
+                rounds,
+                quiet,
+                explained_by,
+                left_out or {},
+                lenient,
+                names_guests,
             )
             self.append(row)
             return row

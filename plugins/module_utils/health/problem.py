@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 
 from ..core.findings import Finding, one_line
@@ -33,13 +33,14 @@ class Problem:
 
     @property
     def severity(self) -> Severity:
-        if self.only_warns:
+        severity = self.fault.severity or self.check.severity
+        if self.only_warns and severity is not Severity.NOTE:
             return Severity.WARNING
-        return self.fault.severity or self.check.severity
+        return severity
 
     @property
     def fails(self) -> bool:
-        return self.severity is not Severity.WARNING and not self.accepted
+        return self.severity not in (Severity.WARNING, Severity.NOTE) and not self.accepted
 
     def as_accepted(self) -> str:
         return f"Accepted as known ({self.id}: {self.accepted}): {self}"
@@ -64,12 +65,15 @@ def reason_for(key: str, known: Mapping[str, str]) -> str:
 
 def sentences(problems: Iterable[Problem]) -> list[str]:
     """Return a sentence for each problem. Neighbors that differ only in their item share one."""
-    found: list[str] = []
-    previous = None
+    found: list[Problem] = []
     for one in problems:
-        if one.fault.item and one.fault.text == previous:
-            found[-1] += f", {one.fault.item}"
+        if one.fault.item and found and _beginning(found[-1]) == _beginning(one):
+            items = f"{found[-1].fault.item}, {one.fault.item}"
+            found[-1] = replace(found[-1], fault=replace(one.fault, item=items))
         else:
-            found.append(str(one))
-        previous = one.fault.text
-    return found
+            found.append(one)
+    return list(map(str, found))
+
+
+def _beginning(problem: Problem) -> tuple[str, str, str]:
+    return problem.host, problem.fault.text, problem.fault.hint

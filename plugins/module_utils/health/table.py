@@ -12,7 +12,7 @@ from contextlib import suppress
 
 from .check import Check, Consumer, Context, Fault, Policy, Unknown, key_from
 from .problem import Problem, reason_for
-from .rows import backups, ceph, cluster, disks, ha, machine, outlook, sdn, servers, storages
+from .rows import backups, ceph, cluster, disks, guests, ha, machine, outlook, sdn, servers, storages, volumes
 
 TABLE: tuple[Check, ...] = (
     *cluster.ROWS,
@@ -20,6 +20,8 @@ TABLE: tuple[Check, ...] = (
     *sdn.ROWS,
     *disks.ROWS,
     *storages.ROWS,
+    *volumes.ROWS,
+    *guests.ROWS,
     *ha.ROWS,
     *ceph.ROWS,
     *backups.ROWS,
@@ -68,7 +70,7 @@ class Examination:
                     node=str(names["node"]),
                     causes=_causes(row, found, names),
                     accepted=reason_for(key, self.policy.known),
-                    only_warns=only_warn,
+                    only_warns=only_warn or (row.lenient and self.policy.is_deploying and not found.contradicts),
                 )
                 self.problems.append(problem)
 

@@ -278,9 +278,18 @@ class SdnRuntimeInfo(TypedDict):
     kind: str
 
 
-class ReplicationInfo(TypedDict):
+class ReplicationInfo(TypedDict, total=False):
     id: str
     error: str | None
+    target: str
+
+
+class ReadingInfo(TypedDict):
+    """C(values): the fields of the dataclass whose name is C(kind)."""
+
+    area: str
+    kind: str
+    values: dict[str, object]
 
 
 class GuestKeyInfo(TypedDict):
@@ -347,3 +356,4 @@ class NodeInfo(TypedDict, total=False):
     replication: list[ReplicationInfo]
     guest_keys: list[GuestKeyInfo]
     api: ApiInfo
+    readings: list[ReadingInfo]

@@ -9,13 +9,17 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.core.errors import ProxmoxError
+from ...module_utils.guests.values import get_switch
 from ...module_utils.health import ceph as ceph_health
 from ...module_utils.health.check import Consumer, Policy, Severity
 from ...module_utils.health.rows.backups import FutureBackups, first_of
 from ...module_utils.health.rows.machine import Unread
+from ...module_utils.health.sources.machine import bonds_in
 from ...module_utils.health.table import Examination
 from ...module_utils.node.answer import CephInfo, NodeInfo
 from ..ceph.findings import examine_ceph
@@ -28,22 +32,39 @@ from ..report import access, ages, checks, undeclared
 from ..report.change_summary import plan_summary
 from ..report.document import Readings, report_text
 from ..validation import handover
-from ..verify.findings import bonds, examine_cluster
+from ..verify.findings import examine_cluster
 from ..verify.outcome import Outcome, outcome_of
 from ..verify.summary import summary_lines
-from . import backup, guest_system, health_policy, result_files, tracking, verify_servers
+from . import backup, guest, guest_system, health_policy, result_files, tracking, verify_servers
 from .context import SEEN, Data, Host, cached, node_of
 from .model import Call, Phase, Problem, Work
 
 _MOST_IDS = 12
+# The default of node_info, and what only the health checks need
+_PARTS = [
+    "host",
+    "packages",
+    "cluster",
+    "ceph",
+    "services",
+    "storage",
+    "disks",
+    "ha",
+    "sdn",
+    "replication",
+    "guest_keys",
+    "api",
+    "health",
+]
 
 
 def _questions(host: Host) -> Data:
     return {
+        "gather": _PARTS,
         "services": [
             *host.values["pve_verify_services"],
             *(["corosync"] if host.values["pve_verify_cluster_name"] else []),
-        ]
+        ],
     }
 
 
@@ -144,7 +165,24 @@ def _policy(host: Host) -> Policy:
         backup_age=host.values["pve_alerts_backup_max_age"],
         intact_backup_age=_ages(host).get("backup", ""),
         drill_age=_ages(host).get("drill", ""),
+        is_deploying=not verify_servers.on_request(host),
+        list_running=partial(_wanted_running, host),
     )
+
+
+@cached
+def _wanted_running(host: Host) -> set[str]:
+    """Return the VMIDs of these guests, or their names if they have none. In check mode, site.yml has started none yet."""
+    if host.run.check_mode and host.run.variables.get("__pve_site"):
+        return set()
+    try:
+        items = guest.declared(host)
+    except ProxmoxError:
+        # the validation reports such an inventory, and the health checks have to work without it
+        return set()
+    return {
+        str(one.get("vmid") or one.get("name") or one.get("hostname")) for one in items if get_switch(one, "running")
+    }
 
 
 def _node_name(host: Host, name: str) -> str:
@@ -185,7 +223,7 @@ def _outcome(host: Host, consumer: Consumer) -> Outcome:
     examination = _examine_nodes(host, consumer)
     verify_servers.examine(host, examination)
     for name, node in _nodes(host).items():
-        for bond in bonds(node):
+        for bond in bonds_in(node):
             examination.judge(bond, name, node["hostname"], only_warn=not verify_servers.on_request(host))
     others = list(verify_servers.failed_messages(host))
     if not host.run.check_mode:
@@ -266,6 +304,8 @@ def _summary(host: Host, outcome: Outcome) -> Iterator[str]:
         yield f"Warning: {text}"
     yield from _how_to_accept(outcome.warning_ids)
     yield from outcome.accepted
+    for text in outcome.notes:
+        yield f"Note: {text}"
     for name in _in_maintenance(host):
         yield f"{name} is in maintenance."
     # the run does not get to its end if all of these guests fail
@@ -314,7 +354,7 @@ def result(host: Host) -> Work:
 def _for_report(host: Host) -> tuple[Readings, list[str]]:
     """Return the readings of a report, and its problems."""
     outcome = _outcome(host, Consumer.REPORT)
-    remarks = [*outcome.warnings, *outcome.accepted]
+    remarks = [*outcome.warnings, *outcome.accepted, *outcome.notes]
     readings = replace(_readings(host), history=_earlier_runs(host), undeclared=_undeclared(host), remarks=remarks)
     return readings, outcome.failures
 

@@ -10,10 +10,12 @@ import time
 from collections.abc import Iterable, Iterator
 
 from ...module_utils.health.rows.machine import Unreachable
+from ...module_utils.health.sources.machine import bonds_in
+from ...module_utils.health.sources.source import Machines
 from ...module_utils.health.table import Examination
 from ..backups.storages import Server
 from ..report import servers
-from ..verify.findings import bonds, of_machine
+from ..verify.findings import of_machine, of_server_on_node
 from .context import Data, Host, node_of
 from .model import Call, Phase, Work
 
@@ -81,9 +83,15 @@ def examine(host: Host, examination: Examination) -> None:
         node = machine_name(host, name)
         for reading in servers.readings(found, offline, examination.now):
             examination.judge(reading, name, node)
-        if "machine" in found and name not in host.values["pve_verify_members"]:
-            for reading in (*of_machine(found["machine"]), *bonds(found["machine"])):
-                examination.judge(reading, name, node, only_warn=True)
+        if "machine" not in found:
+            continue
+        machine = found["machine"]
+        if name in host.values["pve_verify_members"]:
+            own = list(of_server_on_node(machine))
+        else:
+            own = [*of_machine(machine, Machines.SERVERS), *bonds_in(machine)]
+        for reading in own:
+            examination.judge(reading, name, node, only_warn=True)
 
 
 def failed_messages(host: Host) -> Iterator[str]:

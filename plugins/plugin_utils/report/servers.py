@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ...module_utils.core.units import age, moment, size
+from ...module_utils.health.backup_server import jobs_that_count
 from ...module_utils.health.check import typed
 from ...module_utils.health.rows.servers import Datastore, Job, certificate
 
@@ -23,20 +24,11 @@ def machine_name(host: str, health: Health) -> str:
 
 def readings(health: Health, offline: Collection[str], now: float) -> Iterator[object]:
     """Yield those for the table of health. C(offline): the datastores that the inventory has in maintenance."""
-    resting, unplugged = set(offline), set()
     for store in health["datastores"]:
-        reading = typed(Datastore, store)
-        if reading.maintenance:
-            resting.add(reading.name)
-        if reading.unplugged:
-            unplugged.add(reading.name)
-        if reading.name not in offline:
-            yield reading
-    for job in health["jobs"]:
-        # a job that has failed while the disk was plugged in still counts
-        missed_disk = job["store"] in unplugged and "is not mounted" in (job["result"] or "")
-        if job["store"] not in resting and not missed_disk:
-            yield typed(Job, job)
+        if store["name"] not in offline:
+            yield typed(Datastore, store)
+    for job in jobs_that_count(health["jobs"], health["datastores"], offline):
+        yield typed(Job, job)
     if health["certificate_expires"]:
         yield certificate(health["certificate_expires"], now)
 

@@ -6,17 +6,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ...module_utils.health.check import Data, typed
-from ...module_utils.health.rows import disks, ha
-from ...module_utils.health.rows.cluster import Corosync, Installation, Members, Quorum, Releases, Shutdown
-from ...module_utils.health.rows.machine import Api, Bond, Certificate, MissingNic, Service, Unreachable, Unread, Zone
-from ...module_utils.health.rows.storages import Replication, Storage
+from ...module_utils.health.check import Data
+from ...module_utils.health.rows import ha
+from ...module_utils.health.rows.cluster import Corosync, Installation, Members, Quorum, Releases, Shutdown, Versions
+from ...module_utils.health.rows.guests import Down
+from ...module_utils.health.rows.machine import Bond, Unreachable, Unread
+from ...module_utils.health.sources import declared
+from ...module_utils.health.sources.source import Machines
 from ...module_utils.health.table import Examination
-from ...module_utils.node import notify_worker
 from ...module_utils.node.answer import NodeInfo
-from ...module_utils.sdn import readings as sdn
 from ..cluster.members import select_speakers
 
 
@@ -32,7 +32,7 @@ def examine_cluster(
     answered = {host: node for host, node in nodes.items() if node}
     expected = [node["hostname"] for node in answered.values()]
     examination.judge(Shutdown(any(node.get("shutdown") for node in answered.values())))
-    releases = {}
+    releases, versions = {}, {}
     for host, node in nodes.items():
         if not node:
             examination.judge(Unreachable(_why_unread(results.get(host) or {})), host, names.get(host, host))
@@ -41,32 +41,31 @@ def examine_cluster(
             examination.judge(reading, host, node["hostname"])
         if node["proxmox"]["installed"]:
             releases[host] = node["proxmox"]["release"]
-    _examine_ha(examination, select_speakers(answered, cluster_name), ha_guests)
+        if version := node["proxmox"].get("version"):
+            versions[host] = version
+    speakers = select_speakers(answered, cluster_name)
+    _examine_ha(examination, speakers, ha_guests)
+    _examine_common(
+        examination, speakers, [node["hostname"] for node in answered.values() if node["cluster"]["member"]]
+    )
     examination.judge(Releases(releases))
+    examination.judge(Versions(versions))
 
 
-def bonds(machine: NodeInfo) -> list[Bond]:
-    return [typed(Bond, one) for one in machine.get("bonds", ())]
-
-
-def of_machine(machine: NodeInfo) -> Iterator[object]:
-    """Yield the readings that nodes and backup servers have in common, except for bonds."""
-    services = dict(machine["services"])
-    if machine.get("notify_worker"):
-        services[notify_worker.UNIT] = machine["notify_worker"]
-    for unit, state in services.items():
-        yield Service(unit, state, unit in machine.get("disabled", ()))
-    yield from (typed(Storage, one) for one in machine.get("storage", ()))
-    yield from (typed(Zone, one) for one in machine.get("sdn", ()))
-    yield from (typed(Replication, one) for one in machine.get("replication", ()))
-    yield from (typed(disks.FileSystem, one) for one in machine.get("filesystems", ()))
-    sentences = machine.get("missing_nics", [])
-    # the filter verify_findings also accepts answers from before 0.5.0, which have no names
-    for name, sentence in zip(machine.get("missing_nic_names") or sentences, sentences, strict=False):
-        yield MissingNic(name, sentence, bonds(machine))
-    yield from disks.readings(machine)
+def of_machine(machine: NodeInfo, machines: Machines) -> Iterator[object]:
+    """Yield the declared readings of a node or a backup server, except for bonds, which are not always judged alike."""
+    for source in declared.select(machines):
+        if Bond not in source.kinds:
+            yield from source.parse(machine)
     for part, reason in machine.get("unread", {}).items():
         yield Unread(f"{part} {machine['hostname']}", f"cannot read {part}: {reason}")
+
+
+def of_server_on_node(machine: NodeInfo) -> Iterator[object]:
+    """Yield the readings of a backup server that the node on the same machine has not taken."""
+    for source in declared.SOURCES:
+        if source.machines is Machines.SERVERS:
+            yield from source.parse(machine)
 
 
 def _of_node(node: NodeInfo, cluster_name: str, expected: Sequence[str]) -> Iterator[object]:
@@ -79,12 +78,17 @@ def _of_node(node: NodeInfo, cluster_name: str, expected: Sequence[str]) -> Iter
         yield Quorum.of(cluster)
         yield Members.of(cluster, expected)
         yield Corosync.of(cluster)
-    yield from of_machine(node)
-    for one in node.get("sdn_runtime", ()):
-        yield typed(sdn.KINDS[one["kind"]], one)
-    for name, days in node["api"]["certificates"].items():
-        yield Certificate(name, days)
-    yield typed(Api, node["api"])
+    yield from of_machine(node, Machines.NODES)
+
+
+def _examine_common(examination: Examination, speakers: Mapping[str, NodeInfo], alive: Collection[str]) -> None:
+    """Judge what one node has read for the cluster. C(alive): members that have answered, and so still run their guests."""
+    answering = [(host, node) for host, node in speakers.items() if node["api"]["answers"]]
+    for host, node in sorted(answering, key=lambda one: not one[1]["cluster"]["quorate"])[:1]:
+        for source in declared.select(Machines.CLUSTER):
+            for reading in source.parse(node):
+                if not (isinstance(reading, Down) and reading.node in alive):
+                    examination.judge(reading, host, node["hostname"])
 
 
 def _examine_ha(examination: Examination, nodes: Mapping[str, NodeInfo], wanted: Sequence[str]) -> None:

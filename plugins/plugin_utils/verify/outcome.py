@@ -6,9 +6,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from ...module_utils.health.check import Severity
 from ...module_utils.health.problem import Problem, sentences
 from ...module_utils.health.rows import cluster
 
@@ -23,6 +24,7 @@ class Outcome:
     ids: list[str]
     warning_ids: list[str]
     offline: dict[str, str]
+    notes: list[str]
 
 
 def outcome_of(found: Sequence[Problem], *, has_quorum: bool) -> Outcome:
@@ -34,17 +36,37 @@ def outcome_of(found: Sequence[Problem], *, has_quorum: bool) -> Outcome:
         consequences.setdefault(root, [])
         if root is not one:
             consequences[root].append(one)
-    failures, warnings, accepted = [], [], []
-    for root, following in consequences.items():
+    failures, warnings, notes, accepted = [], [], [], []
+    for root, following in _merged(consequences).items():
         told = _with_consequences(root, following)
         if root.accepted:
             accepted.append(told.as_accepted())
         elif root.fails:
             failures.append(told)
+        elif root.severity is Severity.NOTE:
+            notes.append(told)
         else:
             warnings.append(told)
+    failing = [root for root in consequences if root.fails]
+    warning = [root for root in consequences if root.severity is Severity.WARNING and not root.accepted]
     offline = {one.node: str(one) for one in failures if one.check is cluster.offline}
-    return Outcome(sentences(failures), sentences(warnings), accepted, _ids(failures), _ids(warnings), offline)
+    return Outcome(
+        sentences(failures), sentences(warnings), accepted, _ids(failing), _ids(warning), offline, sentences(notes)
+    )
+
+
+def _merged(consequences: Mapping[Problem, list[Problem]]) -> dict[Problem, list[Problem]]:
+    """Join the causes that several machines have in common, such as a storage whose server is away."""
+    groups: dict[object, list[Problem]] = {}
+    for root in consequences:
+        groups.setdefault(
+            (root.fault.text, root.severity) if root.fault.common and not root.accepted else root, []
+        ).append(root)
+    found = {}
+    for roots in groups.values():
+        hosts = ", ".join(dict.fromkeys(filter(None, (root.host for root in roots))))
+        found[replace(roots[0], host=hosts)] = [one for root in roots for one in consequences[root]]
+    return found
 
 
 def _ids(problems: Sequence[Problem]) -> list[str]:
@@ -77,6 +99,10 @@ def _root(problem: Problem, problems: Sequence[Problem]) -> Problem:
 def _with_consequences(root: Problem, following: Sequence[Problem]) -> Problem:
     if not following:
         return root
-    briefs = dict.fromkeys(one.fault.brief or f"{one.fault.text} {one.fault.item}".strip() for one in following)
+    ordered = sorted(following, key=lambda one: not one.check.names_guests)
+    briefs = dict.fromkeys(one.fault.brief or f"{one.fault.text} {one.fault.item}".strip() for one in ordered)
     text = f"{root.fault.text} {root.fault.item}".strip()
-    return replace(root, fault=replace(root.fault, text=f"{text}. As a result: {'; '.join(briefs)}", item=""))
+    hint = root.fault.hint or (ordered[0].fault.hint if ordered[0].check.names_guests else "")
+    return replace(
+        root, fault=replace(root.fault, text=f"{text}. As a result: {'; '.join(briefs)}", item="", hint=hint)
+    )

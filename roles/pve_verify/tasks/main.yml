@@ -24,6 +24,13 @@
       proxmox_findings: "{{ __pve_verdict.findings }}"
   run_once: true
 
+# Before the failure, because an ill cluster has warnings too
+- name: Show the cluster summary
+  ansible.builtin.debug:
+    msg: "{{ __pve_verdict.summary }}"
+  run_once: true
+  when: __pve_verdict.summary | length > 0
+
 - name: Check the health of the cluster
   ansible.builtin.assert:
     that: __pve_verdict.passed
@@ -31,9 +38,3 @@
     quiet: true
   run_once: true
   when: __pve_site is undefined
-
-- name: Show the cluster summary
-  ansible.builtin.debug:
-    msg: "{{ __pve_verdict.summary }}"
-  run_once: true
-  when: __pve_verdict.summary | length > 0

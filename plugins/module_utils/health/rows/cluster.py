@@ -94,6 +94,11 @@ class Releases:
     by_host: Mapping[str, str | None]
 
 
+@dataclass
+class Versions:
+    by_host: Mapping[str, str]
+
+
 @ROWS.add(
     "shutdown",
     Shutdown,
@@ -216,3 +221,20 @@ def releases(reading: Releases, _context: Context) -> Faults:
     if len(majors) > 1:
         found = ", ".join(f"{host} {release}" for host, release in reading.by_host.items())
         yield Fault(f"the nodes have different major releases of Proxmox VE: {found}")
+
+
+@ROWS.add(
+    "versions",
+    Versions,
+    title="The nodes have different versions of the same major release. Guests may not migrate to the older ones",
+    advice="Run upgrade.yml",
+    severity=Severity.WARNING,
+    left_out={Consumer.WATCH: "Versions differ during each upgrade"},
+)
+def versions(reading: Versions, context: Context) -> Faults:
+    hosts: dict[str, list[str]] = {}
+    for host, version in reading.by_host.items():
+        hosts.setdefault(version, []).append(host)
+    if len(hosts) > 1 and len({version.partition(".")[0] for version in hosts}) == 1:
+        found = "; ".join(f"{version} on {', '.join(names)}" for version, names in hosts.items())
+        yield Fault(f"the nodes have different versions of Proxmox VE: {found}", hint=context.check.advice)

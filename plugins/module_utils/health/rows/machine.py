@@ -16,6 +16,7 @@ CLUSTER_CA = "pve-root-ca.pem"
 _NODE_CERTIFICATE = "pve-ssl.pem"
 # pveupdate renews that one in the first night of its last 14 days
 _RENEWAL_DAYS = 2
+_MOST_PACKAGES = 10
 # These may be disabled where HA or the firewall is not used
 _OPTIONAL = ("pve-firewall", "pve-ha-crm", "pve-ha-lrm")
 
@@ -85,6 +86,20 @@ class Zone:
     zone: str
     status: str
     error: str | None
+
+
+@dataclass
+class Packages:
+    """Those that dpkg has not finished. There may be none if it was killed between two steps."""
+
+    names: Sequence[str]
+
+
+@dataclass
+class HostKey:
+    """C(file): where the cluster has a key that the node no longer has."""
+
+    file: str
 
 
 def with_reason(text: str, reason: str | None) -> str:
@@ -242,3 +257,33 @@ def sdn(reading: Zone, _context: Context) -> Faults:
     if reading.status != "available":
         text = f"SDN zone {reading.zone} is in state {reading.status}"
         yield Fault(with_reason(text, reading.error), {"zone": reading.zone})
+
+
+@ROWS.add(
+    "packages/{node}",
+    Packages,
+    title="An installation or upgrade of packages has stopped halfway",
+    advice="Run site.yml, or 'dpkg --configure -a' and 'apt-get -f install'",
+    severity=Severity.WARNING,
+    rounds=SELDOM,
+    quiet=Quiet.RUN,
+)
+def packages(reading: Packages, context: Context) -> Faults:
+    names = ", ".join(reading.names[:_MOST_PACKAGES]) + " and more" * (len(reading.names) > _MOST_PACKAGES)
+    yield Fault(
+        with_reason("dpkg was interrupted, and has left packages unconfigured", names), hint=context.check.advice
+    )
+
+
+@ROWS.add(
+    "host-key/{node}",
+    HostKey,
+    title="A node has a new SSH host key, so that migration and replication to it fail",
+    advice="If you have changed the key, run 'pvecm updatecerts' on that node",
+    rounds=SELDOM,
+    quiet=Quiet.RUN,
+    lenient=True,
+)
+def host_key(reading: HostKey, context: Context) -> Faults:
+    text = f"its SSH host key is not the one in {reading.file}, so that the other nodes cannot log in"
+    yield Fault(text, hint=context.check.advice)

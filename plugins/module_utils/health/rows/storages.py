@@ -17,6 +17,7 @@ ROWS = Rows()
 RELIEF_PERCENT = 3
 # The cluster has no record of a backup server that reboots after an upgrade
 _REBOOT_SECONDS = 600
+_NEW_CERTIFICATE = "If the server has a new certificate, run site.yml, or set the fingerprint of the storage"
 
 
 @dataclass
@@ -44,6 +45,13 @@ class Capacity:
 class Replication:
     id: str
     error: str | None
+    target: str = ""
+
+
+@dataclass
+class Unmounted:
+    storage: str
+    mount: str
 
 
 def is_filling(percent: float, names: Mapping[str, object], context: Context) -> bool:
@@ -64,7 +72,24 @@ def is_filling(percent: float, names: Mapping[str, object], context: Context) ->
 def inactive(reading: Storage, _context: Context) -> Faults:
     if reading.enabled and not reading.active:
         text = with_reason(f"storage {reading.storage} is inactive", reading.error)
-        yield Fault(text, {"storage": reading.storage}, patience=_REBOOT_SECONDS if reading.type == "pbs" else None)
+        patience = _REBOOT_SECONDS if reading.type == "pbs" else None
+        hint = _NEW_CERTIFICATE if reading.type == "pbs" and "fingerprint" in (reading.error or "") else ""
+        yield Fault(text, {"storage": reading.storage}, hint, patience=patience, common=True)
+
+
+@ROWS.add(
+    "unmounted/{storage}/{node}",
+    Unmounted,
+    title="A directory storage without `is_mountpoint` lies on a file system that is not mounted",
+    advice="Mount it, and set is_mountpoint",
+    rounds=OFTEN,
+    quiet=Quiet.RUN,
+    lenient=True,
+)
+def unmounted(reading: Unmounted, _context: Context) -> Faults:
+    text = f"{reading.mount} is not mounted, so that storage {reading.storage} fills the disk below it"
+    hint = f"Move away what has landed there, run 'mount {reading.mount}', and set 'is_mountpoint: {reading.mount}'"
+    yield Fault(text, {"storage": reading.storage}, hint)
 
 
 @ROWS.add(
@@ -93,8 +118,11 @@ def filling(reading: Capacity, context: Context) -> Faults:
     Replication,
     title="A replication job has failed",
     advice="Check 'pvesr status'",
+    explained_by=["node/{target}", "host-key/{target}", "volume/{vmid}"],
     left_out=SENT_BY_PROXMOX,
 )
 def replication(reading: Replication, _context: Context) -> Faults:
     if reading.error:
-        yield Fault(f"replication job {reading.id} failed: {reading.error}", {"job": reading.id})
+        names = {"job": reading.id, "vmid": reading.id.partition("-")[0], "target": reading.target}
+        text = f"replication job {reading.id} failed: {reading.error}"
+        yield Fault(text, names, brief=f"replication job {reading.id} fails")

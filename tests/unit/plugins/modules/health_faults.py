@@ -52,6 +52,28 @@ def stopped_watch(rack):
     rack.watching.remove("pve2")
 
 
+def guest(config="", **more):
+    return lambda rack: rack.add_guest(200, config, **more)
+
+
+def failing_moves(rack):
+    rack.add_guest(200, hastate="relocate")
+    for age in (30, 20, 10):
+        rack.add_task("vzmigrate", 200, "migration aborted", age=age)
+    rack.add_task("vzmigrate", 200, None, age=0)
+
+
+def new_host_key(rack):
+    rack.files["/etc/pve/nodes/pve2/ssh_known_hosts"] = "pve2 ssh-rsa AAAAold"
+    rack.pve2.put("etc/ssh/ssh_host_rsa_key.pub", "")
+    rack.pve2.files["/etc/ssh/ssh_host_rsa_key.pub"] = "ssh-rsa AAAAnew root@pve2\n"
+
+
+def missing_mount(rack):
+    rack.storages.append({"storage": "usb", "type": "dir", "path": "/mnt/usb/dumps", "content": "backup"})
+    rack.pve2.files["/etc/fstab"] = "LABEL=usb /mnt/usb ext4 defaults,nofail 0 2\n"
+
+
 OLD_RELEASE = sets("pve2.files", {"/usr/share/perl5/PVE/pvecfg.pm": "sub version { return '8.4.1'; }"})
 THIN = {"vg_name": "pve", "lv_name": "data", "data_percent": "5", "metadata_percent": "99"}
 POOL = {"name": "tank", "state": "DEGRADED", "children": [{"children": [{"name": "sdb", "state": "FAULTED"}]}]}
@@ -59,6 +81,9 @@ CEPHFS = {"mdsmap": {"fs_name": "fs", "metadata_pool": 1, "data_pools": [], "max
 DRILL = {"format": 1, "restores": {}, "drills": {"100": {"name": "web", "time": 1, "error": "no boot"}}}
 SNAPSHOT = {"backup-type": "ct", "backup-id": "100", "backup-time": 0, **FAILED}
 LARGE = {"/etc/pve/.vmlist": '{"ids": {"100": {"node": "pve1"}}}', "/etc/pve/local/lxc/100.conf": "memory: 20000\n"}
+UNPACKED = {
+    "/var/lib/dpkg/status": "Package: apt\nStatus: install ok installed\n\nPackage: pve-manager\nStatus: install ok unpacked\n"
+}
 SDN = "/etc/network/interfaces.d/sdn"
 TUNNEL = "iface e1\n\tbridge_ports vxlan_e1\n\niface vxlan_e1\n\tvxlan-id 7\n"
 LINKS_UP = [{"ifname": name, "flags": ["UP"]} for name in ("e1", "e2", "bond0")]
@@ -75,6 +100,26 @@ FAULTS = {
     "link/0": ("to pve3 is disconnected", sets("pve2.lost_peers", {"pve3"})),
     "qdevice": ("does not vote", sets("pve2.qdevice", "A,NV,NMW")),
     "releases": ("different major releases", OLD_RELEASE),
+    "versions": (
+        "9.2.1 on pve1, pve3; 9.2.7 on pve2",
+        sets("pve2.files", {"/usr/share/perl5/PVE/pvecfg.pm": "sub version { return '9.2.7'; }"}),
+    ),
+    "packages/pve2": ("unconfigured: pve-manager", sets("pve2.files", UNPACKED)),
+    "packages/pbs1": ("unconfigured: pve-manager", sets("pbs1.files", UNPACKED)),
+    "host-key/pve2": ("its SSH host key is not", new_host_key),
+    "unmounted/usb/pve2": ("/mnt/usb is not mounted", missing_mount),
+    "volume/200": ("g200 has lost tank:subvol-200-disk-0 (rootfs)", guest("rootfs: tank:subvol-200-disk-0,size=1G")),
+    "medium/200": ("/srv/media does not exist", guest("mp0: /srv/media,mp=/media")),
+    "orphans/tank/pve2": (
+        "no guest owns tank:vm-300-disk-0",
+        sets("pve2.api", {"storage/tank/content": [{"volid": "tank:vm-300-disk-0"}]}),
+    ),
+    "guests-down/pve2": ("down: container 200 g200", both(guest(), sets("off", {"pve2"}))),
+    "guest-needs/pve2/bridge/vmbr9": ("bridge vmbr9 does not exist", guest("net0: name=eth0,bridge=vmbr9")),
+    "paused/200": ("I/O error, QEMU has paused VM 200 g200", guest(kind="qemu", status="io-error")),
+    "lock/200": ("lock 'snapshot-delete' of container 200 g200", guest("lock: snapshot-delete")),
+    "stopped/200": ("has not started container 200 g200", guest("onboot: 1", status="stopped")),
+    "ha-retry/ct:200": ("failing to migrate container 200 g200: migration aborted", failing_moves),
     "unreachable/pve2": ("over SSH", sets("no_ssh", {"pve2"})),
     "unread/thin-pools/pve2": ("lvs does not respond", sets("pve2.programs", {"lvs": Timeout("lvs", 20)})),
     "unread/smart/pbs1": ("/dev/sda does not respond", sets("pbs1.programs", {"smartctl": Timeout("smartctl", 20)})),

@@ -177,9 +177,24 @@ class Rack:
         self.files = {"/etc/pve/corosync.conf": f"nodelist {{\n{nodes}}}\n{device}{totem}"}
         self.off, self.no_ssh, self.api, self.ceph, self.checks, self.demands = set(), set(), {}, {}, {}, {}
         self.osds_down, self.osds_out, self.mons_down = set(), set(), set()
+        self.guests, self.storages = [], [{"storage": "tank", "type": "zfspool", "content": "images,rootdir"}]
         self.backup = {"volid": "nas:backup/ct/100", "vmid": 100, "ctime": int(self.now) - 3600, "size": 1}
         self.nas = {"status": "available", "maxdisk": 100, "disk": 10}
         self.store = {"store": "store1", "used": 10, "avail": 90}
+
+    def add_guest(self, vmid, config="", *, kind="lxc", node="pve2", status="running", **row):
+        self.guests.append({"type": kind, "vmid": vmid, "node": node, "status": status, **row})
+        folder, name = ("lxc", "hostname") if kind == "lxc" else ("qemu-server", "name")
+        self.files[f"/etc/pve/nodes/{node}/{folder}/{vmid}.conf"] = f"{name}: g{vmid}\n{config}\n"
+        # otherwise, it would be reported for its missing backup
+        self.api.setdefault("/cluster/backup-info/not-backed-up", []).append({"vmid": vmid})
+
+    def add_task(self, kind, vmid="", status="OK", *, node="pve2", age=60):
+        """Without a C(status), it is still running."""
+        task = {"type": kind, "id": str(vmid), "node": node, "starttime": int(self.now - age)}
+        task |= {"status": status, "endtime": int(self.now - age + 1)} if status else {}
+        self.boxes[node].api.setdefault("tasks", []).insert(0, {"status": "RUNNING", **task})
+        self.api.setdefault("/cluster/tasks", []).append(task)
 
     @property
     def quorate(self):
@@ -188,23 +203,25 @@ class Rack:
     def _get(self, path):
         self.requests.append((self.current.hostname, path))
         nas = {"type": "storage", "storage": "nas", "shared": 1, "content": "backup", "plugintype": "nfs", **self.nas}
-        resources = [{"type": "lxc", "vmid": 100, "name": "web", "node": "pve1", "status": "running"}]
+        resources = [{"type": "lxc", "vmid": 100, "name": "web", "node": "pve1", "status": "running"}, *self.guests]
         for name in NODES:
             resources += [{"type": "node", "node": name, "status": "offline" if name in self.off else "online"}]
             resources += [{**nas, "node": name}]
         empty = "sdn/zones replication /cluster/ha/status/current /cluster/backup-info/not-backed-up /admin/gc"
         empty += " /admin/prune /admin/verify /admin/sync /admin/datastore/store1/snapshots"
+        empty += " tasks /cluster/tasks /cluster/replication qemu lxc network storage/tank/content"
         answers = {
             **{name: [] for name in empty.split()},
             "/version": {"version": "9.2", "release": "1"},
             "/cluster/resources": resources,
-            "/storage": [{"storage": "nas", "type": "nfs", "path": "/mnt/pve/nas"}],
+            "/storage": [{"storage": "nas", "type": "nfs", "path": "/mnt/pve/nas"}, *self.storages],
             "storage": [{"storage": "nas", "type": "nfs", "enabled": 1, "active": self.nas["status"] == "available"}],
             "storage/nas/content": [self.backup] if self.backup else [],
             "certificates/info": [{"filename": "pve-ssl.pem", "notafter": self.now + 99 * DAY}],
             "disks/zfs": [{"name": "tank"}],
             "disks/zfs/tank": {"name": "tank", "state": "ONLINE"},
             "lxc/100/config": {"hostname": "web"},
+            **{f"{one['type']}/{one['vmid']}/config": {} for one in self.guests},
             "/status/datastore-usage": [self.store],
             "/admin/datastore/store1/namespace": [{"ns": ""}],
             **self.api,
@@ -271,7 +288,7 @@ class Rack:
         hosts = {name: {**shared, "inventory_hostname": name, "inventory_hostname_short": name} for name in self.boxes}
         params = dict.fromkeys(("python", "mounts", "packages", "guests"), ())
         params |= {
-            "gather": set(node_info.PARTS) - {"guest_keys"},
+            "gather": {*node_info.PARTS, "health"} - {"guest_keys"},
             "services": list(machine.SERVICES),
             "quorum_timeout": 0,
         }

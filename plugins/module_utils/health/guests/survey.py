@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The guests of a cluster as one node sees them. Nothing here makes a call for a single guest."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import cached_property
+
+from ...guests.config import GuestConfig, Section
+from ...guests.guest import KINDS, Guest
+from .. import capacity, mounts
+from ..check import Data
+from ..sources.probe import Probe
+from .tasks import Task
+
+# More than the two files of the task archive hold
+_MOST_TASKS = 5000
+
+
+class Survey:
+    """C(rows): those of C(/cluster/resources) by VMID, whose status is some seconds old."""
+
+    def __init__(self, probe: Probe) -> None:
+        self.probe, self.machine, self.node = probe, probe.machine, probe.name
+        self.rows: dict[str, Data] = {str(row["vmid"]): row for row in probe.resources if row["type"] in KINDS}
+        self.guests = {vmid: Guest.from_row(self.rows[vmid]) for vmid in sorted(self.rows, key=int)}
+        self.offline = capacity.offline(probe.resources)
+        self._texts: dict[str, str] = {}
+        self._settings: dict[str, Section] = {}
+
+    def text(self, guest: Guest) -> str:
+        """Return its configuration file, which is empty if the guest has left since it was listed."""
+        if guest.vmid not in self._texts:
+            self._texts[guest.vmid] = self.machine.read(guest.config_file) or ""
+        return self._texts[guest.vmid]
+
+    def settings(self, guest: Guest) -> Section:
+        if guest.vmid not in self._settings:
+            self._settings[guest.vmid] = GuestConfig.from_file(self.text(guest)).current
+        return self._settings[guest.vmid]
+
+    def has_changed(self, guest: Guest) -> bool:
+        """Return whether a task has worked on it since its file was read, so that a finding may be outdated."""
+        return self.machine.read(guest.config_file) != self.text(guest)
+
+    def lock(self, guest: Guest) -> str:
+        return self.settings(guest).settings.get("lock", "")
+
+    def title(self, guest: Guest) -> str:
+        return f"{guest.kind.noun} {guest.vmid} {self.settings(guest).name}".strip()
+
+    def ha_state(self, guest: Guest) -> str:
+        """Return nothing for a guest that HA leaves alone."""
+        state = str(self.rows[guest.vmid].get("hastate") or "")
+        return "" if state == "ignored" else state
+
+    @cached_property
+    def own(self) -> list[Guest]:
+        return [guest for guest in self.guests.values() if guest.node == self.node and self.text(guest)]
+
+    @cached_property
+    def unmounted(self) -> dict[str, str]:
+        return mounts.find_missing(self.machine, self.probe.definitions)
+
+    @cached_property
+    def tasks(self) -> list[Task]:
+        """Those of this node since it has started, the oldest first."""
+        since = int(self.machine.boot_time())
+        rows = self.probe.client.get(f"/nodes/{self.node}/tasks", source="all", since=since, limit=_MOST_TASKS)
+        return sorted((Task.from_row(row) for row in reversed(rows)), key=lambda task: task.began)
+
+    @cached_property
+    def cluster_tasks(self) -> list[Task]:
+        """The running and the last 25 tasks of each node, also of one that has died. The oldest come first."""
+        return sorted(map(Task.from_row, self.probe.client.get("/cluster/tasks")), key=lambda task: task.began)
+
+    @cached_property
+    def _tasks_by_guest(self) -> dict[str, list[Task]]:
+        found = defaultdict(list)
+        for task in self.tasks:
+            for vmid in task.vmids:
+                found[vmid].append(task)
+        return found
+
+    def tasks_of(self, guest: Guest) -> list[Task]:
+        return self._tasks_by_guest.get(guest.vmid, [])
+
+    @cached_property
+    def _working(self) -> list[Task]:
+        return [task for task in self.tasks if task.is_working]
+
+    @cached_property
+    def working_elsewhere(self) -> list[Task]:
+        others = (task for task in self.cluster_tasks if task.node not in (self.node, *self.offline))
+        return [task for task in others if task.is_working]
+
+    def is_busy(self, guest: Guest) -> bool:
+        """Return whether a running task names the guest. That of a migration runs on the node that it comes from."""
+        if any(task.is_working for task in self.tasks_of(guest)):
+            return True
+        return self.lock(guest) == "migrate" and any(guest.vmid in task.vmids for task in self.working_elsewhere)
+
+    def may_be_busy(self, guest: Guest) -> bool:
+        return self.is_busy(guest) or any(task.may_hold(self.lock(guest)) for task in self._working)

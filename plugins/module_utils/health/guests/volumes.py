@@ -1,0 +1,170 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The volumes that the guests of this node name, compared with what its storages have (volume_list in PVE/Storage.pm)."""
+
+from __future__ import annotations
+
+import os
+from collections import defaultdict
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from ...core.errors import ProxmoxError
+from ...core.timed_calls import TimedCalls
+from ...guests.devices import Disk
+from ...guests.guest import CONTAINER, VM, Guest
+from ...guests.volume_id import VolumeId
+from ...node import hangs
+from ..rows.machine import Unread
+from ..rows.volumes import Lost, LostMedium
+from .needs import describe_storage
+from .survey import Survey
+
+LISTING_SECONDS = 15.0
+# The storages that keep the volumes of guests as files below images/VMID
+_DIRECTORIES = ("dir", "nfs", "cifs", "glusterfs")
+_SUFFIXES = (".raw", ".qcow2", ".vmdk", ".subvol")
+
+
+def split_volume(volume: str) -> list[str]:
+    """Return the names that a storage must list for a volume ID: the base of a linked clone, and the volume itself."""
+    name = volume.partition(":")[2]
+    parsed = VolumeId.parse(volume)
+    if not (parsed and parsed.template):
+        return [name]
+    parts = name.split("/")
+    middle = len(parts) // 2
+    return ["/".join(parts[:middle]), "/".join(parts[middle:])]
+
+
+def list_files(folder: Path) -> list[str]:
+    """Return the names of the volumes and ISO images of a directory storage."""
+    images = (f"{file.parent.name}/{file.name}" for file in folder.glob("images/[0-9]*/*") if file.exists())
+    media = (f"iso/{file.name}" for file in folder.glob("template/iso/*") if file.exists())
+    return [*(name for name in images if name.endswith(_SUFFIXES)), *media]
+
+
+class Contents:
+    """Lists each storage at most once. C(failures): one reading for each storage that has not answered."""
+
+    def __init__(self, survey: Survey) -> None:
+        self._survey = survey
+        self._names: dict[str, set[str] | None] = {}
+        self.failures: list[Unread] = []
+
+    def find(self, storage: str, expected: Collection[str] = ()) -> set[str] | None:
+        """Return the names of its volumes, or None if they are unknown."""
+        if storage not in self._names:
+            self._names[storage] = None
+            try:
+                if not describe_storage(self._survey, storage):
+                    self._names[storage] = self._list(storage, expected)
+            except (ProxmoxError, OSError) as error:
+                text = f"cannot list the volumes of storage {storage}: {str(error) or 'no answer'}"
+                self.failures.append(Unread(f"volumes {self._survey.node} {storage}", text, {"storage": storage}))
+        return self._names[storage]
+
+    def _list(self, storage: str, expected: Collection[str]) -> set[str]:
+        survey, definition = self._survey, self._survey.probe.definitions[storage]
+        names: set[str] = set()
+        if definition["type"] in _DIRECTORIES and not definition.get("content-dirs"):
+            # Proxmox would run qemu-img for each file
+            names.update(TimedCalls(LISTING_SECONDS).call(list_files, survey.machine.path(definition["path"])))
+            if expected and names.issuperset(expected):
+                return names
+        with survey.probe.client.limited_to(LISTING_SECONDS):
+            rows = survey.probe.client.get(f"/nodes/{survey.node}/storage/{storage}/content")
+        return names | {split_volume(row["volid"])[-1] for row in rows if row.get("content") != "backup"}
+
+
+@dataclass(frozen=True)
+class _Use:
+    guest: Guest
+    disk: Disk
+
+
+def read(survey: Survey, contents: Contents) -> Iterator[object]:
+    uses: dict[str, list[_Use]] = defaultdict(list)
+    paths = []
+    for guest in survey.own:
+        settings = survey.settings(guest)
+        for disk in settings.disks_with_memory_state.values():
+            # Proxmox creates a cloud-init drive anew at each start
+            if disk.is_cloud_init or (settings.is_template and not disk.volume):
+                continue
+            if disk.location.startswith("/"):
+                paths.append(_Use(guest, disk))
+            elif _would_be_listed(survey, disk):
+                uses[disk.needed_storage].append(_Use(guest, disk))
+    missing = []
+    for storage, own in uses.items():
+        names = contents.find(storage, {name for use in own for name in split_volume(use.disk.location)})
+        if names is None:
+            yield from _unjudged(survey, own)
+        else:
+            missing += [use for use in own if not names.issuperset(split_volume(use.disk.location))]
+    yield from _losses(survey, [*missing, *_missing_paths(survey, paths)])
+
+
+def _unjudged(survey: Survey, uses: list[_Use]) -> list[Lost]:
+    """Only the watch needs them, so that it does not report the end of an earlier loss."""
+    if not survey.probe.is_watch:
+        return []
+    return [Lost(vmid) for vmid in sorted({use.guest.vmid for use in uses})]
+
+
+def _would_be_listed(survey: Survey, disk: Disk) -> bool:
+    """A storage only lists its own types of content, and the owner of a volume decides which one that has."""
+    definition = survey.probe.definitions.get(disk.needed_storage)
+    if definition is None or int(definition.get("tagged_only") or 0):
+        return False
+    allowed = str(definition.get("content", "")).split(",")
+    volume = VolumeId.parse(disk.location)
+    if volume:
+        owner = survey.guests.get(volume.owner)
+        return (CONTAINER if owner and owner.kind is CONTAINER else VM).content in allowed
+    if disk.location.startswith(f"{disk.needed_storage}:iso/"):
+        return "iso" in allowed
+    # the plugins of other vendors have their own names
+    return definition["type"] in ("iscsi", "iscsidirect") and VM.content in allowed
+
+
+def _missing_paths(survey: Survey, uses: list[_Use]) -> Iterator[_Use]:
+    """Of devices and bind mounts."""
+    calls = TimedCalls(hangs.MOUNT_SECONDS)
+    for use in uses:
+        try:
+            if not calls.call(os.path.exists, survey.machine.path(use.disk.location)):
+                yield use
+        except TimeoutError:
+            # the others may lie on the same mount
+            return
+
+
+def _losses(survey: Survey, missing: list[_Use]) -> Iterator[object]:
+    volumes: dict[Guest, dict[str, str]] = defaultdict(dict)
+    media: dict[str, dict[str, str]] = defaultdict(dict)
+    for use in missing:
+        guest = use.guest
+        if _is_being_changed(survey, guest):
+            yield from _unjudged(survey, [use])
+        elif use.disk.volume:
+            volumes[guest][use.disk.slot] = use.disk.volume
+        else:
+            media[use.disk.location][guest.vmid] = survey.title(guest)
+    for guest, lost in volumes.items():
+        yield Lost(guest.vmid, survey.title(guest), lost)
+    for location, guests in media.items():
+        yield LostMedium(guests, location)
+
+
+def _is_being_changed(survey: Survey, guest: Guest) -> bool:
+    """A task may free a volume before it takes it out of the file. Starts and backups free none."""
+    if survey.has_changed(guest):
+        return True
+    if survey.lock(guest) not in ("", "backup") and survey.may_be_busy(guest):
+        return True
+    return any(task.is_working and task.action not in ("start", "dump") for task in survey.tasks_of(guest))

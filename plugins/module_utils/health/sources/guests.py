@@ -1,0 +1,46 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The readings of guests, whoever has created them."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+
+from ..guests import down, needs, orphans, states, volumes
+from ..guests.survey import Survey
+from ..rows.guests import Down, Failing, Lack, Locked, Paused, Stopped
+from ..rows.volumes import Lost, LostMedium, Orphans
+from .probe import Probe
+from .source import Machines, Readings, Sources
+
+SOURCES = Sources()
+# The readings of one probe share the files and the tasks
+_survey = lru_cache(maxsize=1)(Survey)
+
+
+@SOURCES.add("guests-down", Down, on=Machines.CLUSTER)
+def down_with_nodes(probe: Probe) -> Readings:
+    # without the API, because the watch takes this reading in each round
+    if down.may_have_offline_nodes(probe.machine):
+        yield from down.read(_survey(probe))
+
+
+@SOURCES.add("guests", Lack, Locked, Paused, Stopped, Failing, on=Machines.NODES)
+def own_guests(probe: Probe) -> Readings:
+    survey = _survey(probe)
+    lacks = needs.read(survey)
+    yield from lacks
+    yield from states.read(survey, lacks)
+
+
+@SOURCES.add("volumes", Lost, LostMedium, Orphans, on=Machines.NODES)
+def own_volumes(probe: Probe) -> Readings:
+    survey = _survey(probe)
+    contents = volumes.Contents(survey)
+    yield from volumes.read(survey, contents)
+    # the watch leaves the disks asleep that no guest uses
+    if not probe.is_watch:
+        yield from orphans.read(survey, contents)
+    yield from contents.failures

@@ -1,0 +1,108 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The readings of a node, apart from its guests."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, cast
+
+from ...core.errors import ProxmoxError
+from ...node import host_keys
+from ...node.hardware import nics as cards
+from ...sdn import readings as sdn_readings
+from ...sdn import runtime as sdn_runtime
+from .. import mounts as storage_mounts
+from ..check import typed
+from ..rows.machine import Api, Certificate, HostKey, MissingNic, Zone
+from ..rows.storages import Replication, Storage, Unmounted
+from . import inactive, machine
+from .probe import Blocked, Probe
+from .source import Machines, Readings, Sources
+
+if TYPE_CHECKING:
+    from ...node.answer import ApiInfo, NodeInfo
+
+SOURCES = Sources()
+
+
+def _storages_in(answer: NodeInfo) -> list[Storage]:
+    return [typed(Storage, one) for one in answer.get("storage", ())]
+
+
+@SOURCES.add("mounts", Storage, on=Machines.NODES, from_keys=_storages_in)
+def storages(probe: Probe) -> Readings:
+    yield from (typed(Storage, one) for one in inactive.with_reasons(probe))
+    if probe.hanging:
+        raise Blocked(str(probe.hanging[0]["error"]), storage=probe.hanging[0]["storage"])
+
+
+@SOURCES.add("fstab", Unmounted, on=Machines.NODES)
+def unmounted(probe: Probe) -> Readings:
+    for name, mount in storage_mounts.find_missing(probe.machine, probe.definitions).items():
+        yield Unmounted(name, mount)
+
+
+def _zones_in(answer: NodeInfo) -> list[Zone]:
+    return [typed(Zone, one) for one in answer.get("sdn", ())]
+
+
+@SOURCES.add("sdn", Zone, on=Machines.NODES, from_keys=_zones_in)
+def zones(probe: Probe) -> Readings:
+    yield from _zones_in(probe.ask("sdn"))
+
+
+def _jobs_in(answer: NodeInfo) -> list[Replication]:
+    return [typed(Replication, one) for one in answer.get("replication", ())]
+
+
+@SOURCES.add("replication", Replication, on=Machines.NODES, from_keys=_jobs_in)
+def replication(probe: Probe) -> Readings:
+    yield from _jobs_in(probe.ask("replication"))
+
+
+def _nics_in(answer: NodeInfo) -> Iterator[MissingNic]:
+    sentences = answer.get("missing_nics", [])
+    # the filter verify_findings also accepts answers from before 0.5.0, which have no names
+    for name, sentence in zip(answer.get("missing_nic_names") or sentences, sentences, strict=False):
+        yield MissingNic(name, sentence, machine.bonds_in(answer))
+
+
+@SOURCES.add("nics", MissingNic, on=Machines.NODES, from_keys=_nics_in)
+def nics(probe: Probe) -> Readings:
+    if cards.configured(probe.machine):
+        for name, sentence in cards.missing(probe.machine, cards.links(probe.machine)).items():
+            yield MissingNic(name, sentence, machine.bonds_in(machine.bonds(probe)))
+
+
+def _vnets_in(answer: NodeInfo) -> list[object]:
+    return [typed(sdn_readings.KINDS[one["kind"]], one) for one in answer.get("sdn_runtime", ())]
+
+
+@SOURCES.add("vnets", *sdn_readings.KINDS.values(), on=Machines.NODES, from_keys=_vnets_in)
+def vnets(probe: Probe) -> Readings:
+    return sdn_runtime.read(probe.machine)
+
+
+def _certificates(api: ApiInfo) -> list[Certificate]:
+    return [Certificate(name, days) for name, days in api["certificates"].items()]
+
+
+@SOURCES.add("certificates", Certificate, on=Machines.NODES, from_keys=lambda answer: _certificates(answer["api"]))
+def certificates(probe: Probe) -> Readings:
+    yield from _certificates(cast("ApiInfo", probe.ask("api")))
+
+
+@SOURCES.add("api", Api, on=Machines.NODES, from_keys=lambda answer: [typed(Api, answer["api"])])
+def api(probe: Probe) -> Readings:
+    connection = probe.connect()
+    if isinstance(connection, ProxmoxError):
+        yield Api(answers=False, error=str(connection))
+
+
+@SOURCES.add("host-key", HostKey, on=Machines.NODES)
+def host_key(probe: Probe) -> Readings:
+    if path := host_keys.find_outdated_file(probe.machine):
+        yield HostKey(path)
