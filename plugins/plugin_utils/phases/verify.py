@@ -13,6 +13,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ansible.errors import AnsibleError
+
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.guests.values import get_switch
 from ...module_utils.health import ceph as ceph_health
@@ -177,12 +179,11 @@ def _wanted_running(host: Host) -> set[str]:
         return set()
     try:
         items = guest.declared(host)
-    except ProxmoxError:
+    except (ProxmoxError, AnsibleError):
         # the validation reports such an inventory, and the health checks have to work without it
         return set()
-    return {
-        str(one.get("vmid") or one.get("name") or one.get("hostname")) for one in items if get_switch(one, "running")
-    }
+    wanted = (one for one in items if get_switch(one, "running") and "running" not in one.get("create_only", ()))
+    return {str(one.get("vmid") or one.get("name") or one.get("hostname")) for one in wanted}
 
 
 def _node_name(host: Host, name: str) -> str:

@@ -80,6 +80,7 @@ class Box(machine.Machine):
 
     def heal(self):
         self.stopped, self.programs, self.hanging, self.api = set(), {}, set(), {}
+        self.starting = set()
         self.mount_flags, self.writable, self.lost_peers, self.qdevice = 0, True, set(), "A,V,NMW"
         self.files = {
             "/proc/net/bonding/bond0": bond(("e2", "up", 1, 61)),
@@ -98,7 +99,9 @@ class Box(machine.Machine):
     def lstat(self, absolute):
         if absolute == "/etc/pve/local":
             return SimpleNamespace(st_mode=0o120755 if self.rack.quorate and self.writable else 0o120555)
-        return self.rack.files.get(absolute) or super().lstat(absolute)
+        if absolute in self.rack.files:
+            return SimpleNamespace(st_mtime=self.rack.now)
+        return super().lstat(absolute)
 
     def run(self, command, *, timeout=60, secret=None, **given):
         argv = self.argv = command.argv(given)
@@ -115,7 +118,8 @@ class Box(machine.Machine):
     def _output(self, program, given):
         lost = self.rack.off | self.lost_peers
         peers = [f"\tnodeid: {name[3]}: {'dis' * (name in lost)}connected" for name in NODES if name != self.hostname]
-        units = [f"Id={one}\nActiveState={'in' * (one[:-8] in self.stopped)}active" for one in given.get("units", ())]
+        states = dict.fromkeys(self.stopped, "inactive") | dict.fromkeys(self.starting, "activating")
+        units = [f"Id={one}\nActiveState={states.get(one[:-8], 'active')}" for one in given.get("units", ())]
         return {
             "corosync-cfgtool": "\n".join(["LINK ID 0 udp", "\taddr = 192.0.2.1", *peers]),
             "corosync-quorumtool": f"Quorate: Yes\nExpected votes: 3\nTotal votes: {3 - len(self.rack.off)}\n"
@@ -177,6 +181,7 @@ class Rack:
         self.files = {"/etc/pve/corosync.conf": f"nodelist {{\n{nodes}}}\n{device}{totem}"}
         self.off, self.no_ssh, self.api, self.ceph, self.checks, self.demands = set(), set(), {}, {}, {}, {}
         self.osds_down, self.osds_out, self.mons_down = set(), set(), set()
+        self.cut_off = set()
         self.guests, self.storages = [], [{"storage": "tank", "type": "zfspool", "content": "images,rootdir"}]
         self.backup = {"volid": "nas:backup/ct/100", "vmid": 100, "ctime": int(self.now) - 3600, "size": 1}
         self.nas = {"status": "available", "maxdisk": 100, "disk": 10}
@@ -295,7 +300,7 @@ class Rack:
         for number, name in enumerate(NODES, 1):
             self.current = self.boxes[name]
             hosts[name]["__pve_verify"] = {"unreachable": True}
-            if name not in self.off | self.no_ssh:
+            if name not in (self.off - self.cut_off) | self.no_ssh:
                 hosts[name]["__pve_verify"] = node_info.main_info(SimpleNamespace(params=params, warn=None))
                 hosts[name]["__pve_verify_host"] = {"facts": facts(number)}
         self.current = self.pve1
