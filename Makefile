@@ -387,6 +387,7 @@ acceptance-list: ## their last results
 bench: setup ## how long things take, on one rack
 	@python3 tests/bench.py
 	python3 tests/bench_guests.py
+	python3 tests/bench_health.py
 	python3 tests/bench_restore.py
 	python3 tests/bench_rehearsal.py
 

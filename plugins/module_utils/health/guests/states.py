@@ -126,7 +126,7 @@ def _explain_stop(survey: Survey, guest: Guest, *, at_boot: bool) -> tuple[Stop,
 def _was_there_at_boot(survey: Survey, guest: Guest) -> bool:
     """A clone, or a guest that has arrived while it was off, has no task of its own, but a new file."""
     if not survey.tasks:
-        return True
+        return not any(guest.vmid in task.vmids for task in survey.cluster_tasks)
     first = survey.tasks[0]
     if len(survey.tasks) > _FEWEST_KEPT_TASKS and first.action != "startall":
         return False

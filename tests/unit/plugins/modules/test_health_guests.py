@@ -442,7 +442,9 @@ def test_a_mount_point_may_be_a_link(rack):
 def test_packages_are_not_unfinished_while_apt_works(rack):
     FAULTS["packages/pve2"][1](rack)
     rack.pve2.put("var/lib/dpkg/lock-frontend", "")
-    code = "import fcntl, sys; file = open(sys.argv[1], 'w'); fcntl.lockf(file, fcntl.LOCK_EX); print(flush=True); sys.stdin.read()"
+    code = (
+        "import os, sys; os.lockf(os.open(sys.argv[1], os.O_WRONLY), os.F_LOCK, 0); print(flush=True); sys.stdin.read()"
+    )
     arguments = [sys.executable, "-c", code, rack.pve2.path("/var/lib/dpkg/lock-frontend")]
     with subprocess.Popen(arguments, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
         holder.stdout.readline()

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The health checks of guests against the stand-in's API, with guests that no module has created."""
+
+from __future__ import annotations
+
+import pytest
+
+from .standin_cluster import Cluster
+from .standin_health import problems
+
+STORAGES = """\
+dir: nas
+\tpath /nas
+\tcontent images,rootdir
+\tshared 1
+
+zfspool: tank
+\tpool tank
+\tcontent images,rootdir
+"""
+
+
+@pytest.fixture
+def cluster(tmp_path, monkeypatch):
+    made = Cluster(tmp_path, monkeypatch, STORAGES)
+    for node in made.nodes:
+        (tmp_path / node / "tank").mkdir()
+    return made
+
+
+@pytest.mark.parametrize("storage", ["nas", "tank"])
+def test_nothing_is_reported_until_a_volume_is_lost(cluster, storage):
+    disks = {"scsi0": f"{storage}:1", "efidisk0": f"{storage}:1", "ide2": f"{storage}:cloudinit"}
+    cluster.task("POST", "/nodes/pve1/qemu", vmid=9000, name="base", onboot=1, **disks)
+    cluster.task("POST", "/nodes/pve1/qemu/9000/template")
+    cluster.task("POST", "/nodes/pve1/qemu/9000/clone", newid=100, name="linked")
+    cluster.task("POST", "/nodes/pve1/qemu/9000/clone", newid=101, name="full", full=1)
+    cluster.task("POST", "/nodes/pve1/qemu/100/status/start")
+    cluster.task("POST", "/nodes/pve1/qemu/101/migrate", target="pve2")
+    assert problems(cluster) == {}
+    volume = cluster.config(101)["scsi0"].partition(",")[0]
+    cluster.task("DELETE", f"/nodes/pve2/storage/{storage}/content/{volume}")
+    ((name, text),) = problems(cluster).items()
+    assert name == "volume/101" and text.startswith(f"pve2: VM 101 full has lost {volume} (scsi0)")
+
+
+def test_the_volumes_of_a_lost_configuration_are_noted(cluster):
+    cluster.task("POST", "/nodes/pve2/qemu", vmid=100, scsi0="tank:1", scsi1="nas:1")
+    (cluster.pve / "nodes/pve2/qemu-server/100.conf").unlink()
+    assert problems(cluster).keys() == {"orphans/nas", "orphans/tank/pve2"}
+
+
+def test_the_guests_of_a_dead_node_are_named(cluster):
+    cluster.task("POST", "/nodes/pve3/qemu", vmid=100, name="web", scsi0="tank:1", start=1, onboot=1)
+    cluster.set_offline("pve3")
+    assert "these guests are down: VM 100 web" in problems(cluster)["guests-down/pve3"]
