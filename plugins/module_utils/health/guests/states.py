@@ -21,8 +21,6 @@ STARTS = ("start", "reboot")
 _STOPS = ("stop", "shutdown", "suspend", "rollback", "create", "restore", "migrate", "destroy")
 # PVE/API2/Nodes.pm starts the guests at boot from this unit
 _BOOT_UNIT = "pve-guests"
-# The archive only drops tasks once it has more (PVE/RESTEnvironment.pm)
-_FEWEST_KEPT_TASKS = 300
 _FAILED_ATTEMPTS = 3
 # HA tries again within seconds
 _RETRY_SECONDS = 300
@@ -127,11 +125,10 @@ def _was_there_at_boot(survey: Survey, guest: Guest) -> bool:
     """A clone, or a guest that has arrived while it was off, has no task of its own, but a new file."""
     if not survey.tasks:
         return not any(guest.vmid in task.vmids for task in survey.cluster_tasks)
-    first = survey.tasks[0]
-    if len(survey.tasks) > _FEWEST_KEPT_TASKS and first.action != "startall":
-        return False
+    # without this task, the archive may also have dropped the one that has stopped the guest
+    boot = next((task for task in survey.tasks if task.action == "startall"), None)
     file = survey.machine.lstat(guest.config_file)
-    return file is not None and file.st_mtime < first.began
+    return boot is not None and file is not None and file.st_mtime < boot.began
 
 
 def _failing(survey: Survey) -> Iterator[Failing]:
