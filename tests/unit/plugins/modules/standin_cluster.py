@@ -6,14 +6,16 @@
 
 import contextlib
 import json
+import os
 import shutil
+import time
 from types import SimpleNamespace
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files, records
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import cluster
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
-from pvestandin import dispatch, guests, peers, proxy, pvefiles
+from pvestandin import dispatch, faults, guests, ha, peers, proxy, pvefiles, tasks
 
 
 class Killed(BaseException):
@@ -53,6 +55,68 @@ class Cluster(StandIn):
         self.write(
             ".members", json.dumps({"nodename": self.nodes[0], "version": 1, "cluster": cluster, "nodelist": members})
         )
+
+    def start_ha(self):
+        """The manager runs. It acts in C(rounds)."""
+        for node in self.nodes:
+            (self.base / node / "run").mkdir(exist_ok=True)
+            (self.base / node / "run/pve-ha-crm.pid").write_text(str(os.getpid()))
+
+    def rounds(self, count=1):
+        for node in [one for one in self.nodes if one not in self.offline] * count:
+            with self.on(node):
+                peers.forget()
+                ha.turn(node)
+
+    def kill(self, node, seconds=0):
+        """The node lost power so many seconds ago. Call it again to let more time pass, and C(set_offline()) to boot it."""
+        if node not in self.offline:
+            with self.on(node):
+                ha.turn(node)
+            shutil.rmtree(self.base / node / guests.RUNNING.lstrip("/"), ignore_errors=True)
+            self.set_offline(*self.offline, node)
+        status = {**ha.lrm_status(node), "timestamp": int(time.time()) - seconds}
+        self.write(f"nodes/{node}/lrm_status", json.dumps(status))
+        peers.forget()
+        ha.manager_status()
+
+    def pause(self, vmid, reason="io-error"):
+        """QEMU stops a running VM."""
+        with self.on(self.node_of(vmid)):
+            guests.set_run_state(vmid, reason)
+        peers.forget()
+
+    def during(self, look, method, path, **params):
+        """Run somebody else's task, and return what C(look()) returns while the task runs and has its locks."""
+        seen, tasks_now, run = [], [], tasks.run
+
+        def noted(job):
+            tasks_now.append(tasks.decode(job["upid"]))
+            run(job)
+
+        def wait(_seconds):
+            task = tasks_now[0]
+            with self._monkeypatch.context() as meanwhile:
+                meanwhile.setattr(tasks.Task, "running", property(lambda one: one == task))
+                tasks.tasklist.update(task)
+                with self.on(self.nodes[0]):
+                    peers.forget()
+                    try:
+                        seen.append((look(), None))
+                    except Exception as error:  # the task would take it for its own
+                        seen.append((None, error))
+
+        delays = iter([1.0])
+        with self._monkeypatch.context() as held:
+            held.setattr(tasks, "run", noted)
+            held.setattr(faults, "wait", wait)
+            held.setattr(faults, "duration", lambda subject: next(delays, 0.0) if subject.startswith("TASK ") else 0.0)
+            self.task(method, path, **params)
+        peers.forget()
+        ((result, error),) = seen
+        if error:
+            raise error
+        return result
 
     @contextlib.contextmanager
     def on(self, node):

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
-from . import containers, devices, guest_volumes, guests, passwords, paths, pvefiles, tasks, usercfg
+from . import containers, devices, faults, guest_volumes, guests, passwords, paths, pvefiles, tasks, usercfg
 from .devices import Config
 from .errors import ApiError, Failure, bad_parameters
 from .filelock import file_lock
@@ -282,6 +282,9 @@ def destroy(of: str, node: str, vmid: str, unreferenced: bool = False) -> None:
             if of == "lxc":
                 raise
             tasks.warn(f"Could not remove disk '{volid}', check manually: {error.message}")
+    if seconds := faults.duration(f"TASK {'vz' if of == 'lxc' else 'qm'}destroy {vmid}"):
+        pvefiles.write(guests.file(node, vmid, of), "lock: destroyed\n")
+        faults.wait(seconds)
     pvefiles.remove(guests.file(node, vmid, of))
     pvefiles.remove(f"firewall/{vmid}.fw")
     usercfg.leave_pool(vmid)

@@ -34,9 +34,14 @@ def task_failure(kind: str) -> str | None:
 
 def pause(kind: str, vmid: str) -> None:
     """In the midst of a backup or restore: a delay that matches `TASK qmrestore 100` gives a test time to kill it."""
-    if rule := _take(f"TASK {kind} {vmid}", ("delay",)):
-        print("paused by a fault")
-        time.sleep(float(rule["seconds"]))
+    if seconds := duration(f"TASK {kind} {vmid}"):
+        wait(seconds)
+
+
+def wait(seconds: float) -> None:
+    """In a task that a fault delays."""
+    print("paused by a fault")
+    time.sleep(seconds)
 
 
 def duration(subject: str) -> float:

@@ -20,7 +20,7 @@ GIVEN = "/etc/pve-standin-guests.json"
 ADOPTED = "/var/lib/pve-standin/volumes-adopted"
 """Exists once the guests that the node had before its API first started have their volumes."""
 RUNNING = "/run/pve-standin-guests"
-"""Which of them run: a file of each node, or for containers with processes a directory."""
+"""Which of them run: a file of each node, or for containers with processes a directory. A paused VM has its reason in it."""
 _DIRECTORIES = {"qemu": "qemu-server", "lxc": "lxc"}
 _PENDING = {"qemu": "PENDING", "lxc": "pve:pending"}
 _VARIABLE = "lxc.environment.runtime"
@@ -183,6 +183,22 @@ def running(vmid: int | str) -> bool:
     return (paths.at(RUNNING) / str(vmid)).exists()
 
 
+def run_state(vmid: int | str) -> str:
+    """As QEMU names it: running, paused or io-error. Otherwise stopped."""
+    try:
+        return (paths.at(RUNNING) / str(vmid)).read_text().strip() or "running"
+    except IsADirectoryError:
+        return "running"
+    except FileNotFoundError:
+        return "stopped"
+
+
+def set_run_state(vmid: int | str, state: str) -> None:
+    if not running(vmid):
+        raise Failure(f"VM {vmid} not running")
+    (paths.at(RUNNING) / str(vmid)).write_text(state)
+
+
 def switch(vmid: int | str, on: bool) -> None:
     """A guest that runs is started again."""
     if containers.home(vmid).exists():
@@ -190,12 +206,11 @@ def switch(vmid: int | str, on: bool) -> None:
         return
     marker = paths.at(RUNNING) / str(vmid)
     marker.parent.mkdir(parents=True, exist_ok=True)
-    marker.touch() if on else marker.unlink(missing_ok=True)
+    marker.write_text("") if on else marker.unlink(missing_ok=True)
 
 
-def summary(vmid: str, known: Config) -> Config:
-    """What pvestatd tells of a guest. Only its own node knows that it runs."""
-    kind, values = known["type"], read(known["node"], vmid, known["type"]).current
+def summary(vmid: str, kind: str, values: Config) -> Config:
+    """What pvestatd tells of a guest, without its status."""
     zero = ("cpu", "disk", "diskread", "diskwrite", "mem", "netin", "netout", "uptime")
     return {
         **dict.fromkeys(zero, 0),
@@ -204,9 +219,7 @@ def summary(vmid: str, known: Config) -> Config:
         "maxdisk": disk_size(kind, values),
         "maxmem": memory(values),
         "name": name(vmid, kind, values),
-        "status": "running" if known["node"] == paths.node_name() and running(vmid) else "stopped",
         "template": int(values.get("template", 0)),
-        **({"tags": values["tags"]} if values.get("tags") else {}),
     }
 
 

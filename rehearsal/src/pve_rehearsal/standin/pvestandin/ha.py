@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import unquote
 
-from . import daemon, migration, paths, pvefiles, schema
+from . import daemon, last_reports, migration, paths, pvefiles, schema
 from .errors import ApiError, Failure
 from .section import OPTIONAL, REQUIRED, SectionConfig, Sections
 from .text import digest, encode_text, split_list, truth
@@ -136,6 +136,7 @@ def _write_lrm(node: str, mode: str) -> None:
         if pvefiles.quorate():
             # the manager asks the cluster's file system for the release
             status = {**_lrm_work(node, mode), "mode": mode, "standin-release": paths.release()[0]}
+            status[last_reports.KEY] = last_reports.make()
             pvefiles.write(_lrm_file(node), json.dumps({**status, "timestamp": int(time.time())}))
 
 
@@ -164,12 +165,19 @@ def _uid(service: str, entry: dict[str, Any]) -> str:
 
 def turn(node: str) -> None:
     """One round of the HA stack on a node."""
-    from . import maintenance  # which needs this module
+    from . import ha_fencing, maintenance  # which need this module
 
     def report(own: str) -> None:
         _write_lrm(own, maintenance.mode(own))
 
-    for work in (maintenance.take_requests, report, maintenance.carry_out, migration.carry_out, _migrate_groups):
+    for work in (
+        maintenance.take_requests,
+        report,
+        ha_fencing.recover,
+        maintenance.carry_out,
+        migration.carry_out,
+        _migrate_groups,
+    ):
         with contextlib.suppress(*_UNREADABLE):
             work(node)
 
@@ -246,7 +254,7 @@ def manager_runs() -> bool:
 
 def manager_status() -> dict[str, Any]:
     """What the manager has written. It writes when there is something to manage; here, when it is asked for."""
-    from . import maintenance  # which needs this module
+    from . import ha_fencing, maintenance  # which need this module
 
     text = pvefiles.read(STATUS)
     status: dict[str, Any] = json.loads(text) if text.strip() else {}
@@ -259,11 +267,13 @@ def manager_status() -> dict[str, Any]:
         online = sorted(name for name, entry in nodes.items() if entry.get("online"))
         requests = {name: {} for name in status.get("node_request", ())}
         requests |= {name: {"maintenance": 1} for name in notes["nodes"]}
+        master, services = status.get("master_node"), _services(notes, online)
+        fenced = {one["node"]: "fence" for one in services.values() if one["state"] == "fence"}
         status = {
-            "master_node": status.get("master_node") or online[0],
-            "node_status": {name: _node_state(name, name in online) for name in sorted(nodes)},
+            "master_node": master if master and not ha_fencing.is_fenced(master) else online[0],
+            "node_status": {name: fenced.get(name) or _node_state(name, name in online) for name in sorted(nodes)},
             **({"node_request": requests} if requests else {}),
-            "service_status": _services(notes, online),
+            "service_status": services,
             "timestamp": int(time.time()),
         }
         if notes["disarm"]:
@@ -290,7 +300,7 @@ def _node_state(node: str, online: bool) -> str:
 
 
 def _services(notes: dict[str, Any], online: list[str]) -> dict[str, Any]:
-    from . import ha_power  # which needs this module
+    from . import ha_fencing, ha_power  # which need this module
 
     known, moved = pvefiles.guests(), notes["services"]
     found = {}
@@ -303,6 +313,8 @@ def _services(notes: dict[str, Any], online: list[str]) -> dict[str, Any]:
             entry = dict(move)
         elif lrm_status(node).get("mode") == "restart" or notes["disarm"] == "freeze":
             entry = {"node": node, "state": "freeze"}
+        elif not notes["disarm"] and (fencing := ha_fencing.state(node, step, section)):
+            entry = {"node": node, "state": fencing}
         else:
             entry = {"node": node, **ha_power.SHOWN[step]}
         found[name] = {

@@ -6,11 +6,11 @@ in the notes of maintenance.py. A service without one, which a test has written 
 
 from __future__ import annotations
 
-import contextlib
 from typing import Any
 
-from . import configs, guests, ha, pvefiles
+from . import configs, guests, ha, pvefiles, tasks
 from .errors import Failure
+from .storage.activation import Lost
 
 QUEUED, STARTING, RUNNING, STOPPING, STOPPED = "queued", "starting", "running", "request_stop", "stopped"
 ERROR = "error"
@@ -36,7 +36,8 @@ def step(notes: dict[str, Any], service: str, section: dict[str, Any]) -> str:
 def advance(node: str, service: str, reached: str, section: dict[str, Any]) -> str:
     """The next step of a service on its own node.
 
-    A start that fails is an error if the service may not be relocated. Otherwise it is tried again, here on the same node.
+    A start that fails is an error if a volume is lost, or if the service may not be relocated. Otherwise it is tried again,
+    here on the same node.
     """
     vmid = service.partition(":")[2]
     if reached == ERROR:
@@ -49,16 +50,23 @@ def advance(node: str, service: str, reached: str, section: dict[str, Any]) -> s
         return STOPPED if reached == STOPPED else STOPPING
     if reached in (QUEUED, STOPPED):
         return STARTING
-    start(node, vmid)
+    if error := start(node, vmid):
+        for _attempt in range(1 + int(section.get("max_restart", 1))):
+            tasks.note_failure(node, "qmstart" if service.startswith("vm:") else "vzstart", vmid, error)
+        return ERROR
     if guests.running(vmid):
         return RUNNING
     return ERROR if str(section.get("max_relocate")) == "0" else STARTING
 
 
-def start(node: str, vmid: str) -> None:
+def start(node: str, vmid: str) -> str | None:
+    """Return the error if a volume is lost."""
     if not guests.running(vmid):
-        with contextlib.suppress(Failure):
+        try:
             configs.start(pvefiles.guests()[vmid]["type"], node, vmid)
+        except Failure as error:
+            return error.message if isinstance(error, Lost) else None
+    return None
 
 
 def take_stop(notes: dict[str, Any], service: str) -> None:

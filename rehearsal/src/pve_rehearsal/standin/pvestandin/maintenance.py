@@ -72,6 +72,11 @@ def note_step(service: str, step: str | None) -> None:
     _note("steps", service, step)
 
 
+def forget_move(service: str) -> None:
+    for kind in ("moving", "arrived"):
+        _note(kind, service, None)
+
+
 def requests() -> list[str]:
     """The commands that any node may take."""
     return [line for line in pvefiles.read(migration.HA_COMMANDS).splitlines() if not line.startswith("migrate ")]

@@ -38,7 +38,7 @@ def forward(call: Call, node: str, address: str) -> Result:
         return _request(node, address, call.method, call.path, call.params, headers)
     except (OSError, http.client.HTTPException, ValueError, _Unreachable) as error:
         connected = isinstance(error, (http.client.HTTPException, TimeoutError, ValueError))
-        return (596 if connected else 595), None, str(error), None, {}
+        return (596 if connected else 595), None, getattr(error, "strerror", None) or str(error), None, {}
 
 
 def _request(

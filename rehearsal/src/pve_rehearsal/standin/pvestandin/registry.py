@@ -67,6 +67,7 @@ MODULES = (
     "guest_copies",
     "guest_migration",
     "qemu",
+    "qemu_pause",
     "lxc",
     "acme",
     "node_certificates",

@@ -7,13 +7,14 @@ import uuid
 from collections.abc import Mapping
 from typing import Any
 
-from . import devices, faults, guests, peers, pvefiles
+from . import calendar, devices, faults, guests, peers, pvefiles
 from .errors import Failure
 from .storage import config as storage
 from .storage import datasets, records
 from .text import truth
 
 NEW = {"fail_count": 0, "last_sync": 0, "last_try": 0}
+_DURATION = 0.5
 
 
 def replicatable(vmid: str) -> list[str]:
@@ -37,7 +38,7 @@ def run(name: str, job: Mapping[str, Any]) -> str | None:
     """Replicate, or clean up for a job that is marked for removal. Return the error."""
     with datasets.edit() as ledger:
         state = ledger.states.setdefault(name, dict(NEW))
-        state["last_try"] = int(time.time())
+        state.update(last_try=int(time.time()), duration=_DURATION)
         try:
             if message := faults.task_failure(f"replication {name}"):
                 raise Failure(message)
@@ -48,7 +49,11 @@ def run(name: str, job: Mapping[str, Any]) -> str | None:
         except Failure as error:
             state.update(fail_count=state["fail_count"] + 1, error=error.message)
             return error.message
-        ledger.states[name] = {**NEW, "last_try": state["last_try"], "last_sync": state["last_try"]}
+        ledger.states[name] = {
+            **NEW,
+            **dict.fromkeys(("last_try", "last_sync"), state["last_try"]),
+            "duration": _DURATION,
+        }
         ledger.sending[name] = time.monotonic() + faults.duration(f"replication {name}")
     return None
 
@@ -56,7 +61,15 @@ def run(name: str, job: Mapping[str, Any]) -> str | None:
 def _prepare_target(ledger: datasets.Ledger, name: str, target: str, wanted: list[str]) -> dict[str, dict[str, str]]:
     """Destroy the job's volumes that the guest no longer has, and return the others."""
     if target not in peers.online():
-        command = f"/usr/bin/ssh -o 'HostKeyAlias={target}' -- pvesr prepare-local-job {name}"
+        options = (
+            "BatchMode=yes",
+            f"HostKeyAlias={target}",
+            f"UserKnownHostsFile=/etc/pve/nodes/{target}/ssh_known_hosts",
+            "GlobalKnownHostsFile=none",
+        )
+        ssh = ["/usr/bin/ssh -e none", *(f"-o '{one}'" for one in options), f"root@{pvefiles.node_address(target)}"]
+        since = f"--last_sync {ledger.states[name]['last_sync']}"
+        command = " ".join([*ssh, "-- pvesr prepare-local-job", name, *wanted, since])
         raise Failure(f"command '{command}' failed: exit code 255")
     there = ledger.snapshots.setdefault(target, {})
     for volid in list(there):
@@ -68,6 +81,24 @@ def _prepare_target(ledger: datasets.Ledger, name: str, target: str, wanted: lis
 
 def _at_source(ledger: datasets.Ledger, name: str) -> dict[str, dict[str, str]]:
     return ledger.snapshots.setdefault(pvefiles.guests()[name.partition("-")[0]]["node"], {})
+
+
+def next_sync(job: Mapping[str, Any], state: Mapping[str, Any]) -> int:
+    """job_status of PVE/ReplicationState.pm. Schedules start no run here, so that of a healthy job counts from now."""
+    if job.get("remove_job"):
+        return 1
+    online, failures = job["target"] in peers.online(), int(state["fail_count"])
+    if failures:
+        return int(state["last_try"]) + 60 * (5 * failures if failures <= 3 else 30) if online else 0
+    since = int(time.time()) if online and state["last_try"] else int(state["last_try"])
+    return calendar.parse(str(job.get("schedule", "*/15"))).next_after(since) or 0
+
+
+def is_due(job: Mapping[str, Any], state: Mapping[str, Any]) -> bool:
+    """New jobs, retries, and the scheduled run that notices that the target is gone."""
+    if truth(job.get("disable")) or job.get("remove_job"):
+        return False
+    return not state["last_try"] or 0 < next_sync(job, state) <= time.time()
 
 
 def _source(volid: str, node: str) -> records.Record:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from . import guests, paths, peers, pvefiles, states
+from . import guests, last_reports, paths, peers, pvefiles, states
 from .section import Section
 from .text import hash_order, truth
 
@@ -14,7 +14,8 @@ def node(name: str, *, stats: bool = True) -> dict[str, Any]:
     members = pvefiles.members().get("nodelist", {})
     entry: dict[str, Any] = {"id": f"node/{name}", "node": name, "type": "node", "status": "unknown"}
     if members and not members.get(name, {}).get("online"):
-        return {**entry, "status": "offline"}
+        report = last_reports.recent(name)
+        return {**entry, **({"level": "", **(report["size"] if stats else {})} if report else {}), "status": "offline"}
     known = peers.ask("/status").get(name)
     if known is None:
         return entry
@@ -44,6 +45,8 @@ def storage(name: str, section: Section, on: str) -> dict[str, Any]:
         "shared": int(truth(section.get("shared"))),
         "content": ",".join(hash_order(section["content"])) or "none",
     }
+    if report := last_reports.recent(on):
+        return {**entry, "status": "available", "disk": report["used"], "maxdisk": report["size"]["maxdisk"]}
     for known in peers.ask("/storage").get(on, []):
         if known["storage"] == name and known["active"]:
             entry |= {"status": "available", "disk": known["used"], "maxdisk": known["total"]}
@@ -59,7 +62,7 @@ def zone(name: str, status: str, on: str) -> dict[str, Any]:
 
 
 def guest(vmid: str, known: dict[str, Any]) -> dict[str, Any]:
-    """A guest as its node tells of it; only what the cluster's list knows if the node says nothing."""
+    """A guest as its node tells of it; only what the cluster's list knows once the node's last report has expired."""
     entry = {
         "id": f"{known['type']}/{vmid}",
         "vmid": int(vmid),
@@ -69,17 +72,22 @@ def guest(vmid: str, known: dict[str, Any]) -> dict[str, Any]:
     }
     members = pvefiles.members().get("nodelist", {})
     online = not members or members.get(known["node"], {}).get("online")
-    there = paths.pve(guests.file(known["node"], vmid, known["type"])).exists()
-    return {**entry, **guests.summary(vmid, known), "status": _status(vmid, known)} if online and there else entry
+    if not paths.pve(guests.file(known["node"], vmid, known["type"])).exists():
+        return entry
+    values = guests.read(known["node"], vmid, known["type"]).current
+    entry |= {key: values[key] for key in ("lock", "tags") if values.get(key)}
+    if online:
+        return {**entry, **guests.summary(vmid, known["type"], values), "status": _status(vmid, known, values)}
+    if report := last_reports.recent(known["node"]):
+        return {**entry, **guests.summary(vmid, known["type"], values), "status": report["guests"].get(vmid, "stopped")}
+    return entry
 
 
-def _status(vmid: str, known: dict[str, Any]) -> str:
+def _status(vmid: str, known: dict[str, Any], values: dict[str, Any]) -> str:
     if known["node"] == paths.node_name():
-        row = states.current(known["type"], vmid, guests.read(known["node"], vmid, known["type"]).current)
+        row = states.full(known["type"], vmid, values)
     else:
-        rows = peers.ask(f"/{known['type']}").get(known["node"], [])
+        rows = peers.ask("/qemu?full=1" if known["type"] == "qemu" else "/lxc").get(known["node"], [])
         row = next((row for row in rows if row["vmid"] == int(vmid)), {"status": "stopped"})
-        if row.get("lock") == "backup":
-            row = peers.ask(f"/{known['type']}/{vmid}/status/current").get(known["node"], row)
     # pvestatd prefers what QEMU says
     return str(row.get("qmpstatus") or row["status"])

@@ -49,12 +49,18 @@ def vmstatus(kind: str, vmid: str, values: Config) -> Config:
     return found
 
 
-def current(kind: str, vmid: str, values: Config) -> Config:
-    """With what only the guest's own node asks for."""
+def full(kind: str, vmid: str, values: Config) -> Config:
+    """With what QEMU says."""
     found = vmstatus(kind, vmid, values)
     if kind == "lxc":
         return found
-    found["qmpstatus"] = "prelaunch" if _only_for_backup(kind, vmid, values) else found["status"]
+    found["qmpstatus"] = "prelaunch" if _only_for_backup(kind, vmid, values) else guests.run_state(vmid)
     if found["status"] == "running" and (networks := [key for key in values if re.fullmatch(r"net\d+", key)]):
         found["nics"] = {f"tap{vmid}i{key[3:]}": {"netin": 0, "netout": 0} for key in sorted(networks)}
+    return found
+
+
+def current(kind: str, vmid: str, values: Config) -> Config:
+    """The answer of status/current, without HA."""
+    found = full(kind, vmid, values)
     return {**found, **({"agent": 1} if re.match(r"1|enabled=1", str(values.get("agent", ""))) else {})}

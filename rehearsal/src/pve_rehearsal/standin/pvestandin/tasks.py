@@ -144,6 +144,14 @@ def start(ctx: Context, kind: str, ident: str, work: Callable[..., None], **argu
     return task.upid
 
 
+def note_failure(node: str, kind: str, ident: str, error: str) -> None:
+    """List a task of root that has failed, for work that a daemon has done without a process."""
+    task = Task(node, os.getpid(), time.monotonic_ns() % 2**32, int(time.time()), kind, ident, "root@pam")
+    task.log.parent.mkdir(parents=True, exist_ok=True)
+    task.log.write_text(f"TASK ERROR: {error}\n")
+    tasklist.update(task)
+
+
 def _hand_to_pvedaemon(pid: int) -> None:
     """Tasks are pvedaemon's: restarting pveproxy must not end them. systemd ends whatever is in a unit's cgroup."""
     group = paths.at("/sys/fs/cgroup/system.slice/pvedaemon.service/cgroup.procs")
@@ -177,6 +185,7 @@ def run(job: dict[str, Any]) -> None:
     try:
         if job["fail"]:
             raise Failure(job["fail"])
+        import_module(".task_locks", __package__).hold(task, job["arguments"])
         function = getattr(import_module(job["module"]), job["function"])
         function(**job["arguments"])
         result = f"TASK WARNINGS: {len(_warnings)}" if _warnings else "TASK OK"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from .. import datacenter, ha, nodenames, paths, peers, pvefiles, resources
+from .. import datacenter, ha, last_reports, nodenames, paths, peers, pvefiles, resources
 from ..errors import ApiError, Failure, bad_parameters
 from ..permissions import Permissions
 from ..registry import Context, endpoint
@@ -116,7 +116,7 @@ def _nodes(user: str, allowed: Permissions) -> list[dict[str, Any]]:
     answer = []
     for name in hash_order(pvefiles.node_names()):
         entry = resources.node(name, stats=allowed.allowed(user, f"/nodes/{name}", ["Sys.Audit"]))
-        if entry["status"] == "online":
+        if entry["status"] == "online" or last_reports.has_reported(name):
             entry["cgroup-mode"] = 2
         if name in states:
             entry["hastate"] = states[name]
@@ -157,6 +157,7 @@ def _storages(user: str, allowed: Permissions) -> list[dict[str, Any]]:
 def _networks(user: str, allowed: Permissions) -> list[dict[str, Any]]:
     """The zones of SDN on each node, and the one that stands for what is not SDN."""
     known = {node: {one["zone"]: one["status"] for one in zones} for node, zones in peers.ask("/sdn/zones").items()}
+    known |= {node: {} for node in pvefiles.node_names() if last_reports.silence(node)}
     return [
         resources.zone(zone, status, node)
         for node, zones in sorted(known.items())

@@ -40,6 +40,11 @@ def ask_to_stop(service: str, title: str, timeout: int) -> None:
     maintenance.queue(f"stop {service} {timeout}")
 
 
+def time_out() -> None:
+    """The shutdown of a machine that cannot react."""
+    raise Failure("VM quit/powerdown failed - got timeout")
+
+
 def wanted_change(params: dict[str, Any]) -> dict[str, Any]:
     """The arguments of configs.change in a call."""
     return {
@@ -61,9 +66,9 @@ def _register(sort: Sort) -> None:
 
     @endpoint("GET", f"/nodes/{{node}}/{kind}")
     def index(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
-        allowed = Permissions()
+        allowed, row = Permissions(), states.full if truth(params.get("full")) else states.vmstatus
         return [
-            states.vmstatus(kind, vmid, guests.read(ctx.node, vmid, kind).current)
+            row(kind, vmid, guests.read(ctx.node, vmid, kind).current)
             for vmid, known in pvefiles.guests().items()
             if (known["node"], known["type"]) == (ctx.node, kind)
             and paths.pve(guests.file(ctx.node, vmid, kind)).exists()
@@ -144,9 +149,12 @@ def _register(sort: Sort) -> None:
 
     @endpoint("POST", f"{one}/status/shutdown")
     def shutdown(ctx: Context, params: dict[str, Any]) -> str:
-        return stopped(
-            ctx, str(params["vmid"]), "shutdown", int(params.get("timeout", 60)), truth(params.get("skiplock"))
-        )
+        vmid, forced = str(params["vmid"]), truth(params.get("forceStop"))
+        if guests.run_state(vmid) == "paused" and not forced:
+            raise Failure("VM is paused - cannot shutdown")
+        if guests.run_state(vmid) == "io-error" and not (forced or managed(sort, vmid)):
+            return tasks.start(ctx, "qmshutdown", vmid, time_out)
+        return stopped(ctx, vmid, "shutdown", int(params.get("timeout", 60)), truth(params.get("skiplock")))
 
     @endpoint("POST", f"{one}/status/stop")
     def stop(ctx: Context, params: dict[str, Any]) -> str:

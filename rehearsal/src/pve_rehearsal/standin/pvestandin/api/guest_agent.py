@@ -25,7 +25,8 @@ def require(node: str, vmid: str) -> Config:
     order = str(config.get("boot", "")).removeprefix("order=").split(";")
     drives = [str(config[key]) for key in order if key in config and devices.VOLUMES["qemu"].fullmatch(key)]
     disks = [devices.parse(drive)[0] for drive in drives if "media=cdrom" not in drive]
-    if not re.search(r"^1|enabled=1", str(config["agent"])) or not all(map(volumes.boots, disks[:1])):
+    answers = re.search(r"^1|enabled=1", str(config["agent"])) and guests.run_state(vmid) == "running"
+    if not answers or not all(map(volumes.boots, disks[:1])):
         raise Failure("QEMU guest agent is not running")
     return config
 

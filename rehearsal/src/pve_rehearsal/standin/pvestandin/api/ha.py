@@ -233,8 +233,8 @@ def manager_status(ctx: Context, params: dict[str, Any]) -> dict[str, Any]:
     quorum = {"node": ctx.node, "quorate": "1" if pvefiles.quorate() else "0"}
     lrms = {node: ha.lrm_status(node) for node in known.get("node_status", {})}
     for one in lrms.values():
-        one.pop("standin-release", None)
-        one.pop("standin-idle", None)
+        for key in [key for key in one if key.startswith("standin-")]:
+            del one[key]
     return {"manager_status": {"node_status": {}, **known}, "quorum": quorum, **({"lrm_status": lrms} if lrms else {})}
 
 

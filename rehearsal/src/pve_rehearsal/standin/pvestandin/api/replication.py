@@ -203,9 +203,10 @@ def status(ctx: Context, params: dict[str, Any]) -> list[dict[str, Any]]:
         if guest.get("node") != ctx.node:
             continue
         row = {**_row(name, job), **ledger.states.get(name, replicating.NEW), "vmtype": guest["type"]}
+        row["next_sync"] = replicating.next_sync(job, row)
         if ledger.is_sending(name):
             row["pid"] = 1
-        elif not (row["last_try"] or truth(job.get("disable")) or job.get("remove_job")):
+        elif replicating.is_due(job, row):
             replicating.run(name, job)
         rows.append(row)
     _remove_marked()

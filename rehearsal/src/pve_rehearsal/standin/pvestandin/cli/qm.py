@@ -28,6 +28,10 @@ def _show_pending(data: list[dict[str, Any]]) -> None:
             print(f"new {row['key']}: {row['pending']}")
 
 
+def _show_status(data: dict[str, Any]) -> None:
+    print(f"status: {data.get('qmpstatus', data['status'])}")
+
+
 def commands(kind: str, show_list: Show) -> dict[str, Command]:
     """Those that qm and pct have in common."""
     here, all_of_them = {"node": paths.node_name()}, f"/nodes/{{node}}/{kind}"
@@ -45,7 +49,7 @@ def commands(kind: str, show_list: Show) -> dict[str, Command]:
         "snapshot": Command("POST", f"{one}/snapshot", _SNAPSHOT, here),
         "delsnapshot": Command("DELETE", f"{one}/snapshot/{{snapname}}", _SNAPSHOT, here),
         "rollback": Command("POST", f"{one}/snapshot/{{snapname}}/rollback", _SNAPSHOT, here),
-        "status": Command("GET", f"{one}/status/current", _ONE, here, lambda data: print(f"status: {data['status']}")),
+        "status": Command("GET", f"{one}/status/current", _ONE, here, _show_status),
         **{
             name: Command("POST", f"{one}/status/{name}", _ONE, here)
             for name in ("start", "stop", "shutdown", "reboot")
@@ -82,4 +86,8 @@ def main() -> int:
     create = Command("POST", "/nodes/{node}/qemu", _ONE, {"node": paths.node_name()})
     if sys.argv[1:2] == ["unlock"] and len(sys.argv) == 3:
         return unlock("qemu", sys.argv[2])
-    return run("qm", {**commands("qemu", _show_list), "create": create}, sys.argv[1:])
+    pausing = {
+        name: Command("POST", f"/nodes/{{node}}/qemu/{{vmid}}/status/{name}", _ONE, {"node": paths.node_name()})
+        for name in ("suspend", "resume")
+    }
+    return run("qm", {**commands("qemu", _show_list), **pausing, "create": create}, sys.argv[1:])

@@ -7,6 +7,10 @@ from ..text import truth
 from . import config, features, records, volumes
 
 
+class Lost(Failure):
+    """The volume does not exist."""
+
+
 def require(volid: str, of: str = "qemu") -> None:
     """Paths, images for CD drives, and storages that are not defined are taken on trust."""
     section = config.read().ids.get(volid.partition(":")[0])
@@ -14,16 +18,16 @@ def require(volid: str, of: str = "qemu") -> None:
         return
     kind, name = section["type"], records.name_of(volid)
     if kind == "lvmthin":
-        raise Failure(f"no such logical volume {section['vgname']}/{name}")
+        raise Lost(f"no such logical volume {section['vgname']}/{name}")
     if kind == "lvm":
         volume = f"{section['vgname']}/{name}"
-        raise Failure(f"can't activate LV '/dev/{volume}':   Failed to find logical volume \"{volume}\"")
+        raise Lost(f"can't activate LV '/dev/{volume}':   Failed to find logical volume \"{volume}\"")
     if kind == "zfspool" and features.format_of(volid) == "subvol":
-        raise Failure(f"zfs error: cannot open '{section['pool']}/{name}': dataset does not exist")
+        raise Lost(f"zfs error: cannot open '{section['pool']}/{name}': dataset does not exist")
     if kind == "zfspool":
-        raise Failure(f"timeout: no zvol device link for '{volid.partition(':')[2]}' found after 300 sec.")
+        raise Lost(f"timeout: no zvol device link for '{volid.partition(':')[2]}' found after 300 sec.")
     if kind == "rbd" and (of == "lxc" or truth(section.get("krbd"))):
-        raise Failure(f"can't map rbd volume {name}: rbd: sysfs write failed")
+        raise Lost(f"can't map rbd volume {name}: rbd: sysfs write failed")
     if kind == "rbd":
-        raise Failure("start failed: QEMU exited with code 1")
-    raise Failure(f"volume '{volid}' does not exist")
+        raise Lost("start failed: QEMU exited with code 1")
+    raise Lost(f"volume '{volid}' does not exist")
