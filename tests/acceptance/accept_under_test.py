@@ -20,6 +20,7 @@ pgrep --list-full --ns $$ --nslist pid '^(iperf3|fio|lldpd|stress-ng.*|rados)$'
 pgrep --list-full --full 'Ansiball[Z]'
 ls /etc/pve/nodes/*/qemu-server/* /etc/pve/nodes/*/lxc/* 2> /dev/null | xargs -rn1 basename | sort
 grep -s '^[a-z]*:' /etc/pve/ha/resources.cfg
+pvesm list guests > /dev/null 2>&1  # the files of a shared directory follow their records
 find /srv/backup /srv/guests /var/lib/vz -type f 2> /dev/null | sort
 if [ -e /etc/pve/ceph.conf ]; then ceph osd pool ls; rbd ls vms; ceph osd dump | grep flags | grep -v ^pool; fi
 pvesh get /cluster/ha/status/current --output-format json | grep -o '"disarm[a-z]*"'

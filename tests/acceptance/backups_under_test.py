@@ -62,10 +62,11 @@ class Demo(Site):
     def everything(self):
         """Guests, their configuration files and volumes."""
         files = self.run("pve1", ["sh", "-c", "cd /etc/pve/nodes && grep -r '' */lxc */qemu-server | sort"])
-        volumes = [
-            self.run(node, ["sh", "-c", "find /var/lib/vz/images /srv/guests/images -mindepth 2 -maxdepth 2 | sort"])
-            for node in NODES
-        ]
+        # the listing lets the files of a shared directory follow their records
+        find = (
+            "pvesm list guests > /dev/null; find /var/lib/vz/images /srv/guests/images -mindepth 2 -maxdepth 2 | sort"
+        )
+        volumes = [self.run(node, ["sh", "-c", find]) for node in NODES]
         return files.splitlines(), volumes, self.run("pve1", ["ls", "/var/lib/lxc"])
 
     def destroy(self, vmid):

@@ -29,7 +29,7 @@ FAILURE = re.compile(r"^(?:fatal|failed): \[([^\] ]+)[^\]]*\].*? => (?=\{)", re.
 # what a running cluster writes by itself, or makes anew for each cluster
 VOLATILE = re.compile(
     r"/\.(version|clusterlog|rrd|members|debug|vmlist)$|/(lrm_status|manager_status|crm_commands)$|/priv/lock/"
-    r"|/ha/standin-maintenance$|/(lrm|manager)_status\.tmp\.|/baremetal-proxmox-turn\.json$"
+    r"|/standin-volumes(/|$)|/ha/standin-maintenance$|/(lrm|manager)_status\.tmp\.|/baremetal-proxmox-turn\.json$"
 )
 UNIQUE = re.compile(
     r"\.(pem|key|srl|pub)$|/authkey|/known_hosts$|/ssh_known_hosts$|/authorized_keys$|/pve-www\.key$|/\.?clusterlog$"

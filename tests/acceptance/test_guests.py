@@ -149,7 +149,7 @@ def test_ten_runs_that_were_killed(made: Site):
     assert names == {one["vmid"]: one["name"] for one in wanted}
     for folder, expected in (
         ("/var/lib/lxc", {one["vmid"] for one in wanted if one["kind"] == "container"}),
-        ("/srv/guests/images", {one["vmid"] for one in wanted if "preset" in one}),
+        ("/srv/guests/images", {one["vmid"] for one in wanted}),
     ):
         found = {int(name) for node in made.nodes for name in made.run(node, ["ls", folder]).split()}
         assert {vmid for vmid in found if vmid >= 1000} == expected

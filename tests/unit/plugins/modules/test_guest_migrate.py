@@ -133,7 +133,7 @@ def test_a_node_is_emptied(api: StandIn, monkeypatch: Any) -> None:
     api.call("DELETE", "/nodes/pve1/lxc/121")
     api.writes.clear()
     # new guests have no statistics for some seconds
-    monkeypatch.setattr(guests, "summary", lambda _vmid, _known: {})
+    monkeypatch.setattr(guests, "summary", lambda _vmid, _kind, _values: {})
     assert migrate(api, all_of="pve1")["changed"]
     assert api.writes == [
         ("POST", "/nodes/pve1/qemu/110/migrate", {"target": "pve2"}),

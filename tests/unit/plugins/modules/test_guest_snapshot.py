@@ -106,7 +106,7 @@ def test_a_rollback_is_explicit_and_keeps_a_guest_running(api: StandIn) -> None:
 def test_a_rollback_of_a_new_guest(api: StandIn, monkeypatch: Any) -> None:
     """For some seconds, the list of guests has no name for it."""
     run(api, {"vmid": 110, "name": "now"})
-    monkeypatch.setattr(guests, "summary", lambda _vmid, _known: {})
+    monkeypatch.setattr(guests, "summary", lambda _vmid, _kind, _values: {})
     assert roll_back(api, {"vmid": 110, "snapshot": "now"}, allow_rollback=["110 web"])["changed"]
 
 
