@@ -247,6 +247,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     node_power:
       action_plugin: baremetal.proxmox.node_module
+    node_recover:
+      action_plugin: baremetal.proxmox.node_module
     node_remove:
       action_plugin: baremetal.proxmox.node_module
     node_sdn:

@@ -32,6 +32,7 @@
         initial_vars: {pve_restore_confirm: ''}
         job: {ask_job_type_on_launch: true}
       - {name: drill, playbook: drill, job: {ask_job_type_on_launch: true}}
+      - {name: recover a node, playbook: recover, job: {ask_job_type_on_launch: true}}
       - name: recover a backup server
         playbook: backup_server_recovery
         job: {ask_job_type_on_launch: true, ask_limit_on_launch: true}

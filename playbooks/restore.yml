@@ -59,6 +59,10 @@
   tags: [always, restore]
   vars: *site
   tasks:
+    - name: Continue without the nodes that are off
+      ansible.builtin.meta: end_host
+      when: lookup('baremetal.proxmox.due', 'restore.is_unreachable')
+
     - name: Leave out hosts that have not joined the cluster
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate

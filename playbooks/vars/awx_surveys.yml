@@ -124,6 +124,44 @@ awx_surveys:
         variable: pve_restore_replace
         required: false
         type: text
+  recover:
+    name: ''
+    description: ''
+    spec:
+      - question_name: pve_recover_node
+        question_description: The lost node, or several.
+        variable: pve_recover_node
+        required: false
+        type: text
+      - question_name: pve_recover_confirm
+        question_description: The same nodes again. Without this, nothing is changed.
+        variable: pve_recover_confirm
+        required: false
+        type: text
+      - question_name: pve_recover_guests
+        question_description: VMIDs or names of the only guests to bring back. A listed guest also goes on if it loses a
+          volume, if a newer copy is out of reach, or if its node is short of free memory. Without an answer, the inventory
+          decides.
+        variable: pve_recover_guests
+        required: false
+        type: text
+      - question_name: pve_recover_exclude
+        question_description: VMIDs or names of guests that wait for the repair of their node. Without an answer, the inventory
+          decides.
+        variable: pve_recover_exclude
+        required: false
+        type: text
+      - question_name: pve_recover_host_key
+        question_description: Fingerprint of the SSH host key of a newly installed node, as its console shows it.
+        variable: pve_recover_host_key
+        required: false
+        type: text
+      - question_name: pve_recover_remove
+        question_description: Lost nodes that never return. They are removed from the cluster and from Ceph, even if that
+          has lost its quorum.
+        variable: pve_recover_remove
+        required: false
+        type: text
   accept:
     name: ''
     description: ''

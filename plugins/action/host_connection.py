@@ -14,11 +14,14 @@ from ansible.plugins.action import ActionBase
 from ..module_utils.core.errors import Timeout
 from ..module_utils.core.wait import Deadline
 from ..plugin_utils.common import login
+from ..plugin_utils.install import new_host_key
+from ..plugin_utils.install.host_keys import Connection, Undecided
 
 SPEC = {
     "wait_for": {"type": "str", "choices": ["up", "down"]},
     "timeout": {"type": "int", "default": 900},
     "hint": {"type": "str"},
+    "host_keys": {"type": "list", "elements": "str"},
 }
 _BOOT = Path("/proc/sys/kernel/random/boot_id")
 
@@ -43,7 +46,25 @@ class ActionModule(ActionBase):
         except Timeout as error:
             error.hint = given["hint"]
             return {"failed": True, "changed": False, "msg": str(error)}
+        if given["host_keys"] is not None and new_host_key.is_about_host_key(found.get("error", "")):
+            try:
+                return self._replace_host_key(given["host_keys"], found)
+            except Undecided as error:
+                return {"failed": True, "changed": False, "msg": f"{name}: {error}."}
         return {"changed": False, **found}
+
+    def _replace_host_key(self, fingerprints: list[str], refused: dict[str, Any]) -> dict[str, Any]:
+        connection = Connection.of(self._connection)
+        key = new_host_key.fetch(connection)
+        is_listed = any(map(key.matches, fingerprints))
+        result = {
+            "changed": is_listed,
+            "host_key": {"fingerprint": key.fingerprint, "file": key.file, "listed": is_listed},
+        }
+        if self._task.check_mode or not is_listed:
+            return {**result, **refused}
+        new_host_key.accept(connection, key)
+        return {**result, **self._login()}
 
     def _login(self) -> dict[str, Any]:
         try:

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-import shlex
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
@@ -57,20 +56,4 @@ class ActionModule(ActionBase):
 
     def _known(self, known_hosts: str) -> str | None:
         """Whether it had a system, and is only off or cut off now."""
-        host, port = (self._connection.get_option(name) for name in ("host", "port"))
-        # in the order of the connection plugin, because ssh takes the first value of an option
-        arguments = shlex.split(self._option("ssh_args"))
-        if port:
-            arguments += ["-o", f"Port={port}"]
-        if user := self._option("remote_user"):
-            arguments += ["-o", f'User="{user}"']
-        arguments += shlex.split(f"{self._option('ssh_common_args')} {self._option('ssh_extra_args')}")
-        program = self._option("ssh_executable") or "ssh"
-        return host_keys.evidence(host_keys.Connection(str(host), port, program, arguments), known_hosts)
-
-    def _option(self, name: str) -> str:
-        try:
-            return str(self._connection.get_option(name) or "")
-        except KeyError:
-            # another connection plugin than ssh
-            return ""
+        return host_keys.evidence(host_keys.Connection.of(self._connection), known_hosts)

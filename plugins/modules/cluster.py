@@ -106,6 +106,14 @@ options:
         description: Names of the nodes that have completed a join.
         type: list
         elements: str
+  rejoin:
+    description:
+      - Let a newly installed machine take the place of the offline node with its name, with that node's ID and
+        guests.
+      - Run M(baremetal.proxmox.node_recover) with C(state=rejoining) first, as C(playbooks/recover.yml) does.
+    type: bool
+    default: false
+    version_added: 0.6.0
   members:
     description: Names of all nodes that belong in the cluster. The module returns a warning about any others.
     type: list

@@ -23,9 +23,17 @@ options:
   hint:
     description: What to tell the user if the time is up.
     type: str
+  host_keys:
+    description:
+      - Fingerprints of SSH host keys that the user has checked, such as V(SHA256:...).
+      - If the login fails because of the host key, and the host offers one of these, that key replaces the old ones in the
+        controller's C(known_hosts) files.
+    type: list
+    elements: str
+    version_added: 0.6.0
 attributes:
   check_mode:
-    description: Runs in check mode as well, because it changes nothing.
+    description: Runs in check mode as well, but accepts no host key.
     support: full
   diff_mode:
     description: Has no differences to return.
@@ -57,6 +65,11 @@ controller:
   description: Whether the host is the controller.
   returned: if the host is up
   type: bool
+host_key:
+  description: The C(fingerprint) of the key that the host offers, its C(file) there, and whether it is C(listed) in O(host_keys).
+  returned: with O(host_keys), if the controller did not know the key
+  type: dict
+  version_added: 0.6.0
 error:
   description: Why the login failed.
   returned: if the host is down

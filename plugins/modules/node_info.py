@@ -248,6 +248,18 @@ node:
           description: Corosync links, each with C(number), C(address), and the connection state of all C(peers).
           type: list
           elements: dict
+        lost:
+          description: Nodes that are offline, without those whose join was never completed.
+          returned: if there are any
+          type: list
+          elements: str
+          version_added: 0.6.0
+        rejoining:
+          description: Nodes that C(playbooks/recover.yml) has begun to take back.
+          returned: if there are any
+          type: list
+          elements: str
+          version_added: 0.6.0
         corosync_conf_local:
           description: Whether C(/etc/corosync/corosync.conf) exists.
           type: bool
@@ -449,6 +461,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
+from ..module_utils.lease import losses
 from ..module_utils.lease.record import Record
 from ..module_utils.node import ceph_keys, fstab, notify_worker, secure_boot, shutdown_record
 from ..module_utils.node.hardware import bonds, firmware, nics
@@ -521,6 +534,8 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
         node["memory"] = _memory(machine, [vmid for vmid, where in local.guests.items() if where == machine.hostname])
         if "cluster" in asked:
             node["cluster"] = cluster_info(local, *corosync_status(machine))
+            if rejoining := losses.list_rejoining(machine):
+                node["cluster"]["rejoining"] = rejoining
             node |= {"shutdown": True} if shutdown_record.is_open(machine) else {}
             node |= _maintenance(machine)
             node |= {"vmids": sorted(map(int, local.guests))} if local.guests else {}

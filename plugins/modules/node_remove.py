@@ -22,6 +22,10 @@ notes:
   - Make sure that the node never starts again with its old installation in this network.
   - Before the first change, the module checks that the node is offline, that the others have quorum, and that no guest,
     no Ceph daemon and no backup job depends on it.
+  - With O(recover), it refuses while an address of the node or of these guests answers, or a client has their RBD images
+    open.
+  - For a dead node, C(playbooks/recover.yml) does more. It restores guests from their backups, and can keep the node's
+    OSDs.
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node
@@ -33,7 +37,8 @@ options:
   recover:
     description:
       - Guests of a dead node to keep, by VMID. They are not started.
-      - A guest whose disks are all on shared storages moves to this node.
+      - A guest whose disks are all on shared storages moves to this node, or to another one if this node lacks them. A
+        lock that a task on the dead node has left is removed.
       - A replicated guest moves to a node that has replicas of all its local disks, this one if possible. It loses what
         it wrote after the last replication. With several replicas, run the module on the node with the latest one. Those
         of disabled jobs are only used if there is no other job.

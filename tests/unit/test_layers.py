@@ -11,8 +11,8 @@ CONTROLLER = (
     " alerts backups certificates ceph cluster network host disks common"
 )
 NODE = (
-    "operations accept gather alerts health security power maintenance restores recovery certificates resources disks"
-    " gate sdn network cluster ceph lease bmc bmc_clients guests api node core"
+    "operations accept gather node_loss alerts health security power maintenance restores recovery certificates"
+    " resources disks gate sdn network cluster ceph lease bmc bmc_clients guests api node core"
 )
 ORDER = [(top, name) for top, names in (("plugin_utils", CONTROLLER), ("module_utils", NODE)) for name in names.split()]
 

@@ -51,6 +51,7 @@ ARGUMENTS: dict[str, Any] = {
             "certificates": {"type": "list", "elements": "str"},
         },
     },
+    "rejoin": {"type": "bool", "default": False},
     "members": {"type": "list", "elements": "str", "default": []},
     "timeout": {"type": "int", "default": 300},
 }
@@ -106,7 +107,7 @@ def _wanted(params: dict[str, Any]) -> ClusterSettings:
     ]
     if problems:
         raise errors.InputError("; ".join(problems) + ".")
-    return ClusterSettings(params["name"], links, params["votes"], params["nodeid"])
+    return ClusterSettings(params["name"], links, params["votes"], params["nodeid"], params["rejoin"])
 
 
 def _result(

@@ -79,6 +79,8 @@ class Membership:
     database: bool
     certificate_time: float | None
     mark: Mark | None
+    # the nodes that are offline, and have a certificate because they once completed their join
+    lost: tuple[str, ...] = ()
 
     @property
     def known_conf(self) -> Conf | None:
@@ -159,6 +161,8 @@ def _read(machine: Machine) -> Membership:
     own_conf = copy if copy and machine.hostname in copy.nodes else None
     local = machine.lstat("/etc/pve/local")
     certificate = machine.lstat(f"/etc/pve/nodes/{machine.hostname}/pve-ssl.pem")
+    members = parse_members(seen)
+    offline = sorted(name for name, member in members.items() if not member.online)
     return Membership(
         hostname=machine.hostname,
         mounted=local is not None and stat.S_ISLNK(local.st_mode),
@@ -170,7 +174,7 @@ def _read(machine: Machine) -> Membership:
         authkey_sha256=authkey_sha256(machine),
         quorate=bool(cluster.get("quorate")),
         connected=bool(cluster),
-        members=parse_members(seen),
+        members=members,
         guests={
             vmid: str(entry.get("node", ""))
             for vmid, entry in parse_json(machine.read("/etc/pve/.vmlist")).get("ids", {}).items()
@@ -178,6 +182,7 @@ def _read(machine: Machine) -> Membership:
         database=machine.path(DATABASE).exists(),
         certificate_time=certificate.st_mtime if certificate else None,
         mark=read_mark(machine),
+        lost=tuple(name for name in offline if machine.lstat(f"/etc/pve/nodes/{name}/pve-ssl.pem")),
     )
 
 
@@ -238,6 +243,7 @@ def cluster_info(local: Membership, links: list[dict[str, Any]], quorum: dict[st
         if conf
         else [],
         "links": links,
+        **({"lost": list(local.lost)} if local.lost else {}),
         "corosync_conf_local": local.local_conf is not None,
         "authkey_sha256": local.authkey_sha256,
         "unfinished": local.unfinished,

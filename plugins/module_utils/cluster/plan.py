@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NoReturn
 
 from ..core.errors import InputError
+from ..lease.losses import advice
 from . import corosync
 from .membership import AUTHKEY, LOCAL_CONF, Membership
 from .peer import Peer
@@ -51,6 +52,7 @@ class ClusterSettings:
     links: dict[int, Link] = dataclasses.field(default_factory=dict)
     votes: int | None = None
     nodeid: int | None = None
+    rejoin: bool = False
 
 
 def next_action(
@@ -184,12 +186,11 @@ def _refuse_stranger(local: Membership, wanted: ClusterSettings, peer: Peer) -> 
     if begun_here and mark and mark.authkey_sha256 and peer.authkey_sha256:
         begun_here = mark.authkey_sha256 == peer.authkey_sha256
     never_finished = peer.certificates is not None and local.hostname not in peer.certificates
-    if not (same_key or begun_here or never_finished):
+    if not (same_key or begun_here or never_finished or wanted.rejoin):
         raise InputError(
             f"{local.hostname}: the {peer.where} lists another machine with this name (node ID {node.nodeid}, offline). This one"
             " was reinstalled, or reuses the name.",
-            hint=f"Nothing was changed. If the old node is gone for good, run 'pvecm delnode {local.hostname}' on a member,"
-            f" delete /etc/pve/nodes/{local.hostname} if nothing in it is needed, and try again.",
+            hint=f"Nothing was changed. {advice(local.hostname)}, which lists its guests and takes it back with its data.",
             node=local.hostname,
         )
 

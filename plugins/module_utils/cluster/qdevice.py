@@ -55,7 +55,7 @@ def converge(module: Options) -> dict[str, Any]:
             raise InputError(f"All nodes must be online to change the QDevice, but {', '.join(offline)} is not.")
     if not (same or module.check_mode):
         if present:
-            _remove(machine, params["timeout"])
+            remove(machine, params["timeout"])
         if wanted:
             # also what an interrupted setup has left
             machine.cli.run(SETUP, timeout=params["timeout"], address=wanted, force=True)
@@ -75,7 +75,7 @@ def _require_ip(address: str) -> None:
         raise InputError(f"address: expected an IP address, found '{address}'.") from error
 
 
-def _remove(machine: Machine, seconds: float) -> None:
+def remove(machine: Machine, seconds: float) -> None:
     machine.cli.run(REMOVE, timeout=seconds)
     conf = await_quorum(machine, 30).conf
     if conf and conf.qdevice:

@@ -99,6 +99,10 @@ class Ha:
         others = [row["node"] for row in rows if row["status"] == "running" and sid_of(row) not in services]
         return Forecast(self._rules(), services, online, others)
 
+    @cached_property
+    def node_rules(self) -> list[Rule]:
+        return [rule for rule in self._rules() if rule.nodes]
+
     def _rules(self) -> Iterator[Rule]:
         """The manager drops rules with errors."""
         for name, group in self.groups.items():

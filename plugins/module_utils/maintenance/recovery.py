@@ -9,15 +9,19 @@ Moving the configuration is all that it takes (pve-docs, pvesr.adoc).
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ..api.connection import Api
 from ..core.findings import Finding, listed
 from ..guests.config import GuestConfig, Section
 from ..guests.devices import Disk
+from ..lease.losses import advice
+from ..node.files import write
 from ..node.machine import Machine
 from ..resources.guests import located
+from ..resources.guests.reading.cluster import read_cluster
+from . import config_text, homes, signs_of_life
 
 # A row of GET /cluster/resources
 Guest = Mapping[str, Any]
@@ -28,42 +32,60 @@ def config_path(guest: Guest, node: str) -> str:
     return f"/etc/pve/nodes/{node}/{kind}/{guest['vmid']}.conf"
 
 
-def _list_bound_slots(config: Section) -> Iterator[str]:
-    """Yield the settings that name something by its path or bus address on the node."""
-    for slot in config.settings:
-        device, disk = config.passthrough.get(slot), config.disks.get(slot)
-        if device and device.option == "pci" and not device.mapping:
-            yield slot
-        # an ID names the same disk everywhere, or none
-        has_local_path = disk and disk.is_path and not disk.source.startswith("/dev/disk/by-id/")
-        if disk and has_local_path and not (disk.shared or disk.is_firmware_state):
-            yield slot
-
-
 class Recovery:
     """C(homes): by VMID, the new node of each guest that C(place) found one for."""
 
     def __init__(self, api: Api, machine: Machine) -> None:
         self.api, self.machine = api, machine
         self.homes: dict[int, str] = {}
+        self._view = read_cluster(api, machine)
+
+    def _read(self, guest: Guest) -> Section:
+        return GuestConfig.from_file(self.machine.read(config_path(guest, guest["node"])) or "").current
+
+    def list_signs_of_life(self, guests: Iterable[Guest]) -> list[str]:
+        """Raises ProxmoxError if Ceph does not tell."""
+        owners: dict[str, str] = {}
+        signs: list[str] = []
+        for guest in guests:
+            title, config = located.title(guest), self._read(guest)
+            owners |= dict.fromkeys(signs_of_life.list_guest_addresses(config), title)
+            if not config.is_template:
+                signs += signs_of_life.of_images(self.machine, title, config, self._view.storages)
+        return signs + signs_of_life.of_addresses(self.machine, owners)
+
+    def _list_missing_storages(self, node: str, config: Section) -> list[str]:
+        shared = homes.list_shared_storages(self._view, config)
+        return sorted(name for name in shared if not self._view.get_storage(name).is_defined_for(node))
+
+    def _place_shared(self, guest: Guest, config: Section) -> Iterator[Finding]:
+        """This node, unless only others have the guest's storages."""
+        others = sorted(filter(self._view.is_online, set(self._view.nodes) - {guest["node"]}))
+        for node in (self.machine.hostname, *others):
+            if not self._list_missing_storages(node, config):
+                self.homes[int(guest["vmid"])] = node
+                return
+        lacking = listed(self._list_missing_storages(self.machine.hostname, config))
+        yield Finding("recover", f"no node that is online has the storage {lacking} of {located.title(guest)}")
 
     def place(self, guest: Guest) -> Iterator[Finding]:
         vmid, title, path = int(guest["vmid"]), located.title(guest), config_path(guest, guest["node"])
-        config = GuestConfig.from_file(self.machine.read(path) or "").current
-        if bound := list(_list_bound_slots(config)):
+        config = self._read(guest)
+        if bound := list(homes.list_bound_slots(config)):
             problem = f"{listed(bound)} of {title} would be a different disk, directory or device on another node"
             yield Finding("recover", problem, f"Copy {path} to a safe place, remove these lines from it, and run again")
             return
         volumes = self._local_volumes(config)
         if not volumes:
-            self.homes[vmid] = self.machine.hostname
+            yield from self._place_shared(guest, config)
             return
         jobs = [job for job in self.api.get("/cluster/replication") if int(job["guest"]) == vmid]
         # the replica of a stopped job may be months old, and would overwrite the others
         active = [job for job in jobs if not (int(job.get("disable") or 0) or job.get("remove_job"))]
         targets = {str(job["target"]) for job in active or jobs} - {guest["node"]}
         online = {str(row["node"]) for row in self.api.get("/nodes") if row["status"] == "online"}
-        lacking = {node: self._lacking(node, vmid, volumes) for node in sorted(targets & online)}
+        able = [node for node in sorted(targets & online) if not self._list_missing_storages(node, config)]
+        lacking = {node: self._lacking(node, vmid, volumes) for node in able}
         best = min(lacking, key=lambda node: (len(lacking[node]), node != self.machine.hostname), default=None)
         if best and not lacking[best]:
             self.homes[vmid] = best
@@ -76,15 +98,15 @@ class Recovery:
             yield Finding("recover", f"the replica of {title} on {best} lacks {listed(lacking[best])}", hint)
         else:
             storages = listed(sorted({disk.storage for disk in volumes.values()}))
-            hint = (
-                f"Keep the disks of {guest['node']}. Move {path} out of /etc/pve, and restore the guest from a backup"
-                " under another VMID, so that its surviving disks are not touched"
-            )
+            hint = f"Keep the disks of {guest['node']}. {advice(guest['node'])}, which also looks for backups"
             yield Finding("recover", f"{title} has disks on {storages} of {guest['node']}, which is lost", hint)
 
     def move(self, guest: Guest) -> None:
         """As the HA manager does it: the file's place says which node has the guest."""
         old, new = config_path(guest, guest["node"]), config_path(guest, self.homes[int(guest["vmid"])])
+        text = self.machine.read(old) or ""
+        if (unlocked := config_text.without_stale_lock(text)) != text:
+            write(self.machine.path(old), unlocked)
         self.machine.path(old).rename(self.machine.path(new))
 
     def _local_volumes(self, config: Section) -> dict[str, Disk]:

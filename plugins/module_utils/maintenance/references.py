@@ -34,12 +34,12 @@ class Edit:
         return wording.item({"put": "update", "delete": "delete"}[self.method], self.item)
 
 
-def find(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edit | Finding]:
+def find(api: Api, node: str, places: Mapping[int, str], *, drops_storages: bool = False) -> Iterator[Edit | Finding]:
     """A finding where only the user knows what should be there instead, such as where nothing would be left.
 
     C(places): by VMID, the node that each guest will be on.
     """
-    yield from _storages(api, node)
+    yield from _storages(api, node, drops_storages)
     yield from _placement(api, node)
     yield from _mappings(api, node)
     yield from _networks(api, node)
@@ -62,9 +62,12 @@ def _replication(api: Api, node: str, places: Mapping[int, str]) -> Iterator[Edi
             yield staying(job["target"], volumes, f"it is the last copy of guest {vmid}")
 
 
-def _storages(api: Api, node: str) -> Iterator[Edit | Finding]:
+def _storages(api: Api, node: str, drops_own: bool) -> Iterator[Edit | Finding]:
     for row in api.get("/storage"):
         item = f"storage {row['storage']}"
+        if drops_own and _words(row.get("nodes")) == [node] and not int(row.get("shared") or 0):
+            yield Edit(item, "delete", f"/storage/{row['storage']}")
+            continue
         yield from _shorter(item, f"/storage/{row['storage']}", _words(row.get("nodes")), node, {})
 
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 import contextlib
 import re
 import shutil
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ..api.connection import Api
@@ -31,11 +31,12 @@ from ..core.findings import Finding, listed
 from ..core.history import recording
 from ..core.wait import Deadline
 from ..lease.lock import held
+from ..lease.losses import advice
 from ..lease.record import Record
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.guests import located
-from . import references
+from . import expected_votes, references, signs_of_life
 from .guests import Guests
 from .ha import Ha
 from .recovery import Recovery, config_path
@@ -49,7 +50,12 @@ _KEYS, _HOSTS = "/etc/pve/priv/authorized_keys", "/etc/pve/priv/known_hosts"
 
 
 class Removal:
-    def __init__(self, api: Api, machine: Machine, ceph: Ceph | None, params: dict[str, Any]) -> None:
+    """C(others): all nodes that a recovery removes. With them, a local storage that no other node has is removed too."""
+
+    def __init__(
+        self, api: Api, machine: Machine, ceph: Ceph | None, params: dict[str, Any], others: Collection[str] = ()
+    ) -> None:
+        self.others = others
         self.api, self.machine, self.ceph = api, machine, ceph
         self.node, self.recover, self.with_ceph = params["name"], set(params["recover"]), params["ceph"]
         self.local: Membership = await_quorum(machine, 0)
@@ -70,6 +76,10 @@ class Removal:
         return f"/etc/pve/nodes/{self.node}"
 
     @property
+    def is_due(self) -> bool:
+        return self.member or self.machine.lstat(self.folder) is not None
+
+    @property
     def has_daemons(self) -> bool:
         return self.daemons is not None and bool(self.daemons.osds or self.daemons.monitor)
 
@@ -81,10 +91,32 @@ class Removal:
             yield Finding(
                 "name", f"{self.node} is online", "Shut it down, and make sure that it never starts again as it is"
             )
+        else:
+            yield from self._of_life()
         yield from self._quorum()
         yield from self._of_guests()
+        yield from self.dependents()
+
+    def _of_life(self) -> Iterator[Finding]:
+        """Without guests to recover, a node that still runs does no harm to their data."""
+        addresses = signs_of_life.list_addresses(self.local, self.node)
+        signs = signs_of_life.of_addresses(self.machine, dict.fromkeys(addresses, self.node))
+        if signs and signs_of_life.is_installed_anew(self.machine, self.node, addresses):
+            hint = f"To keep its OSDs and the volumes of its guests: {advice(self.node)}"
+            yield Finding("name", f"{self.node} seems to be installed anew", hint, warning=True)
+            signs = []
+        rows = [row for row in self.guests if int(row["vmid"]) in self.recover]
+        try:
+            signs += self.recovery.list_signs_of_life(rows)
+        except ProxmoxError as error:
+            yield Finding("recover", error.message.rstrip("."))
+        for sign in signs:
+            yield Finding("name", f"{self.node} is not off: {sign}", signs_of_life.TURN_IT_OFF, warning=not rows)
+
+    def dependents(self) -> Iterator[Finding]:
         yield from self._of_ceph()
-        for one in references.find(self.api, self.node, self.places | self.recovery.homes):
+        places = self.places | self.recovery.homes
+        for one in references.find(self.api, self.node, places, drops_storages=bool(self.others)):
             if isinstance(one, Finding):
                 yield one
             else:
@@ -133,9 +165,8 @@ class Removal:
         # placement groups that have just lost the node first have to agree on the rest of their copies
         settled_health(self.ceph, Deadline(60))
         if problem := inactive(self.ceph.command("status")):
-            yield Finding(
-                "ceph", f"data would be lost: {problem}", f"Start {self.node} again, or repair the other OSDs first"
-            )
+            hint = f"Start {self.node} again, or repair the other OSDs first. If a whole copy is left, lower min_size"
+            yield Finding("ceph", f"data would be lost: {problem}", hint)
         quorum = self.ceph.command("quorum_status")
         rest = [one["name"] for one in quorum["monmap"]["mons"] if one["name"] != self.node]
         if self.daemons.monitor and 2 * len(set(quorum["quorum_names"]) & set(rest)) <= len(rest):
@@ -158,7 +189,8 @@ class Removal:
         for edit in self.edits:
             edit.carry_out(self.api)
         if self.member:
-            self.api.client.delete(f"/cluster/config/nodes/{self.node}")
+            with expected_votes.kept(self.machine, (corosync_status(self.machine)[1] or {}).get("total")):
+                self.api.client.delete(f"/cluster/config/nodes/{self.node}")
         for path, name in (
             (_KEYS, rf" root@{re.escape(self.node)}$"),
             (_HOSTS, rf"^(?:\S+,)?{re.escape(self.node)}[, ]"),
@@ -220,7 +252,7 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
         else held(machine, f"removal of {module.params['name']}", alone=True)
     ):
         removal = Removal(api, machine, ceph, module.params)
-        if not removal.member and machine.lstat(removal.folder) is None:
+        if not removal.is_due:
             return {"changed": False, "changes": []}
         judge(module, removal.findings())
         if not module.check_mode:

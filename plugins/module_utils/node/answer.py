@@ -121,6 +121,8 @@ class ClusterInfo(TypedDict, total=False):
     writable: bool
     nodes: list[MemberInfo]
     links: list[LinkInfo]
+    lost: list[str]
+    rejoining: list[str]
     corosync_conf_local: bool
     authkey_sha256: str | None
     votes: VotesInfo

@@ -27,6 +27,7 @@ NAMES = {
     "guest_drill",
     "guest_restore",
     "node_maintenance",
+    "node_recover",
     "node_remove",
     "node_upgrade",
 }

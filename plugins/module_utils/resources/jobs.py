@@ -37,7 +37,7 @@ from ..core.kinds import (
     within,
 )
 from ..core.resource import Field, Item, Reference, Resource, Variant
-from . import cron_jobs, retention
+from . import cron_jobs, postponing, retention
 from .access.pools import Pool
 from .cluster import Guest, Node
 from .member_lists import NOTE, MemberList
@@ -278,6 +278,9 @@ class ReplicationJob(Resource):
 
     def rows(self, api: Any, identity: str | None = None) -> Iterable[Mapping[str, Any]]:
         return list(Replicas.read(api).jobs.values())
+
+    def postponed(self, api: Any, items: Sequence[Wanted]) -> Mapping[str, str]:
+        return postponing.held_by_recovery(self, api, items)
 
     def ignored(self, api: Any, items: Sequence[Wanted]) -> Iterable[Finding]:
         """A new target in the inventory looks the same as a guest that has moved to its target, and on to a third node."""

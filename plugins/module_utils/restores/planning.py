@@ -16,6 +16,7 @@ from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid, listed, missing
 from ..guests import volume_users
 from ..guests.guest import Guest
+from ..lease.losses import advice
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved
 from ..resources.cluster import KINDS
@@ -237,6 +238,11 @@ class RestorePlan:
         if wanted.get("before") is None and wanted.get("backup") is None:
             wanted["before"] = self.options["before"]
         choice.before(wanted)
+        if row and not self.options["all"] and row["node"] not in self.catalog.online:
+            problem = (
+                f"{located.title({**row, 'name': self._names[vmid]})} is down with {row['node']}, which is offline"
+            )
+            raise Invalid(problem, f"{advice(row['node'])}, or set new_vmid")
         stays = row is not None and not self._may_replace(vmid)
         known = item.get("name") == self._names.get(vmid) or not (item.get("name") or self.catalog.of(source))
         if stays and vmid == source and known and not item.get("backup"):

@@ -64,7 +64,7 @@ def converge(module: Any, api: Api, machine: Machine, _ceph: object = None) -> d
         for job in plan.jobs:
             if not module.check_mode:
                 with recording.making_entry(job.summary()):
-                    session.waiting[job.vmid] = _carry_out(session.restorer, job, options["spare_vmid"])
+                    session.waiting[job.vmid] = carry_out(session.restorer, job, options["spare_vmid"])
                 starts[job.vmid] = job.start
             session.changes.append(job.summary())
         resumed = [
@@ -93,7 +93,7 @@ def _shown(saved: Saved) -> dict[str, Any]:
     }
 
 
-def _carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
+def carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
     """Proxmox destroys the old volumes before it has read the backup, so a replacement is tried under a spare VMID first."""
     stage = f"the trial of the {job.backup} failed, and the guest is unchanged"
     try:

@@ -43,12 +43,12 @@ class Session:
 
 
 @contextlib.contextmanager
-def opened(module: Any, api: Api, machine: Machine, purpose: str) -> Iterator[Session]:
+def opened(module: Any, api: Api, machine: Machine, purpose: str, *, alone: bool = False) -> Iterator[Session]:
     """An error inside says what has been done before it."""
     api.patience = PATIENCE
     machine.require_pmxcfs()
     session = Session(Restorer(api, machine))
-    with contextlib.nullcontext() if module.check_mode else held(machine, purpose):
+    with contextlib.nullcontext() if module.check_mode else held(machine, purpose, alone=alone):
         try:
             _recover(module, session)
             yield session

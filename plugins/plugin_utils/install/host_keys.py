@@ -8,10 +8,13 @@ from __future__ import annotations
 
 import itertools
 import os
+import shlex
 import socket
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+
+from ansible.plugins.connection import ConnectionBase
 
 _SECONDS = 30
 _NOT_FOUND = 1
@@ -30,11 +33,30 @@ class Connection:
     program: str
     arguments: Sequence[str]
 
+    @classmethod
+    def of(cls, plugin: ConnectionBase) -> Connection:
+        def option(name: str) -> str:
+            try:
+                return str(plugin.get_option(name) or "")
+            except KeyError:
+                # another connection plugin than ssh
+                return ""
+
+        host, port = (plugin.get_option(name) for name in ("host", "port"))
+        # in the order of the connection plugin, because ssh takes the first value of an option
+        arguments = shlex.split(option("ssh_args"))
+        if port:
+            arguments += ["-o", f"Port={port}"]
+        if user := option("remote_user"):
+            arguments += ["-o", f'User="{user}"']
+        arguments += shlex.split(f"{option('ssh_common_args')} {option('ssh_extra_args')}")
+        return cls(str(host), port, option("ssh_executable") or "ssh", arguments)
+
 
 def evidence(connection: Connection, own_file: str) -> str | None:
     """Return why the machine may have had a system, or None if it is certainly unknown."""
     try:
-        settings = _settings(connection)
+        settings = read_settings(connection)
         names = dict.fromkeys(_names(connection, settings))
         for file in filter(_exists, dict.fromkeys([own_file, *_files(settings)])):
             for name in names:
@@ -47,7 +69,7 @@ def evidence(connection: Connection, own_file: str) -> str | None:
     return None
 
 
-def _run(*words: str) -> subprocess.CompletedProcess[str]:
+def run_program(*words: str) -> subprocess.CompletedProcess[str]:
     try:
         return subprocess.run(
             words, stdin=subprocess.DEVNULL, capture_output=True, errors="replace", check=False, timeout=_SECONDS
@@ -56,10 +78,10 @@ def _run(*words: str) -> subprocess.CompletedProcess[str]:
         raise Undecided(f"{words[0]} could not look for its host key: {error}") from error
 
 
-def _settings(connection: Connection) -> dict[str, str]:
+def read_settings(connection: Connection) -> dict[str, str]:
     """With C(-G), ssh does not connect. A wrapper may lack that option."""
     for program in dict.fromkeys([connection.program, "ssh"]):
-        done = _run(program, "-G", *connection.arguments, "--", connection.host)
+        done = run_program(program, "-G", *connection.arguments, "--", connection.host)
         settings = dict(line.partition(" ")[::2] for line in done.stdout.splitlines())
         if done.returncode == 0 and "hostname" in settings:
             return settings
@@ -111,9 +133,23 @@ def _exists(file: str) -> bool:
 
 
 def _has_key(file: str, name: str) -> bool:
-    done = _run("ssh-keygen", "-F", name, "-f", file)
+    done = run_program("ssh-keygen", "-F", name, "-f", file)
     if done.returncode == 0:
         return True
     if done.returncode == _NOT_FOUND and not done.stderr:
         return False
     raise Undecided(f"ssh-keygen could not search {file} for its host key: {' '.join(done.stderr.split())}")
+
+
+def forget(connection: Connection, settings: Mapping[str, str]) -> None:
+    """Remove the keys of a machine from the user's files. ssh-keygen keeps a copy of each file that it changes."""
+    for file in filter(_exists, _files({"userknownhostsfile": settings.get("userknownhostsfile", "")})):
+        for name in dict.fromkeys(_names(connection, settings)):
+            if _has_key(file, name) and (done := run_program("ssh-keygen", "-R", name, "-f", file)).returncode:
+                raise Undecided(f"ssh-keygen could not remove the old host key from {file}: {done.stderr.strip()}")
+
+
+def find_user_file(settings: Mapping[str, str]) -> str:
+    """Return the first of the user's files that exists, or else the one that ssh would create."""
+    own = {"userknownhostsfile": settings.get("userknownhostsfile", "")}
+    return next(filter(_exists, _files(own)), os.path.expanduser(own["userknownhostsfile"].split(" ")[0]))

@@ -10,7 +10,7 @@ from typing import Any
 
 from ...module_utils.core.effects import Change
 from ..cluster.plan import ClusterPlan, plan_cluster
-from . import gate
+from . import gate, rejoining
 from .context import READ, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 
@@ -126,8 +126,8 @@ def qdevice_survey(host: Host) -> Work:
 
 @PHASE.step("cluster_qdevice", once=True)
 def qdevice(host: Host) -> Work:
-    """It would not count the votes of the new nodes. The phase qdevice sets it up again."""
-    if not joiners(host):
+    """It would not count the votes of the new nodes. The phase qdevice sets it up again, also for a node that is back."""
+    if all(rejoining.is_rejoining(host.run.host(name)) for name in joiners(host)):
         return
     known = host.run.host(seed(host)).node["cluster"]["qdevice"]
     if not (known if host.run.planning else host.answer("cluster.qdevice_survey").get("differs")):
@@ -159,4 +159,4 @@ def join(host: Host) -> Work:
             if host.run.planning
             else {**host.answer("cluster.invitation")["join"], **ways[host.values["pve_cluster_join"]]}
         )
-        yield Call({**_options(host), "peer": peer})
+        yield Call({**_options(host), "peer": peer, **({"rejoin": True} if rejoining.is_rejoining(host) else {})})

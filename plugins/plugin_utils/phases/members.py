@@ -41,7 +41,7 @@ def cluster_name(host: Host) -> str:
     return str(source.values.get("pve_cluster_name") or "")
 
 
-def _newest_answer(host: Host, name: str) -> NodeInfo:
+def newest_answer(host: Host, name: str) -> NodeInfo:
     """No run takes a node out of its cluster, so any answer that shows a member still holds."""
     other = host.run.host(name)
     results = [other.answer("members.read"), other.result(READ), other.result(SEEN)]
@@ -65,7 +65,7 @@ def membership(host: Host) -> Membership:
     name = cluster_name(host)
     members, standalone, unread = [], [], []
     for node in host.run.nodes:
-        answer = _newest_answer(host, node)
+        answer = newest_answer(host, node)
         if has_joined(answer, name):
             members.append(node)
         elif answer:

@@ -9,7 +9,9 @@ from __future__ import annotations
 from ...module_utils.node.interfaces import stack
 from ..preflight.probes import Member, probes_from
 from ..validation.raw import plain
+from . import rejoining
 from .context import Host, node_of
+from .members import membership
 from .model import Call, Phase, Work
 
 PHASE = Phase("preflight", compared=False)
@@ -23,6 +25,18 @@ def _members(host: Host) -> list[str]:
 @PHASE.decision
 def artifact(host: Host) -> bool:
     return bool(host.values["pve_preflight_artifact"])
+
+
+@PHASE.decision
+def members_unknown(host: Host) -> bool:
+    """In site.yml, the comparison has usually asked the nodes."""
+    unread = set(membership(host).unread) & set(host.run.play)
+    return len(host.run.nodes) > 1 and "pve_cluster_name" in host.values and bool(unread)
+
+
+@PHASE.step(reads=True)
+def reinstalled(host: Host) -> Work:
+    return rejoining.list_unconfirmed(host)
 
 
 @PHASE.step("node_probe", reads=True)

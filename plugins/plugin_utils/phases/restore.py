@@ -16,7 +16,7 @@ from ...module_utils.core.findings import listed
 from ...module_utils.resources.cluster import KINDS
 from ..guests.restore_targets import as_restored
 from . import survivors
-from .context import Data, Host, cached
+from .context import READ, Data, Host, cached
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("restore", run_by="playbooks/restore.yml")
@@ -95,7 +95,22 @@ def _as_listed(host: Host) -> dict[int, dict[str, Any]]:
     """What the inventory says about each guest, also through HA and replication."""
     nodes = [name for name in (host.run.host(one).node.get("hostname") for one in host.run.play) if name]
     lists = host.values.pick(ha="pve_ha_guests", rules="pve_ha_placement", jobs="pve_datacenter_replication_jobs")
-    return as_restored(survivors.guests(host), nodes, **lists)
+    found = as_restored(survivors.guests(host), nodes, **lists)
+    off = {host.run.host(name).values["pve_host_name"] for name in _list_unreachable(host)}
+    return {vmid: {**item, "node": None} if item.get("node") in off else item for vmid, item in found.items()}
+
+
+def _list_unreachable(host: Host) -> list[str]:
+    """Return the nodes that a restore of single guests goes on without."""
+    answers = {name: host.run.host(name).result(READ) for name in host.run.nodes}
+    if builds(host) or not any("node" in answer for answer in answers.values()):
+        return []
+    return [name for name, answer in answers.items() if answer.get("unreachable")]
+
+
+@PHASE.decision
+def is_unreachable(host: Host) -> bool:
+    return host.name in _list_unreachable(host)
 
 
 def _guests(host: Host) -> Iterator[Data]:

@@ -24,6 +24,7 @@ from ..phases import (
     inner_servers,
     members,
     registry,
+    rejoining,
     resources,
     selection,
     server_guest,
@@ -119,7 +120,7 @@ def read(host: Host) -> Work:
 def postpone(host: Host) -> Work:
     if names := postponement.hosts(host.run):
         reason = " ".join(str(host.result(SEEN).get("msg")).split())
-        leaving = {"unreachable": True, "msg": f"{host.name} {postponement.REASON}: {reason}"}
+        leaving = {"unreachable": True, "msg": postponement.explain(host, reason)}
         yield Call(returns={"hosts": names, **(leaving if host.name in names else {})})
 
 
@@ -314,6 +315,9 @@ def plan(host: Host) -> Work:
     run = host.run
     if any(run.host(name).seen.get("shutdown") for name in run.play):
         yield Problem(f"{host.name}: {shutdown_record.OPEN}. {shutdown_record.REMEDY} first.")
+        return
+    if reinstalled := list(rejoining.list_unconfirmed(host)):
+        yield from reinstalled
         return
     if not (wanted(host) and useful(host)):
         return

@@ -9,7 +9,9 @@ To Ansible, they are unreachable from then on, so that no play waits for them ag
 
 from __future__ import annotations
 
+from ...module_utils.lease.losses import advice
 from ...module_utils.node.answer import NodeInfo
+from ..install.new_host_key import is_about_host_key
 from ..phases import inner_servers
 from ..phases.context import SEEN, Host, Run, node_of
 
@@ -28,6 +30,15 @@ def hosts(run: Run) -> list[str]:
     offline = {one["name"] for one in members} - {one["name"] for one in members if one["online"]}
     missed = all(run.host(name).values["pve_host_name"] in offline for name in lost if name in run.nodes)
     return lost if missed else []
+
+
+def explain(host: Host, error: str) -> str:
+    """C(error): why the login has failed."""
+    if host.name not in host.run.nodes:
+        return f"{host.name} {REASON}: {error}"
+    if is_about_host_key(error):
+        return f"{host.name} {REASON}: it has another SSH host key. If it was installed anew: {advice(host.name)}"
+    return f"{host.name} {REASON}: {error.rstrip('.')}. For its guests: {advice(host.name)}"
 
 
 def _in_service(host: Host, node: NodeInfo) -> bool:

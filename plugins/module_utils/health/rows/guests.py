@@ -10,6 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
 
+from ...lease.losses import advice
 from ..check import OFTEN, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
 from .backups import first_of
 
@@ -110,13 +111,13 @@ def _command(words: str, vmids: Collection[str]) -> str:
     "guests-down/{node}",
     Down,
     title="Guests are down with their node",
-    advice="Bring the node back, or see 'Replace a dead node' in docs/hardware.md",
+    advice=advice("NODE"),
     severity=Severity.WARNING,
     quiet=Quiet.NODE,
     explained_by=["node/{node}"],
     names_guests=True,
 )
-def down(reading: Down, context: Context) -> Faults:
+def down(reading: Down, _context: Context) -> Faults:
     parts = []
     if reading.running:
         parts.append(f"these guests are down: {first_of(reading.running, MOST_GUESTS)}")
@@ -124,7 +125,7 @@ def down(reading: Down, context: Context) -> Faults:
         parts.append(
             f"these guests cannot run, and may have been off before: {first_of(reading.uncertain, MOST_GUESTS)}"
         )
-    yield Fault("; ".join(parts), {"node": reading.node}, context.check.advice, host=reading.node)
+    yield Fault("; ".join(parts), {"node": reading.node}, advice(reading.node), host=reading.node)
 
 
 @ROWS.add(

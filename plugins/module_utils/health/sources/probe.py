@@ -33,7 +33,7 @@ class Blocked(Exception):
 
 
 class Probe:
-    """C(services): the units to look at. C(known): what node_info has read already. C(server): an open connection.
+    """C(services): the units to look at. C(known): what node_info has read already. C(client), C(server): open connections.
 
     C(accepted): the problems that the user has accepted, with their reasons.
     """
@@ -44,6 +44,7 @@ class Probe:
         *,
         services: Collection[str] = (),
         known: NodeInfo | None = None,
+        client: Client | None = None,
         server: Client | None = None,
         accepted: Mapping[str, str] | None = None,
         is_watch: bool = False,
@@ -55,6 +56,8 @@ class Probe:
         self.is_watch = is_watch
         self._known: NodeInfo = known or {}
         self._connections: dict[str, Client | ProxmoxError] = {BACKUP_SERVER.service: server} if server else {}
+        if client:
+            self._connections[VIRTUAL_ENVIRONMENT.service] = client
         if "api" in self._known and not self._known["api"]["answers"]:
             self._connections[VIRTUAL_ENVIRONMENT.service] = ProxmoxError(str(self._known["api"]["error"]))
 

@@ -97,6 +97,10 @@ class Saved:
             return None
         return "another SMBIOS UUID" if self.type == "qemu" else "other MAC addresses"
 
+    def shares_marks(self, other: Saved) -> bool:
+        """Return whether a guest of another name is the same one."""
+        return bool(self._list_marks() & other._list_marks())
+
     def _list_marks(self) -> set[str]:
         if self.type == "qemu":
             marks = [split_keys(self.settings.get("smbios1", "")).get("uuid", "")]

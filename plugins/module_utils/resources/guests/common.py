@@ -196,7 +196,7 @@ class ManagedGuest(GuestDefinition):
         return {str(item["clone"])} if item.get("clone") else set()
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
-        return postponing.guests(self, api, items)
+        return postponing.guests(self, api, items) | postponing.parked_guests(api, items)
 
     def gone(self, values: Item) -> bool:
         return values.get("state") == "absent"

@@ -59,6 +59,10 @@ class NodeFiles:
         self._run(node, _SWAP, path, str(self._machine.path(lock)), digest, text=text)
         self._api.writes += 1
 
+    def command(self, node: str, *words: str) -> str:
+        """Run a program, and return its output."""
+        return self._execute(node, list(words), " ".join(words[:2]), "", self._api.patience)
+
     @cached_property
     def _addresses(self) -> dict[str, str]:
         return {row["name"]: row["ip"] for row in self._api.get("/cluster/status") if row.get("ip")}
@@ -67,6 +71,9 @@ class NodeFiles:
         if self._api.host:
             raise InputError(f"{path}: {NEEDS_NODE}.")
         words = ["sh", "-ec", script, "sh", str(self._machine.path(path)), *arguments, str(len(text.encode()))]
+        return self._execute(node, words, path, text, seconds)
+
+    def _execute(self, node: str, words: list[str], subject: str, text: str, seconds: float) -> str:
         if node != self._api.client.node:
             options = ["BatchMode=yes", "ConnectTimeout=10", f"HostKeyAlias={node}"]
             if self._machine.lstat(keys := f"/etc/pve/nodes/{node}/ssh_known_hosts"):
@@ -77,5 +84,5 @@ class NodeFiles:
             return self._machine.cli.run(Command(tuple(words)), secret=text, timeout=seconds).stdout
         except CliError as error:
             raise ProxmoxError(
-                f"{node}: {path}: {str(error.fields.get('stderr')).strip() or 'incomplete transfer'}."
+                f"{node}: {subject}: {str(error.fields.get('stderr')).strip() or 'incomplete transfer'}."
             ) from None

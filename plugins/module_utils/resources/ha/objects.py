@@ -23,7 +23,7 @@ from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, INT, SET, STR, Kind, split_list
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from ...core.wait import Deadline
-from .. import versions
+from .. import postponing, versions
 from ..cluster import Guest, Node
 from ..jobs import ReplicationJob
 from ..member_lists import NOTE, MemberList
@@ -120,6 +120,9 @@ class HaGroup(_OnNodes):
             if change := removed.get(row.get("group")):
                 yield change.finding("", f"cannot be deleted: used by HA resource '{row['sid']}'", pending=True)
 
+    def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
+        return postponing.held_by_recovery(self, api, items)
+
 
 class HaResource(Resource):
     name = "HA resource"
@@ -172,6 +175,9 @@ class HaResource(Resource):
         Field("max_relocate", "Maximum number of other nodes to try if the guest does not start.", INT, **_COUNT),
         Field("comment", "Comment.", narrow=True),
     )
+
+    def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
+        return postponing.held_by_recovery(self, api, items)
 
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)

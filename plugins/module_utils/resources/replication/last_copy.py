@@ -16,11 +16,12 @@ from typing import Any
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding, listed
+from ...lease.losses import advice
 from ..backups import gaps
 from ..replicas import guest_of
 from . import copies, runs
 
-RESCUE = "See 'Rescue a guest from its replica' in docs/replication.md"
+RESCUE = f"If a node was lost: {advice('NODE')}"
 
 
 def find_reason_to_keep(api: Api, job_id: str, target: str) -> str:

@@ -1,0 +1,121 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the recovery from the loss of a node has to remember: one JSON file in the cluster file system.
+
+Each entry is written before the change that it describes, so that the next run can complete or undo that change.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass, field
+
+from ..core.errors import ProxmoxError
+from ..node.files import write
+from ..node.machine import Machine
+
+PATH = "/etc/pve/priv/baremetal-proxmox-losses.json"
+FORMAT = 1
+
+
+def advice(node: str) -> str:
+    """Return the sentence that every message about a lost node ends with."""
+    return f"Run 'ansible-playbook playbooks/recover.yml -e pve_recover_node={node} --check'"
+
+
+@dataclass
+class Parked:
+    """A configuration that has made way for a restore. C(file): where it was. C(kept): the slots that need no backup."""
+
+    file: str
+    kept: list[str] = field(default_factory=list)
+
+
+@dataclass
+class Affected:
+    """A guest that ran on the lost node C(origin). C(start): it has yet to be started, or None if nobody knows.
+
+    C(outdated): the nodes whose volumes of it are to be set aside. C(jobs): its paused replication jobs.
+    C(ha_state): the state that it gets back when it is handed over to HA again.
+    """
+
+    origin: str
+    start: bool | None = False
+    outdated: list[str] = field(default_factory=list)
+    jobs: list[str] = field(default_factory=list)
+    ha_state: str = ""
+    parked: Parked | None = None
+
+
+@dataclass
+class Pin:
+    """A setting that keeps HA from moving guests to C(node). C(before): its value, or None if it had none."""
+
+    node: str
+    path: str
+    setting: str
+    before: int | None
+
+
+@dataclass
+class State:
+    """C(rejoining): by lost node, whether it has a new boot disk and is being taken back."""
+
+    rejoining: dict[str, bool] = field(default_factory=dict)
+    guests: dict[str, Affected] = field(default_factory=dict)
+    pins: list[Pin] = field(default_factory=list)
+
+    def list_held_paths(self) -> dict[str, str]:
+        """Return the API paths of the jobs and HA settings that the recovery has changed, each with its lost node."""
+        held = {pin.path: pin.node for pin in self.pins}
+        for vmid, guest in self.guests.items():
+            held |= {f"/cluster/replication/{job}": guest.origin for job in guest.jobs}
+            if guest.ha_state:
+                held |= {f"/cluster/ha/resources/{prefix}:{vmid}": guest.origin for prefix in ("vm", "ct")}
+        return held
+
+
+def read(machine: Machine) -> State:
+    # pmxcfs resolves the path for each block, so a reader can get parts of two versions
+    with contextlib.suppress(ProxmoxError):
+        return _parse(machine.read(PATH))
+    return _parse(machine.read(PATH))
+
+
+def list_rejoining(machine: Machine) -> list[str]:
+    """A damaged record must not keep a node from being read."""
+    try:
+        return sorted(node for node, is_rejoining in read(machine).rejoining.items() if is_rejoining)
+    except ProxmoxError:
+        return []
+
+
+@contextlib.contextmanager
+def editing(machine: Machine, state: State) -> Iterator[State]:
+    """Store the state afterwards. Only the run that holds the cluster may do so."""
+    yield state
+    text = None if state == State() else json.dumps({"format": FORMAT, **asdict(state)}) + "\n"
+    if text is None:
+        machine.path(PATH).unlink(missing_ok=True)
+    elif text != machine.read(PATH):
+        write(machine.path(PATH), text, 0o600)
+
+
+def _parse(text: str | None) -> State:
+    if not text:
+        return State()
+    try:
+        data = json.loads(text)
+        if data["format"] != FORMAT:
+            raise ProxmoxError(f"{PATH} has format {data['format']}.", hint="Use a newer release of this collection.")
+        guests = {}
+        for vmid, guest in data["guests"].items():
+            guests[vmid] = Affected(**{**guest, "parked": guest["parked"] and Parked(**guest["parked"])})
+        return State(dict(data["rejoining"]), guests, [Pin(**pin) for pin in data["pins"]])
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        hint = "Remove it, and look for disabled replication jobs and for HA guests without failback."
+        raise ProxmoxError(f"{PATH} is damaged ({error}).", hint=hint) from error

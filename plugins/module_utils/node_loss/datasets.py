@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The ZFS volumes of guests on any node. Proxmox's API shows neither their snapshots nor renames them.
+
+A replication leaves a snapshot with the time of its start (replication_snapshot_name in PVE/ReplicationState.pm). A later run
+of the job rolls a volume back to it, or deletes a volume that has it (prepare_local_job in PVE/CLI/pvesr.pm).
+"""
+
+from __future__ import annotations
+
+import re
+import time
+from collections import defaultdict
+
+from ..api.connection import Api
+from ..guests.storages import Storage
+from ..resources.guests.node_files import NodeFiles
+
+_REPLICATED = re.compile(r"__replicate_\d+-\d+_(\d+)__")
+_NAME = re.compile(r"((?:vm|subvol)-\d+)-(?!kept-)(\S+)")
+
+
+class Datasets:
+    def __init__(self, api: Api) -> None:
+        self._nodes = NodeFiles(api)
+        self._snapshots: dict[tuple[str, str], dict[str, list[str]]] = {}
+
+    def list_replication_snapshots(self, node: str, storage: Storage, volume: str) -> list[str]:
+        """Raises ProxmoxError if the node does not tell."""
+        pool = str(storage.settings["pool"])
+        if (node, pool) not in self._snapshots:
+            found = defaultdict(list)
+            for line in self._nodes.command(
+                node, "zfs", "list", "-H", "-o", "name", "-t", "snapshot", "-r", pool
+            ).split():
+                dataset, _at, name = line.partition("@")
+                if _REPLICATED.fullmatch(name):
+                    found[dataset].append(name)
+            self._snapshots[node, pool] = found
+        return self._snapshots[node, pool].get(f"{pool}/{_name_of(volume)}", [])
+
+    def find_replication_time(self, node: str, storage: Storage, volume: str) -> int | None:
+        snapshots = self.list_replication_snapshots(node, storage, volume)
+        return max((int(name.strip("_").rpartition("_")[2]) for name in snapshots), default=None)
+
+    def set_aside(self, node: str, storage: Storage, volume: str, kept: str) -> None:
+        """Without its replication snapshots, no job can touch the volume. So they go first."""
+        pool = storage.settings["pool"]
+        for snapshot in self.list_replication_snapshots(node, storage, volume):
+            self._nodes.command(node, "zfs", "destroy", f"{pool}/{_name_of(volume)}@{snapshot}")
+        self._nodes.command(node, "zfs", "rename", f"{pool}/{_name_of(volume)}", f"{pool}/{_name_of(kept)}")
+
+
+def choose_kept_name(volume: str) -> str | None:
+    """Return the ID under which a volume still belongs to its VMID, or None for a base volume or one that is set aside."""
+    if found := _NAME.fullmatch(_name_of(volume)):
+        moment = time.strftime("%Y%m%d-%H%M", time.gmtime())
+        return f"{volume.removesuffix(found[0])}{found[1]}-kept-{moment}-{found[2]}"
+    return None
+
+
+def _name_of(volume: str) -> str:
+    return volume.partition(":")[2].rpartition("/")[2]

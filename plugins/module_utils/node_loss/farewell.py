@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Removes the nodes that never return, once their guests are elsewhere. M(baremetal.proxmox.node_remove) does the work."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from ..ceph.connection import Ceph
+from ..cluster import qdevice
+from ..cluster.membership import corosync_status
+from ..core import wording
+from ..core.changes import refuse
+from ..core.findings import Finding, listed
+from ..core.history import recording
+from ..maintenance.removal import Removal
+from .ha_guests import RESOURCES
+from .ledger import Ledger
+from .parking import FOLDER, Parking
+from .rescue import LEAVE_TO_HA, STAY, Rescue
+from .scene import Scene, sid_of
+
+
+class Farewell:
+    """C(rescues): what has become of the guests, or will in a preview."""
+
+    def __init__(self, scene: Scene, ledger: Ledger, ceph: Ceph | None, rescues: Sequence[Rescue]) -> None:
+        self._scene, self._ledger, self._ceph, self._rescues = scene, ledger, ceph, rescues
+        self._nodes = list(scene.request.remove)
+        self._hopeless = [one.guest for one in rescues if one.is_hopeless and one.guest.node in self._nodes]
+
+    def _prepare(self, node: str) -> Removal:
+        options = {"name": node, "recover": [], "ceph": True}
+        removal = Removal(self._scene.api, self._scene.machine, self._ceph, options, others=self._nodes)
+        removal.guests = []
+        removal.places |= {int(rescue.guest.vmid): rescue.node for rescue in self._rescues}
+        return removal
+
+    def _list_remaining_guests(self) -> Iterator[Finding]:
+        waiting = (STAY,) if self._ledger.is_preview else (STAY, LEAVE_TO_HA)
+        rescues = [one for one in self._rescues if one.action in waiting and one.node in self._nodes]
+        if titles := [one.guest.title for one in rescues if not one.is_hopeless]:
+            yield Finding("remove", f"{listed(titles)} can still be recovered, and would be lost with the node")
+
+    def run(self, parking: Parking) -> None:
+        ledger = self._ledger
+        removals = [removal for removal in map(self._prepare, self._nodes) if removal.is_due]
+        findings = [*self._list_remaining_guests(), *(one for removal in removals for one in removal.dependents())]
+        if ledger.is_preview:
+            obstacles = (one for one in findings if not one.warning)
+            ledger.findings += [replace(one, path="the removal will be refused", warning=True) for one in obstacles]
+        else:
+            refuse([one for one in findings if not one.warning])
+        ledger.findings += [one for one in findings if one.warning]
+        self._give_up_guests(parking)
+        for removal in removals:
+            if not ledger.is_preview:
+                # the removal of the last node has changed what names this one
+                removal = self._prepare(removal.node)
+                refuse([one for one in removal.dependents() if not one.warning])
+                recording.announce(f"remove node {removal.node}")
+                removal.apply()
+            ledger.changes += [change for change in removal.summary() if change not in ledger.changes]
+        self._remove_qdevice()
+
+    def _give_up_guests(self, parking: Parking) -> None:
+        for guest in self._hopeless:
+            values = {"action": "give up", "vmid": int(guest.vmid), "name": guest.name}
+            if self._ledger.is_due(wording.guest(values, "give up", place=f"and keep its configuration in {FOLDER}")):
+                if self._scene.ha_resource(guest):
+                    self._scene.api.delete(f"{RESOURCES}/{sid_of(guest)}")
+                parking.archive(guest.vmid, guest.config_file)
+
+    def _remove_qdevice(self) -> None:
+        """A single node needs none, and would lose its quorum with it."""
+        machine = self._scene.machine
+        device = (corosync_status(machine)[1] or {}).get("qdevice")
+        is_alone = len(self._scene.list_hosts()) == 1 and not self._scene.list_absent_nodes()
+        if device and is_alone and self._ledger.is_due(wording.item("remove", "the QDevice")):
+            qdevice.remove(machine, self._scene.request.timeout)

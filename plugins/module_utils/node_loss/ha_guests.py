@@ -1,0 +1,57 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Takes a guest out of the HA manager's hands and gives it back (PVE/HA/Manager.pm). Its resource and its rules stay."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Collection, Mapping
+
+from ..api.connection import Api
+from ..core.errors import ApiError, Timeout
+from ..core.wait import Deadline
+from ..maintenance.ha import Ha
+
+RESOURCES = "/cluster/ha/resources"
+# Three rounds of the manager, after it has taken over the lock of a dead one
+_SECONDS = 240
+
+
+def _read_services(ha: Ha) -> Mapping[str, Mapping[str, object]]:
+    return ha.status().get("service_status") or {}
+
+
+def take(api: Api, ha: Ha, sid: str) -> None:
+    """Proxmox only lets a guest leave the state error by way of disabled. The manager then forgets an ignored one."""
+
+    def is_forgotten() -> tuple[bool, object]:
+        state = _read_services(ha).get(sid, {}).get("state")
+        wanted = "disabled" if state == "error" else "ignored"
+        try:
+            if api.get(f"{RESOURCES}/{sid}").get("state") != wanted:
+                api.put(f"{RESOURCES}/{sid}", state=wanted)
+        except ApiError as error:
+            if "error state" not in error.reason:
+                raise
+            return False, "error"
+        return state is None, state
+
+    Deadline(_SECONDS).until(f"the HA manager to let go of {sid}", is_forgotten, interval=1)
+
+
+def give_back(api: Api, sid: str, state: str) -> None:
+    if any(row["sid"] == sid for row in api.get(RESOURCES)):
+        api.put(f"{RESOURCES}/{sid}", state=state)
+
+
+def await_failover(ha: Ha, nodes: Collection[str], sids: Collection[str], seconds: float) -> None:
+    """Wait until these guests have left the nodes, but no longer than the given time."""
+
+    def have_left() -> tuple[bool, None]:
+        services = _read_services(ha)
+        return not any(services.get(sid, {}).get("node") in nodes for sid in sids), None
+
+    with contextlib.suppress(Timeout):
+        Deadline(seconds).until("the HA manager", have_left, interval=2)

@@ -1,0 +1,99 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Keeps replication and HA away from a lost node, whose volumes may be newer than what runs now.
+
+Proxmox turns the job of a guest around when the guest has moved to its replica, and the next run overwrites the original
+(job_status in PVE/ReplicationState.pm). A migration runs that job even if it is disabled, so HA must not move the guest back.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..core import wording
+from ..core.kinds import parse_property_string, read_bool
+from ..guests.guest import Guest
+from ..lease.losses import Affected, Pin
+from ..resources.replication import runs
+from ..resources.replication.job_state import Job
+from .ha_guests import RESOURCES
+from .ledger import Ledger
+from .scene import Scene, sid_of
+
+
+def note_guests(scene: Scene, ledger: Ledger) -> None:
+    """Remember what ran on the lost nodes, while the cluster still knows it."""
+    request = scene.request
+    with ledger.editing() as state:
+        for node in (node for node in request.nodes if node in scene.view.nodes and not scene.view.is_online(node)):
+            state.rejoining[node] = request.is_rejoining
+            for guest in (guest for guest in scene.guests.values() if guest.node == node):
+                if guest.vmid not in state.guests or scene.status(guest) != "unknown":
+                    start = scene.was_running(guest)
+                    affected = state.guests.setdefault(guest.vmid, Affected(node))
+                    affected.origin = node
+                    if not affected.ha_state:
+                        affected.start = True if start is None and guest.vmid in request.running else start
+
+
+def hold_failed_over(scene: Scene, ledger: Ledger) -> None:
+    """For the guests that HA has taken from a lost node already. Their jobs have never run from where they are now."""
+    away = [node for node in scene.request.nodes if node in ledger.state.rejoining and not scene.view.is_online(node)]
+    for row in scene.api.get(runs.PATH) if away else ():
+        guest = scene.guests.get(str(row["guest"]))
+        if guest is None or not scene.view.is_online(guest.node):
+            continue
+        if row.get("source") in away:
+            hold(scene, ledger, guest, str(row["source"]))
+        elif row["target"] in away and not _has_synced(scene, guest, str(row["id"])):
+            hold(scene, ledger, guest, str(row["target"]), only=str(row["id"]))
+
+
+def _has_synced(scene: Scene, guest: Guest, job_id: str) -> bool:
+    return any(job.id == job_id and job.synced for job in scene.list_jobs_on(guest.node))
+
+
+def hold(scene: Scene, ledger: Ledger, guest: Guest, origin: str, only: str = "") -> None:
+    """Before a guest leaves its volumes behind. Pause its jobs, or C(only) one, and keep it where it arrives."""
+    jobs = [Job.of(row) for row in scene.api.get(runs.PATH) if str(row["guest"]) == guest.vmid]
+    due = [job.id for job in jobs if job.enabled and not job.leaving and only in ("", job.id)]
+    with ledger.editing() as state:
+        affected = state.guests.setdefault(guest.vmid, Affected(origin))
+        affected.jobs = sorted({*affected.jobs, *due})
+        affected.outdated = sorted({*affected.outdated, origin})
+    for job_id in due:
+        if ledger.is_due(wording.item("pause", job_id, kind="replication job")):
+            runs.pause(scene.api, [job_id])
+    pin(scene, ledger, guest, origin)
+
+
+def pin(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> None:
+    """Keep HA from moving a guest by itself, until the lost node can take it."""
+    for path, setting, before, value in _list_pins(scene, guest):
+        if (path, setting) in ledger.pinned:
+            continue
+        ledger.pinned.add((path, setting))
+        with ledger.editing() as state:
+            if not any((one.path, one.setting) == (path, setting) for one in state.pins):
+                state.pins.append(Pin(node, path, setting, before))
+        if ledger.is_due(wording.item("suspend", f"{setting.removeprefix('no')} of {path.rpartition('/')[2]}")):
+            scene.api.put(path, **{setting: value})
+
+
+def _list_pins(scene: Scene, guest: Guest) -> Iterator[tuple[str, str, int | None, int]]:
+    """Yield the path, the setting, its present value, and the value that keeps the guest in its place."""
+    resource, sid = scene.ha_resource(guest), sid_of(guest)
+    if not resource:
+        return
+    path, has_rule = f"{RESOURCES}/{sid}", any(sid in rule.guests for rule in scene.ha.node_rules)
+    if group := scene.ha.groups.get(str(resource.get("group"))):
+        if not read_bool(group.get("nofailback", 0)):
+            yield f"/cluster/ha/groups/{group['group']}", "nofailback", group.get("nofailback"), 1
+    elif has_rule and read_bool(resource.get("failback", 1)):
+        yield path, "failback", 1 if "failback" in resource else None, 0
+    scheduler = scene.options.get("crs") or {}
+    scheduler = parse_property_string(scheduler) if isinstance(scheduler, str) else scheduler
+    if read_bool(scheduler.get("ha-auto-rebalance", 0)) and read_bool(resource.get("auto-rebalance", 1)):
+        yield path, "auto-rebalance", 1 if "auto-rebalance" in resource else None, 0

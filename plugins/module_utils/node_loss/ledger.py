@@ -1,0 +1,54 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The record of a recovery, and what one run has changed or would change."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+from contextlib import AbstractContextManager
+from typing import Any
+
+from ..core.effects import Declared
+from ..core.findings import Finding
+from ..core.history import recording
+from ..core.reader import require_reader
+from ..lease import losses
+from ..node.machine import Machine
+
+
+class Ledger:
+    """In a preview, the record only changes in memory. C(kept): by node, the volumes that guests have left behind."""
+
+    def __init__(self, machine: Machine, *, is_preview: bool) -> None:
+        self.machine, self.is_preview = machine, is_preview
+        self.state = losses.read(machine)
+        self.changes: list[dict[str, Any]] = []
+        self.findings: list[Finding] = []
+        self.kept: dict[str, list[str]] = {}
+        self.pinned: set[tuple[str, str]] = set()
+
+    def editing(self) -> AbstractContextManager[losses.State]:
+        if self.is_preview:
+            return contextlib.nullcontext(self.state)
+        return losses.editing(self.machine, self.state)
+
+    def is_due(self, change: Declared) -> bool:
+        """List a quick change, and return whether it is really to be made."""
+        if change not in self.changes:
+            self.changes.append(change)
+        if not self.is_preview:
+            require_reader()
+        return not self.is_preview
+
+    @contextlib.contextmanager
+    def making(self, change: Declared) -> Iterator[None]:
+        """For a change that takes long, or may fail while others go on."""
+        with recording.making_entry(change):
+            yield
+        self.changes.append(change)
+
+    def warn(self, problem: str, hint: str = "") -> None:
+        self.findings.append(Finding("", problem, hint, warning=True))

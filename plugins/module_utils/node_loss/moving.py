@@ -1,0 +1,192 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Carries out the rescues, several at once. A guest starts as soon as it is there and those before it have started."""
+
+from __future__ import annotations
+
+import itertools
+import time
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+
+from ..core import wait, workers
+from ..core.errors import ApiError, ProxmoxError, writing
+from ..core.wait import Deadline
+from ..guests.guest import Guest
+from ..guests.startup import Startup
+from ..lease.losses import Affected
+from ..maintenance import config_text
+from ..node.files import write
+from ..resources.backups.catalog import reason
+from ..restores import restoring
+from ..restores.planning import Job
+from ..restores.session import SPARE_VMID, Session
+from . import ha_guests, holds
+from .copies import DISK
+from .ledger import Ledger
+from .parking import Parking
+from .rescue import KEEP, MOVE, RESTORE, Rescue
+from .scene import Scene, sid_of
+
+_ARRIVAL_SECONDS = 60
+
+
+class Mover:
+    """C(failures): by VMID, why a guest is not back. One that fails does not hold up the others."""
+
+    def __init__(self, scene: Scene, ledger: Ledger, session: Session) -> None:
+        self._scene, self._ledger, self._session = scene, ledger, session
+        self._api, self._machine = scene.api, scene.machine
+        self._parking = Parking(ledger, session)
+        self.failures: dict[str, str] = {}
+
+    def run(self, rescues: Sequence[Rescue]) -> None:
+        due = [rescue for rescue in rescues if rescue.action in (KEEP, MOVE, RESTORE)]
+        for rescue in due:
+            self._prepare(rescue)
+        if self._ledger.is_preview:
+            self._ledger.changes += [rescue.change(rescue.action) for rescue in due if rescue.action != KEEP]
+            self._ledger.changes += [rescue.change("start") for rescue in due if rescue.start]
+        elif due:
+            outcome = workers.run(list(self._list_jobs(due)))
+            if outcome.failed:
+                raise outcome.error()
+
+    def _order(self, rescue: Rescue) -> Startup:
+        return Startup.read(self._scene.settings(rescue.guest).settings.get("startup"))
+
+    def _list_jobs(self, rescues: Sequence[Rescue]) -> Iterator[workers.Job]:
+        limit = self._scene.request.workers
+        ordered = sorted(rescues, key=lambda rescue: (self._order(rescue).order, int(rescue.guest.vmid)))
+        for rescue in ordered:
+            claims = {f"restores on {rescue.node}": limit} if rescue.action == RESTORE else {}
+            yield workers.Job(rescue.guest.vmid, partial(self._attempt, self._bring, rescue), claims)
+        groups = [list(group) for _order, group in itertools.groupby(ordered, lambda rescue: self._order(rescue).order)]
+        earlier: list[str] = []
+        for group in groups:
+            for rescue in group:
+                finish = partial(self._finish, is_last=group is groups[-1])
+                after, claims = [rescue.guest.vmid, *earlier], {f"starts on {rescue.node}": limit}
+                yield workers.Job(f"start {rescue.guest.vmid}", partial(self._attempt, finish, rescue), claims, after)
+            earlier += [f"start {rescue.guest.vmid}" for rescue in group if rescue.start]
+
+    def _attempt(self, work: Callable[[Rescue], None], rescue: Rescue) -> None:
+        if rescue.guest.vmid in self.failures:
+            return
+        try:
+            work(rescue)
+        except ProxmoxError as error:
+            self.failures[rescue.guest.vmid] = f"{rescue.guest.title} is not back: {error.message.rstrip('.')}"
+
+    def _prepare(self, rescue: Rescue) -> None:
+        """Note what will be outdated, and stop what could overwrite it."""
+        guest, scene = rescue.guest, self._scene
+        if rescue.action == KEEP:
+            return
+        with self._ledger.editing() as state:
+            affected = state.guests.setdefault(guest.vmid, Affected(scene.request.nodes[0], rescue.start))
+            state.rejoining.setdefault(affected.origin, False)
+            if scene.requested_state(guest) not in ("", "ignored"):
+                affected.ha_state, affected.start = affected.ha_state or scene.requested_state(guest), rescue.start
+            if rescue.action == RESTORE:
+                affected.outdated = sorted({*affected.outdated, *scene.view.nodes})
+        if rescue.lost or any(copy.kind != DISK for copy in rescue.sources.values()):
+            holds.hold(scene, self._ledger, guest, affected.origin)
+
+    def _bring(self, rescue: Rescue) -> None:
+        guest = rescue.guest
+        if rescue.action == KEEP:
+            if self._ledger.state.rejoining.get(guest.node):
+                self._rewrite(rescue)
+            return
+        with self._ledger.making(rescue.change(rescue.action)):
+            if self._ledger.state.guests[guest.vmid].ha_state:
+                ha_guests.take(self._api, self._scene.ha, sid_of(guest))
+            self._require_idle(guest)
+            self._rewrite(rescue)
+            if rescue.job:
+                self._restore(rescue, rescue.job)
+            elif rescue.node != guest.node:
+                with writing(guest.config_file):
+                    self._machine.path(guest.config_file).rename(self._machine.path(_arrived(rescue).config_file))
+
+    def _require_idle(self, guest: Guest) -> None:
+        """Its node may have come back since the plan was made, and HA's last attempt may still be running."""
+        if not any(row["node"] == guest.node and row["status"] != "offline" for row in self._api.get("/nodes")):
+            return
+        if not self._scene.view.is_online(guest.node):
+            raise ProxmoxError(f"{guest.node} has come back")
+
+        def is_idle() -> tuple[bool, str]:
+            tasks = self._api.get(f"/nodes/{guest.node}/tasks", vmid=guest.vmid, source="active")
+            return not tasks, "a running task"
+
+        Deadline(self._scene.request.timeout).until(f"the tasks of {guest.title} to end", is_idle, interval=1)
+        if self._machine.lstat(guest.config_file) is None:
+            raise ProxmoxError(f"it has left {guest.node} meanwhile. Run again")
+        if self._api.get(f"{guest.path}/status/current")["status"] != "stopped":
+            raise ProxmoxError(f"it runs on {guest.node}")
+
+    def _rewrite(self, rescue: Rescue) -> None:
+        file = rescue.guest.config_file
+        if (before := self._machine.read(file)) is None:
+            raise ProxmoxError(f"it has left {rescue.guest.node} meanwhile. Run again")
+        text = config_text.without_stale_lock(before)
+        if rescue.edits:
+            text = config_text.edit(text, rescue.edits)
+        if text != before:
+            write(self._machine.path(file), text)
+
+    def _restore(self, rescue: Rescue, job: Job) -> None:
+        vmid, restorer = rescue.guest.vmid, self._session.restorer
+        self._parking.park(rescue.guest, rescue.surviving_slots)
+        try:
+            entry = restoring.carry_out(restorer, job, SPARE_VMID)
+        except ProxmoxError:
+            # what is left of it otherwise is for the next run
+            if job.vmid not in restorer.journal.read().restores:
+                self._parking.put_back(vmid)
+            raise
+        self._parking.complete(vmid, entry)
+
+    def _finish(self, rescue: Rescue, *, is_last: bool) -> None:
+        guest = _arrived(rescue)
+        affected = self._ledger.state.guests.get(guest.vmid)
+        if rescue.start:
+            with self._ledger.making(rescue.change("start")):
+                self._start(guest)
+        if affected is None:
+            return
+        if affected.ha_state:
+            ha_guests.give_back(self._api, sid_of(guest), affected.ha_state)
+        with self._ledger.editing():
+            affected.ha_state = ""
+            if rescue.start:
+                affected.start = False
+        if rescue.start and not is_last:
+            with wait.idle():
+                time.sleep(self._order(rescue).up)
+
+    def _start(self, guest: Guest) -> None:
+        def has_arrived() -> tuple[bool, str]:
+            try:
+                status = self._api.get(f"{guest.path}/status/current")
+            except ApiError as error:
+                return False, reason(error)
+            return True, str(status["status"])
+
+        if Deadline(_ARRIVAL_SECONDS).until(f"{guest.node} to see {guest.title}", has_arrived) != "stopped":
+            return
+        try:
+            self._api.post(f"{guest.path}/status/start")
+        except ProxmoxError as error:
+            # the start of a killed run may have won
+            if has_arrived() != (True, "running"):
+                raise ProxmoxError(f"it does not start on {guest.node}: {reason(error)}") from error
+
+
+def _arrived(rescue: Rescue) -> Guest:
+    return replace(rescue.guest, node=rescue.node)

@@ -1,0 +1,115 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What has to hold before a recovery changes anything."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..ceph.connection import Ceph
+from ..cluster.membership import Membership
+from ..core.errors import ProxmoxError
+from ..core.findings import Finding, listed, missing
+from ..maintenance import answers, signs_of_life
+from ..resources.backups.catalog import reason
+from .scene import Scene
+
+
+def check_names(scene: Scene, local: Membership, recorded: set[str], vmids: set[str]) -> Iterator[Finding]:
+    """C(recorded): the nodes, and C(vmids): the guests that an earlier run has dealt with."""
+    request, members = scene.request, list(local.conf.nodes) if local.conf else []
+    for node in request.nodes:
+        is_known = node in members or node in recorded or scene.machine.lstat(f"/etc/pve/nodes/{node}")
+        if not (is_known or node in request.remove or request.is_rejoining):
+            yield Finding("nodes", f"{missing('node', node, members)} in this cluster")
+    for node in request.remove:
+        if node not in request.nodes:
+            yield Finding("remove", f"{node} is not one of the lost nodes ({listed(request.nodes)})")
+        elif scene.view.is_online(node):
+            yield Finding("remove", f"{node} is online", "See 'Remove a node' in docs/hardware.md")
+    known = {*vmids, *scene.guests, *(guest.name for guest in scene.guests.values())}
+    for option, names in (("guests", request.guests), ("exclude", request.exclude)):
+        yield from (Finding(option, missing("guest", name, known)) for name in names if name not in known)
+
+
+def check_quorum(scene: Scene, local: Membership) -> Iterator[Finding]:
+    """The other nodes may form a cluster of their own, unless all of them are gone."""
+    absent = sorted(name for name, member in local.members.items() if not member.online)
+    gone = scene.request.nodes if scene.request.is_rejoining else scene.request.remove
+    if not local.quorate and not (absent and set(absent) <= set(gone)):
+        hint = f"Start them. If they never return, name all of them in the options nodes and remove: {','.join(absent)}"
+        yield Finding("", f"the cluster has no quorum without {listed(absent) or 'corosync'}", hint)
+
+
+class Silence:
+    """Looks for signs that a lost node still runs. C(unproven): by VMID, why a guest's images may still be in use."""
+
+    def __init__(self, scene: Scene, local: Membership, ceph: Ceph | None) -> None:
+        self._scene, self._local, self._ceph = scene, local, ceph
+        self._nodes = [
+            node for node in scene.request.nodes if not (node in local.members and local.members[node].online)
+        ]
+        self._guests = [guest for guest in scene.guests.values() if guest.node in self._nodes]
+        self.unproven: dict[str, str] = {}
+        self.is_ceph_silent = False
+
+    def check(self) -> Iterator[Finding]:
+        if not self._nodes:
+            return
+        hint = (
+            f"{signs_of_life.TURN_IT_OFF}. If another machine has that address, list it in the option ignore_addresses"
+        )
+        yield from (Finding("", f"{listed(self._nodes)} is not off: {sign}", hint) for sign in self._of_addresses())
+        try:
+            signs = [sign for node in self._nodes if self._ceph for sign in signs_of_life.of_ceph(self._ceph, node)]
+        except ProxmoxError as error:
+            signs, self.is_ceph_silent = [], True
+            yield Finding("", f"Ceph does not answer: {reason(error)}", warning=True)
+        hint = f"{signs_of_life.TURN_IT_OFF}. Ceph takes up to a minute to notice that"
+        yield from (
+            Finding("", f"{listed(self._nodes)} is not off: {sign}", hint) for sign in signs + self._of_images()
+        )
+
+    def _of_addresses(self) -> list[str]:
+        """A node with a new boot disk answers, but its old guests must not."""
+        request = self._scene.request
+        owners: dict[str, str] = {}
+        for guest in self._guests:
+            owners |= dict.fromkeys(signs_of_life.list_guest_addresses(self._scene.settings(guest)), guest.title)
+        # a stopped copy of a guest often has the same address
+        for other in self._scene.guests.values():
+            if other.node not in self._nodes and self._scene.status(other) == "running":
+                for address in signs_of_life.list_guest_addresses(self._scene.settings(other)):
+                    owners.pop(address, None)
+        if not request.is_rejoining:
+            owners |= dict.fromkeys(answers.resolve(request.addresses), "the inventory")
+            for node in self._nodes:
+                owners |= dict.fromkeys(signs_of_life.list_addresses(self._local, node), node)
+        for address in answers.resolve(request.ignore_addresses):
+            owners.pop(address, None)
+        return signs_of_life.of_addresses(self._scene.machine, owners)
+
+    def _of_images(self) -> list[str]:
+        scene = self._scene
+        signs: list[str] = []
+        storages = dict(scene.view.storages)
+        for guest in self._guests:
+            config = scene.settings(guest)
+            # the clones of a template have its images open
+            if config.is_template:
+                continue
+            if self.is_ceph_silent and config.list_data_storages() & self.list_ceph_storages():
+                self.unproven[guest.vmid] = "Ceph does not answer"
+                continue
+            try:
+                signs += signs_of_life.of_images(scene.machine, guest.title, config, storages)
+            except ProxmoxError as error:
+                self.unproven[guest.vmid] = reason(error)
+        return signs
+
+    def list_ceph_storages(self) -> set[str]:
+        """Return those of the cluster's own Ceph."""
+        rows = {name: storage.settings for name, storage in self._scene.view.storages.items()}
+        return {name for name, row in rows.items() if row.get("type") in ("rbd", "cephfs") and not row.get("monhost")}

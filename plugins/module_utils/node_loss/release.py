@@ -1,0 +1,174 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Ends the holds as far as that is safe: outdated volumes are set aside, then jobs run again, and then HA may move guests."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+
+from ..core import wording
+from ..core.errors import ApiError, ProxmoxError, Timeout
+from ..core.findings import listed
+from ..core.wait import Deadline
+from ..guests.cluster_view import Listing
+from ..guests.guest import Guest
+from ..guests.storages import Storage
+from ..lease.losses import Affected, Pin, advice
+from ..maintenance import homes
+from ..resources.backups.catalog import reason
+from ..resources.replication import runs
+from ..resources.replication.job_state import Job
+from .datasets import Datasets, choose_kept_name
+from .ledger import Ledger
+from .scene import Scene
+
+
+class Release:
+    def __init__(self, scene: Scene, ledger: Ledger) -> None:
+        self._scene, self._ledger = scene, ledger
+        self._api, self._view, self._state = scene.api, scene.view, ledger.state
+        self._datasets = Datasets(scene.api)
+
+    def run(self) -> None:
+        nodes = self._scene.request.nodes
+        for vmid, affected in list(self._state.guests.items()):
+            if affected.origin in nodes and not affected.parked:
+                self._release_guest(self._scene.guests.get(vmid), affected)
+        for node in nodes:
+            is_gone = node not in self._view.nodes
+            if node in self._state.rejoining and (is_gone or (self._view.is_online(node) and self._is_ready(node))):
+                self._release_node(node)
+
+    def _release_guest(self, guest: Guest | None, affected: Affected) -> None:
+        if guest and not self._view.is_online(guest.node):
+            return
+        for node in list(affected.outdated):
+            if guest is None or node not in self._view.nodes or self._set_aside(guest, node):
+                with self._ledger.editing():
+                    affected.outdated.remove(node)
+        if not affected.jobs:
+            return
+        # only the guest's node knows the target of a job that Proxmox has yet to turn around
+        targets = {job.id: job.target for job in self._scene.list_jobs_on(guest.node)} if guest else {}
+        for job_id in [job_id for job_id in affected.jobs if targets.get(job_id) not in affected.outdated]:
+            if job_id in targets and self._ledger.is_due(wording.item("resume", job_id, kind="replication job")):
+                runs.resume(self._api, [job_id])
+            with self._ledger.editing():
+                affected.jobs.remove(job_id)
+
+    def _set_aside(self, guest: Guest, node: str) -> bool:
+        """Return whether no job can touch the old volumes of a guest on a node any more."""
+        if not self._view.is_online(node):
+            return False
+        try:
+            for storage, volume in list(self._list_left_behind(guest, node)):
+                name = choose_kept_name(volume) if storage.settings.get("type") == "zfspool" else None
+                change = wording.entry(
+                    {"action": "set aside", "item": volume, "node": node}, "set aside", f"{volume} on {node}"
+                )
+                if name and self._ledger.is_due(change):
+                    self._datasets.set_aside(node, storage, volume, name)
+                self._ledger.kept.setdefault(node, []).append(name or volume)
+        except ProxmoxError as error:
+            problem = f"the old volumes of {guest.title} on {node} cannot be set aside: {reason(error)}"
+            self._ledger.warn(problem, "Its replication to that node stays paused. Repair that, and run again")
+            return False
+        return True
+
+    def _list_left_behind(self, guest: Guest, node: str) -> Iterator[tuple[Storage, str]]:
+        residents = [self._scene.text(other) for other in self._scene.guests.values() if other.node == node]
+        used = self._scene.settings(guest).list_data_storages()
+        for storage in self._view.storages.values():
+            if not (storage.is_local and storage.takes(guest.kind) and storage.is_enabled_on(node)):
+                continue
+            if not homes.has_storage(self._view, node, storage.name):
+                if storage.name in used:
+                    raise ProxmoxError(f"the storage {storage.name} is inactive")
+                continue
+            for volume in self._view.listings.get(Listing(node, storage.name, guest.kind.content)) or ():
+                if volume.vmid == guest.vmid and not any(_mentions(text, volume.id) for text in residents):
+                    yield storage, volume.id
+
+    def _is_ready(self, node: str) -> bool:
+        """Return whether HA may move guests to a node. A container would be down during the whole first replication."""
+        for guest in self._state.guests.values():
+            if guest.origin == node and (guest.jobs or guest.parked or guest.ha_state or node in guest.outdated):
+                return False
+        managed = (guest for guest in self._scene.guests.values() if self._scene.ha_resource(guest))
+        needed = {name for guest in managed for name in self._scene.settings(guest).list_data_storages()}
+        if inactive := sorted(name for name in needed if self._view.is_inactive(node, name)):
+            problem = f"HA keeps its guests away from {node}, because {listed(inactive)} is inactive there"
+            self._ledger.warn(problem, "Repair that, and run again")
+            return False
+        if not self._ledger.is_preview and (waiting := self._catch_up(node)):
+            problem = f"HA keeps its guests away from {node} until replication job {listed(waiting)} has succeeded"
+            self._ledger.warn(problem, f"{advice(node)} afterwards")
+            return False
+        return True
+
+    def _list_lagging_jobs(self, node: str) -> dict[str, tuple[str, Job]]:
+        """Return the jobs that lead to a node or begin there, and have no success to show, each with its source."""
+        rows = self._api.get(runs.PATH)
+        guests = [
+            self._scene.guests.get(str(row["guest"])) for row in rows if node in (row["target"], row.get("source"))
+        ]
+        found = {}
+        for source in sorted({guest.node for guest in guests if guest and self._view.is_online(guest.node)}):
+            for job in runs.on_node(self._api, source):
+                if node in (source, job.target) and job.enabled and (job.failures or not job.synced):
+                    found[job.id] = source, job
+        return found
+
+    def _catch_up(self, node: str) -> list[str]:
+        """Proxmox would wait up to half an hour before it retries a job. Return those that have not succeeded."""
+        lagging = self._list_lagging_jobs(node)
+        failures = {job_id: job.failures for job_id, (_source, job) in lagging.items()}
+        for source, job in lagging.values():
+            # refused while a job of the guest is running
+            with contextlib.suppress(ApiError):
+                runs.schedule(self._api, source, job.id)
+
+        def have_run() -> tuple[bool, None]:
+            nonlocal lagging
+            lagging = self._list_lagging_jobs(node)
+            return all(job.failures > failures.get(job_id, 0) for job_id, (_source, job) in lagging.items()), None
+
+        if lagging:
+            with contextlib.suppress(Timeout):
+                Deadline(self._scene.request.timeout).until("the replication", have_run, interval=3)
+        return sorted(lagging)
+
+    def _release_node(self, node: str) -> None:
+        for pin in [pin for pin in self._state.pins if pin.node == node]:
+            self._unpin(pin)
+            with self._ledger.editing() as state:
+                state.pins.remove(pin)
+        with self._ledger.editing() as state:
+            for vmid, guest in list(state.guests.items()):
+                if guest.origin == node and not (guest.parked or guest.ha_state or guest.jobs or self._waits(vmid)):
+                    del state.guests[vmid]
+            if any(guest.origin == node for guest in state.guests.values()):
+                state.rejoining[node] = False
+            else:
+                del state.rejoining[node]
+
+    def _waits(self, vmid: str) -> bool:
+        """Return whether a later run has to start a guest."""
+        guest = self._scene.guests.get(vmid)
+        if guest is None or not self._state.guests[vmid].start or self._scene.ha_resource(guest):
+            return False
+        return not (self._view.is_online(guest.node) and self._view.running.get(guest.path))
+
+    def _unpin(self, pin: Pin) -> None:
+        collection, _slash, name = pin.path.rpartition("/")
+        if not any(name in (row.get("sid"), row.get("group")) for row in self._api.get(collection)):
+            return
+        if self._ledger.is_due(wording.item("resume", f"{pin.setting.removeprefix('no')} of {name}")):
+            self._api.put(pin.path, **({"delete": pin.setting} if pin.before is None else {pin.setting: pin.before}))
+
+
+def _mentions(config: str, volume: str) -> bool:
+    return any(f"{volume}{end}" in f"{config}\n" for end in (",", "\n", "/"))

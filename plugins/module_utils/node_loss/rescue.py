@@ -1,0 +1,89 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What becomes of one guest, and the line that the preview has for it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from ..core import wording
+from ..core.effects import MOVES_DATA, Declared
+from ..core.findings import listed
+from ..guests.guest import Guest
+from ..restores.planning import Job
+from .copies import BACKUP, Copy
+
+# The actions
+MOVE, RESTORE, KEEP, LEAVE_TO_HA, STAY = "move", "restore", "keep", "ha", "stay"
+
+
+@dataclass
+class Rescue:
+    """C(node): where the guest will be. C(sources): by slot, the copy that it goes on with. C(lost): the slots without one.
+
+    C(remarks): why it stays, or what else the user has to know. C(is_hopeless): nothing of it has survived.
+    C(edits): settings that cannot be taken along.
+    """
+
+    guest: Guest
+    action: str
+    node: str
+    sources: Mapping[str, Copy] = field(default_factory=dict)
+    lost: list[str] = field(default_factory=list)
+    start: bool = False
+    remarks: list[str] = field(default_factory=list)
+    is_hopeless: bool = False
+    job: Job | None = None
+    edits: dict[str, str | None] = field(default_factory=dict)
+
+    @property
+    def oldest(self) -> Copy | None:
+        return min(self.sources.values(), key=lambda copy: copy.time, default=None)
+
+    @property
+    def surviving_slots(self) -> list[str]:
+        return [slot for slot, copy in self.sources.items() if copy.kind != BACKUP]
+
+    def _describe_sources(self) -> str:
+        slots = defaultdict(list)
+        for slot, copy in self.sources.items():
+            if not slot.startswith("unused"):
+                slots[copy].append(slot)
+        if len(slots) < 2:
+            return f"from {next(iter(slots))}" if slots else "without disks"
+        return "with " + " and ".join(f"{listed(names)} from {copy}" for copy, names in slots.items())
+
+    def __str__(self) -> str:
+        if self.action == STAY:
+            outcome = f"stays down on {self.node}"
+        elif self.action == LEAVE_TO_HA:
+            outcome = "is left to HA"
+        else:
+            outcome = f"{'runs' if self.start else 'will be stopped'} on {self.node}, {self._describe_sources()}"
+        losses = [f"Cannot be saved: {listed(self.lost)}"] if self.lost else []
+        return ". ".join([f"{self.guest.title} {outcome}", *losses, *self.remarks])
+
+    def as_dict(self) -> dict[str, object]:
+        oldest = self.oldest
+        return {
+            "vmid": int(self.guest.vmid),
+            "name": self.guest.name,
+            "action": self.action,
+            "node": self.node,
+            "source": oldest and oldest.kind,
+            "time": oldest and oldest.known_time,
+            "lost": self.lost,
+            "start": self.start,
+            "text": str(self),
+        }
+
+    def change(self, action: str) -> Declared:
+        values = {"action": action, "vmid": int(self.guest.vmid), "name": self.guest.name, "node": self.node}
+        if action == RESTORE and self.job:
+            values["backup"] = self.job.backup.volume
+            return wording.guest(values, action, [MOVES_DATA], place=f"on {self.node} from {self.job.backup.volume}")
+        return wording.guest(values, action, place=f"{'to' if action == MOVE else 'on'} {self.node}")

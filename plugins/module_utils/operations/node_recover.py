@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module C(node_recover)."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..api.connection import Api
+from ..ceph.connection import Ceph
+from ..core.operation import Result
+from ..node.machine import Machine
+from ..node_loss.converge import ARGUMENTS, converge
+from .on_cluster import OnCluster
+
+
+class NodeRecover(OnCluster):
+    module = "node_recover"
+    arguments = ARGUMENTS
+
+    def work(self, module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | None) -> Result:
+        return converge(module, api, machine, ceph)
+
+    documentation = """
+short_description: Bring back the guests of lost nodes
+version_added: 0.6.0
+description:
+  - Gives each guest of a node that is off the newest surviving copy of its volumes, under its own VMID. It moves with its shared
+    disks or to its replica, or is restored from its backup. Guests that were running are started in their order.
+  - Leaves the guests of HA to HA, but rescues those that HA has put on a node without their disks.
+  - Pauses the replication jobs and the failback that would overwrite newer data on the lost node.
+  - When the node is online again, the module sets those volumes aside, and resumes the jobs and the failback.
+  - If the module was interrupted, it continues. C(playbooks/recover.yml) calls it.
+notes:
+  - The module refuses while an address of the node or of its guests answers, while Ceph reports one of its daemons as up, and
+    while a client has one of its RBD images open. It does not use a BMC.
+  - It deletes no volume of a guest.
+extends_documentation_fragment:
+  - baremetal.proxmox.node
+options:
+  nodes:
+    description: Names of the lost nodes. Run the module on another node.
+  state:
+    description:
+      - V(rejoining) prepares the return of nodes with a new boot disk, and moves no guest. Until the module runs with
+        V(recovered), HA neither moves guests to these nodes nor starts any there.
+  guests:
+    description:
+      - VMIDs or names of the only guests to bring back. By default, all.
+      - A listed guest also goes on if it loses a volume, if a newer copy is out of reach, or if its node is short of free memory.
+  exclude:
+    description: VMIDs or names of guests that stay where they are.
+  running:
+    description: VMIDs of guests that count as having run, if the cluster no longer knows.
+  addresses:
+    description: Further addresses of the lost nodes, besides those that corosync uses.
+  ignore_addresses:
+    description: Addresses of the lost nodes or their guests that other machines have now.
+  surviving_storages:
+    description: With O(state=rejoining), the local storages whose volumes RV(guests) assumes to have survived.
+  storages:
+    description: For restores, the new storage for each old one. The key V(*) stands for all others.
+  remove:
+    description:
+      - Those of O(nodes) that never return. They are removed afterwards with their Ceph daemons, as by
+        M(baremetal.proxmox.node_remove). Local storages that only they had are removed from the configuration.
+      - The configuration of a guest without any copy is moved to C(/etc/pve/priv/baremetal-proxmox-guests).
+      - If all nodes that are offline are listed, the others go on even without quorum.
+  workers:
+    description: Number of restores, and of starts, that run on each node at once.
+  timeout:
+    description: Time in seconds to wait for HA to recover its guests, and for replication to a node that is back.
+"""
+
+    examples = """
+- name: Bring back the guests of a dead node, except for one that can wait
+  baremetal.proxmox.node_recover:
+    nodes: [pve3]
+    exclude: [archive]
+  delegate_to: pve1
+  run_once: true
+"""
+
+    returns = """
+guests:
+  description:
+    - What becomes of each guest. C(action) is V(move), V(restore), V(keep) on a node that is back, V(ha) or V(stay).
+    - C(source) is V(disk), V(replica) or V(backup), and C(time) is when that data was current. Both are those of its
+      oldest volume.
+    - C(lost) lists the slots that have no copy.
+  returned: success
+  type: list
+  elements: dict
+  sample:
+    - vmid: 106
+      name: files
+      action: move
+      node: pve2
+      source: replica
+      time: 1795294804
+      lost: []
+      start: true
+      text: container 106 files runs on pve2, from the replica of 2026-11-21 21:00 UTC, 9 minutes old
+kept:
+  description: By node, the volumes that guests have left behind. They may be newer than what runs now.
+  returned: success
+  type: dict
+  sample: {pve3: ["tank:subvol-106-kept-20261122-0815-disk-0"]}
+other_changes:
+  description: In words, the changes that RV(guests) does not describe.
+  returned: success
+  type: list
+  elements: str
+changes:
+  description: What was done.
+  returned: success
+  type: list
+  elements: dict
+  sample:
+    - {action: pause, item: 106-0}
+    - {action: move, vmid: 106, name: files, node: pve2}
+    - {action: start, vmid: 106, name: files, node: pve2}
+"""
