@@ -118,6 +118,14 @@ def _replace(options: argparse.Namespace) -> int:
     return 0
 
 
+def _reinstall(options: argparse.Namespace) -> int:
+    rack = Rack.find(options.rack)
+    print(rack.reinstall(options.node))
+    if options.trust:
+        rack.trust()
+    return 0
+
+
 def _cut(options: argparse.Namespace) -> int:
     Rack.find(options.rack).cut(options.node)
     return 0
@@ -264,6 +272,8 @@ def _parser() -> argparse.ArgumentParser:
     add("cut", _cut, "cut a node's power", node=True)
     replace = add("replace", _replace, "put new machines in the place of nodes", node=True)
     replace.add_argument("more", nargs="*", metavar="NODE")
+    reinstall = add("reinstall", _reinstall, "give a node a new boot disk, and print its new host key", node=True)
+    reinstall.add_argument("--trust", action="store_true", help="replace its old host key in known_hosts")
     add("start", _start, "switch a node on", node=True).add_argument("--no-wait", action="store_true")
     _add_port(add("port", _port, "show or change the switch's ports of a metal rack"))
     add("log", _log, "console and journal of a node", node=True)

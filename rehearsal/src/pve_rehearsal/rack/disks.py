@@ -9,6 +9,8 @@ from pve_rehearsal.rack import contents, units
 from pve_rehearsal.rack.spec import Node
 
 NAMES = "rack-disks.service"
+# In the directory of a machine
+DIRECTORY = "disks"
 
 
 def device_name(index: int) -> str:
@@ -49,7 +51,7 @@ def name(root: Path, node: Node) -> None:
 
 
 def backing(node_dir: Path, index: int) -> Path:
-    return node_dir / "disks" / f"sd{chr(ord('b') + index)}"
+    return node_dir / DIRECTORY / f"sd{chr(ord('b') + index)}"
 
 
 def create(node_dir: Path, node: Node) -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import json
 import os
 import secrets
@@ -215,3 +217,9 @@ def host_key(rack_dir: Path, node: Node) -> str:
     """`TYPE KEY` of the machine's ssh host key, for known_hosts."""
     path = machine.layer(node_dir(rack_dir, node.name)) / "etc/ssh/ssh_host_ed25519_key.pub"
     return " ".join(path.read_text().split()[:2])
+
+
+def fingerprint(key: str) -> str:
+    """Of `TYPE KEY`, as ssh prints it."""
+    digest = hashlib.sha256(base64.b64decode(key.split()[1])).digest()
+    return f"SHA256:{base64.b64encode(digest).decode().rstrip('=')}"

@@ -190,8 +190,7 @@ class Rack:
 
         with ThreadPoolExecutor(max_workers=4) as pool:
             list(pool.map(build, nodes))
-        lines = [f"{node.address} {backend.host_key(node)}\n" for node in spec.nodes if not node.bare]
-        state.write_atomically(self.directory / "known_hosts", "".join(lines))
+        self.trust()
         state.private_dir(self.directory / "cp")
 
     def _start_switch(self) -> None:
@@ -369,14 +368,46 @@ class Rack:
     def replace(self, *nodes: str) -> None:
         """New machines in the place of dead ones, with nothing on their disks. The other machines stay."""
         for node in nodes:
-            if self.leader(node) is not None:
-                self.cut(node)
-            directory = machine.node_dir(self.directory, node)
-            disks.detach(directory)
-            state.remove_tree(directory)
+            state.remove_tree(self._pull_disks(node))
         machine.drop_containers(self.directory, nodes)
         self._close_ssh_masters()
         self.bring_up(self.spec)
+
+    def reinstall(self, node: str) -> str:
+        """Give a machine a new boot disk with a fresh system, and start it. Its other disks and the other machines stay.
+
+        known_hosts keeps the old host key, as that of a user would. Returns the fingerprint of the new one.
+        """
+        spec, item = self.spec, self.spec.node(node)
+        self.check_network()
+        known = (self.directory / "known_hosts").read_text()
+        for path in self._pull_disks(node).iterdir():
+            if path.is_dir() and not path.is_symlink():
+                if path.name != disks.DIRECTORY:
+                    state.remove_tree(path)
+            else:
+                path.unlink()
+        machine.drop_containers(self.directory, [node])
+        self._close_ssh_masters()
+        mirrors = host.find_mirrors()
+        self._provision(spec, [item], self.backend.ensure_image(mirrors, _quiet), mirrors)
+        state.write_atomically(self.directory / "known_hosts", known)
+        self.start(node, wait=not item.bare)
+        return provision.fingerprint(self.backend.host_key(item))
+
+    def trust(self) -> None:
+        """Put the present host keys of all machines into known_hosts."""
+        nodes = [node for node in self.spec.nodes if not node.bare]
+        lines = [f"{node.address} {self.backend.host_key(node)}\n" for node in nodes]
+        state.write_atomically(self.directory / "known_hosts", "".join(lines))
+
+    def _pull_disks(self, node: str) -> Path:
+        """Turn a machine off and release its disks. Returns its directory."""
+        if self.leader(node) is not None:
+            self.cut(node)
+        directory = machine.node_dir(self.directory, node)
+        disks.detach(directory)
+        return directory
 
     def start(self, node: str, wait: bool = True) -> None:
         item = self.spec.node(node)
