@@ -145,6 +145,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     ceph_pool:
       action_plugin: baremetal.proxmox.node_module
+    ceph_quorum:
+      action_plugin: baremetal.proxmox.node_module
     ceph_rgw:
       action_plugin: baremetal.proxmox.node_module
     ceph_rgw_bucket:

@@ -30,6 +30,16 @@ options:
       - Address of the monitor. Needed only if the node has several addresses in the public network of Ceph.
       - The address of an existing monitor cannot be changed.
     type: str
+  recreate:
+    description:
+      - Names of monitors that may be removed and created anew, such as one with a damaged store.
+      - This only happens if the monitor is out of quorum, fails again when it is started, and the other monitors have quorum.
+        Its store is moved to C(/var/lib/ceph/set-aside).
+      - Check mode does not start the monitor, and predicts a recreation if its unit has failed.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
 seealso:
   - module: baremetal.proxmox.ceph_init
   - module: baremetal.proxmox.ceph_mgr
@@ -44,6 +54,10 @@ EXAMPLES = r"""
 - name: Create a monitor on a node with several addresses in the public network
   baremetal.proxmox.ceph_mon:
     address: 10.98.0.11
+
+- name: Create the monitor of pve3 anew if it does not start
+  baremetal.proxmox.ceph_mon:
+    recreate: [pve3]
 
 - name: Remove the monitor
   baremetal.proxmox.ceph_mon:

@@ -49,6 +49,14 @@ def read(root: str | Path = "/") -> Sections:
         return {}
 
 
+def link(root: str | Path) -> None:
+    """Give this node the link through which Ceph's programs find the file (setup_pve_symlinks in PVE/Ceph/Tools.pm)."""
+    machine = Machine(root)
+    if machine.lstat(LINK) is None:
+        machine.path(LINK).parent.mkdir(parents=True, exist_ok=True)
+        machine.path(LINK).symlink_to(PATH)
+
+
 def parse(text: str) -> Sections:
     sections: Sections = {}
     current: dict[str, str] | None = None

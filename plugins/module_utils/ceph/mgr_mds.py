@@ -247,8 +247,5 @@ class MetadataServer(KeyDaemon):
 
     def _create(self) -> None:
         """createmds needs the node's link to ceph.conf, but does not create it (PVE/API2/Ceph/MDS.pm)."""
-        link = self.node.machine.path(conf.LINK)
-        if self.node.machine.lstat(conf.LINK) is None:
-            link.parent.mkdir(exist_ok=True)
-            link.symlink_to(conf.PATH)
+        conf.link(self.node.machine.root)
         super()._create()

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import re
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -27,7 +27,7 @@ from . import conf
 from .connection import CephError
 from .daemon_states import RUNNING, addresses_of
 from .health import CephWait, not_in_quorum
-from .node import CephNode, Daemon, maintenance_note
+from .node import CephNode, Daemon, UnitFails, maintenance_note
 
 MON_KEYRING = "/etc/pve/priv/ceph.mon.keyring"
 CRASH_KEYRING = "/etc/pve/ceph/ceph.client.crash.keyring"
@@ -69,6 +69,11 @@ class MonitorState:
         return self.member or self.leftover or self.running
 
     @property
+    def given_up(self) -> bool:
+        """Whether it does not start, while the other monitors have quorum."""
+        return self.unit == "failed" and self.member and self.answers and self.ident not in self.quorum
+
+    @property
     def addresses(self) -> list[str]:
         """Of the monitor map, or else of ceph.conf."""
         return self.map.get(self.ident) or conf.addresses((self.section or {}).get("public_addr", ""))
@@ -89,9 +94,26 @@ class Monitor(Daemon):
     def __init__(self, node: CephNode, ident: str, params: Mapping[str, Any]) -> None:
         super().__init__(node, ident, params)
         self.address = params["address"]
+        self.may_recreate = ident in params["recreate"]
+        self._created = False
 
     def present(self, *, check: bool) -> tuple[MonitorState, MonitorState, list[str]]:
-        before, after, steps = self.converge(self.creation, check=check)
+        """A monitor gets another start before it is recreated, which check mode cannot try."""
+        try:
+            return self._present(self.recreation if check and self.may_recreate else self.creation, check=check)
+        except UnitFails as error:
+            if not self.read().given_up:
+                raise
+            if not self.may_recreate:
+                command = f"ansible-playbook playbooks/recover.yml -e pve_recover_node={self.node.name} --check"
+                error.hint = f"{error.hint} If its store is damaged, it can be created anew: run '{command}'."
+                raise
+        return self._present(self.recreation, check=False)
+
+    def _present(
+        self, plan: Callable[[MonitorState], list[str]], *, check: bool
+    ) -> tuple[MonitorState, MonitorState, list[str]]:
+        before, after, steps = self.converge(plan, check=check)
         if not check:
             self._join()
             if {"start", "enable"} & set(steps) and "create" not in steps:
@@ -170,6 +192,12 @@ class Monitor(Daemon):
             )
         return ["forget", "create"] if now.leftover or now.member else ["create"]
 
+    def recreation(self, now: MonitorState) -> list[str]:
+        steps = self.creation(now)
+        if now.given_up and not self._created:
+            return ["forget", "create"]
+        return steps
+
     def _completion(self, now: MonitorState) -> list[str]:
         if now.running and not now.mon_host:
             raise ProxmoxError(
@@ -220,6 +248,8 @@ class Monitor(Daemon):
         if not now.mon_host:
             self._require_first()
             self._remove_partial_keyring()
+        self.node.reset(self.unit)
+        self._created = True
         self.node.task("POST", f"mon/{self.ident}", **{"mon-address": self.address})
 
     def _require_first(self) -> None:

@@ -31,11 +31,15 @@ from .connection import Ceph, CephError
 IDENT = re.compile(r"[a-zA-Z0-9]([a-zA-Z0-9-]*[a-zA-Z0-9])?")
 # cfs_lock_file in PVE/Cluster.pm: another node held the lock of ceph.conf, and nothing was done
 _BUSY = re.compile(r"got lock request timeout")
-_ASIDE = "/var/lib/ceph/set-aside"
+ASIDE = "/var/lib/ceph/set-aside"
 NO_MONITOR = f"Ceph has no monitor yet (none in {conf.PATH})."
 FIRST_MONITOR = "Create the first one with baremetal.proxmox.ceph_mon."
 
 CHOWN = commands.Command(("chown", "-R", "ceph:ceph"), ("path",))
+
+
+class UnitFails(ProxmoxError):
+    """systemd has given up on a daemon."""
 
 
 class CephNode:
@@ -135,16 +139,20 @@ class CephNode:
     def require_alive(self, unit: str) -> None:
         """Raises where systemd has given up on a unit, so that nobody waits in vain."""
         if self.state(unit) == "failed":
-            raise ProxmoxError(f"{self.name}: {unit} fails as soon as it starts.", hint=f"See 'journalctl -u {unit}'.")
+            raise UnitFails(f"{self.name}: {unit} fails as soon as it starts.", hint=f"See 'journalctl -u {unit}'.")
 
     def systemctl(self, verb: str, unit: str) -> None:
         self.machine.cli.run(commands.SYSTEMCTL, verb=verb, units=[f"{unit}.service"])
 
     def start(self, unit: str) -> None:
         """Also a unit that systemd has given up on."""
+        self.reset(unit)
+        self.systemctl("start", unit)
+
+    def reset(self, unit: str) -> None:
+        """Ceph's units only allow a few starts in half an hour."""
         if self.state(unit) == "failed":
             self.systemctl("reset-failed", unit)
-        self.systemctl("start", unit)
 
     # Files of daemons
 
@@ -173,8 +181,8 @@ class CephNode:
 
     def set_aside(self, directory: str, label: str) -> str:
         """Moves a directory to a place that neither Ceph nor Proxmox reads, and returns it."""
-        target = f"{_ASIDE}/{label}-{time.strftime('%Y%m%dT%H%M%S')}"
-        self.machine.path(_ASIDE).mkdir(parents=True, exist_ok=True)
+        target = f"{ASIDE}/{label}-{time.strftime('%Y%m%dT%H%M%S')}"
+        self.machine.path(ASIDE).mkdir(parents=True, exist_ok=True)
         self.machine.path(directory).rename(self.machine.path(target))
         self.warn(f"{directory} belongs to no daemon of this cluster and was moved to {target}.")
         return target
@@ -240,6 +248,7 @@ class Daemon(abc.ABC):
         if self._started:
             self.node.require_alive(self.unit)
         self._started = True
+        conf.link(self.node.machine.root)
         self.node.own(self.directory)
         self.node.start(self.unit)
 

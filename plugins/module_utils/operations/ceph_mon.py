@@ -18,7 +18,11 @@ from ..core.operation import Operation, Result
 
 class CephMon(Operation):
     module = "ceph_mon"
-    arguments = {**daemons.SPEC, "address": {"type": "str"}}
+    arguments = {
+        **daemons.SPEC,
+        "address": {"type": "str"},
+        "recreate": {"type": "list", "elements": "str", "default": []},
+    }
     api = True
     lock = True
 
@@ -47,6 +51,13 @@ options:
     description:
       - Address of the monitor. Needed only if the node has several addresses in the public network of Ceph.
       - The address of an existing monitor cannot be changed.
+  recreate:
+    description:
+      - Names of monitors that may be removed and created anew, such as one with a damaged store.
+      - This only happens if the monitor is out of quorum, fails again when it is started, and the other monitors have quorum. Its
+        store is moved to C(/var/lib/ceph/set-aside).
+      - Check mode does not start the monitor, and predicts a recreation if its unit has failed.
+    version_added: 0.6.0
 seealso:
   - module: baremetal.proxmox.ceph_init
   - module: baremetal.proxmox.ceph_mgr
@@ -58,6 +69,10 @@ seealso:
 - name: Create a monitor on a node with several addresses in the public network
   baremetal.proxmox.ceph_mon:
     address: 10.98.0.11
+
+- name: Create the monitor of pve3 anew if it does not start
+  baremetal.proxmox.ceph_mon:
+    recreate: [pve3]
 
 - name: Remove the monitor
   baremetal.proxmox.ceph_mon:

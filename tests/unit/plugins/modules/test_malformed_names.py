@@ -30,6 +30,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     contract,
     test_ceph_mgr_mds,
     test_ceph_osd_removal,
+    test_ceph_quorum,
     test_ceph_rgw,
     test_cluster_qdevice,
     test_file_backup,
@@ -48,7 +49,7 @@ from hypothesis import strategies as st
 api, apt = test_guest_migrate.fixture_api, test_planned_changes.api
 daemons, osds, gateway = test_ceph_mgr_mds.world, test_ceph_osd_removal.world, test_ceph_rgw.node
 voters, host, debian = test_cluster_qdevice.world, test_node_settings.machine, test_packages.machine
-site = backup_site.fixture_site
+site, monitors = backup_site.fixture_site, test_ceph_quorum.world
 
 
 def for_malformed(good, attempt, *, valid=()):
@@ -208,6 +209,12 @@ def test_names_of_ceph_daemons(daemons, module):
 
     daemons.initialize("pve1")
     refuses(daemons.root, "pve1", run, lambda: daemons.api.calls + daemons.cli.done + daemons.ceph.calls)
+
+
+def test_names_of_ceph_quorum(monitors):
+    refuses(
+        monitors.root, "pve2", lambda name: test_ceph_quorum.run(monitors, [name, "pve3"]), lambda: monitors.cli.done
+    )
 
 
 def test_names_of_ceph_rgw(gateway, monkeypatch):
