@@ -141,6 +141,8 @@ facts:
               V(ceph_remains) or V(luks). For a disk in use, it can also be V(mounted), V(swap_active), V(held) or V(busy).
             - V(ceph_osd) has C(osd_id), C(osd_fsid), C(cluster_fsid) and C(role); V(lvm) has C(volume_group) and
               C(logical_volumes); V(zfs) has C(pool).
+            - If the disk records them, V(lvm) and V(zfs) have the C(host) that wrote to the group or pool last, V(lvm) has its
+              C(system_id), and V(zfs) has C(exported).
           type: list
           elements: dict
         empty:

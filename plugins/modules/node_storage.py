@@ -18,6 +18,7 @@ description:
   - Replaces disks of ZFS pools that have failed. In O(config), put the new disk in the place of the old one. The module
     starts the resilver and does not wait for it. The role C(pve_verify) shows its progress.
   - Imports the ZFS pools in O(allow_import), and extends those in O(allow_extend).
+  - With O(take_back_from), brings back the storage that a reinstalled node has left on its other disks.
 notes:
   - Otherwise, existing pools, volume groups and file systems are not changed, except that log, cache and special devices
     are added. Special devices cause a warning, unless O(allow_extend) names the pool.
@@ -120,6 +121,15 @@ options:
     type: list
     elements: str
     default: []
+  take_back_from:
+    description:
+      - The name of this node, if it has been reinstalled. What the listed disks hold is then used again, if it has the
+        name and type of its item. ZFS pools are imported with force, thin pools are activated, and file systems get a mount
+        unit.
+      - Refuses a pool or volume group that another host has used last, and a LUN of a SAN that does not record this name.
+      - Also imports the pools that are not in O(config), if a storage of this node uses them, and they pass the same checks.
+    type: str
+    version_added: 0.6.0
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -158,8 +168,8 @@ EXAMPLES = r"""
 RETURN = r"""
 changes:
   description: >-
-    What was created, and other changes with their C(action), V(add), V(replace), V(import), V(attach), V(extend), or V(start)
-    for a stopped mount unit.
+    What was created, and other changes with their C(action), V(add), V(replace), V(import), V(attach), V(extend), V(activate),
+    V(mount), or V(start) for a stopped mount unit.
   returned: success
   type: list
   elements: dict

@@ -40,6 +40,10 @@ options:
     type: list
     elements: str
     default: []
+  ceph_osds:
+    description: The host of each OSD that the Ceph cluster has, by the OSD's UUID. If set, disks with other OSDs are refused.
+    type: dict
+    version_added: 0.6.0
   brief:
     description: List disks and NICs only for hosts that do not have Proxmox VE yet.
     type: bool

@@ -168,6 +168,8 @@ osd erasure-code-profile set:
   arguments: {name: str, profile: [str]}
 osd lspools:
   answer: [{poolname: str}]
+osd in:
+  arguments: {ids: [str]}
 osd metadata:
   answer: [{id: int, hostname: str, devices: str, device_ids: str, ceph_version: str, osd_objectstore: str}]
 osd ok-to-stop:

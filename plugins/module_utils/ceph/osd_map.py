@@ -21,6 +21,7 @@ class Osd:
     """One entry of the map. C(new): it has a number and a key but was never up, so it holds no data.
 
     C(location): {type: bucket} above it in the CRUSH tree; empty while it is not in the tree.
+    C(auto_out): Ceph has marked it out, because it was down for too long.
     """
 
     number: int
@@ -31,6 +32,7 @@ class Osd:
     location: Mapping[str, str]
     device_class: str | None
     hostname: str | None
+    auto_out: bool = False
 
     @property
     def name(self) -> str:
@@ -70,6 +72,7 @@ class OsdMap:
                 _location(parents, number),
                 nodes.get(number, {}).get("device_class") or None,
                 hostnames.get(number),
+                "autoout" in row.get("state", []) and not row["in"],
             )
         return cls(str(dump["fsid"]).lower(), osds, dump, nodes)
 

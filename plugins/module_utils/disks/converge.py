@@ -29,6 +29,7 @@ from .mount_points import MOUNTS, NODE_MOUNTS
 
 if TYPE_CHECKING:
     from ..core.options import Options
+    from .take_back import Step as TakeBackStep
 
 WORKERS = frozenset({"dircreate", "zfscreate", "lvmcreate", "lvmthincreate"})
 _API = "/nodes/{node}/disks"
@@ -40,6 +41,7 @@ def _arguments(spec: dict[str, Any]) -> dict[str, Any]:
 
 DATASTORE_ARGUMENTS, STORAGE_ARGUMENTS = map(_arguments, (DATASTORE_SPEC, STORAGE_SPEC))
 STORAGE_ARGUMENTS |= {name: {"type": "list", "elements": "str", "default": []} for name in CONSENTS}
+STORAGE_ARGUMENTS["take_back_from"] = {"type": "str"}
 
 # Rows of GET /storage by name
 Storages = Mapping[str, Mapping[str, Any]]
@@ -50,18 +52,25 @@ class DiskPlan:
     """C(missing) do not exist yet. C(steps) import and change ZFS pools, take over datastores, and start mounts."""
 
     missing: list[FileSystem]
-    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount | mount_unit.Start]
+    steps: list[zpool.AnyStep | TakeBackStep | takeover.Mount | mount_unit.Start]
     warnings: list[Finding]
 
 
-def plan(api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Storages | None = None) -> DiskPlan:
-    """C(api) is None before the installation. Raises C(Refused) with every finding."""
+def plan(
+    api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Storages | None = None, reinstalled: str = ""
+) -> DiskPlan:
+    """C(api) is None before the installation. C(reinstalled): the node's name. Raises C(Refused) with every finding."""
     refuse([one.inside("config") for one in check(wanted)])
     existing = _existing(api, wanted)
-    steps: list[zpool.AnyStep | zpool_import.Import | takeover.Mount | mount_unit.Start] = []
+    steps: list[zpool.AnyStep | TakeBackStep | takeover.Mount | mount_unit.Start] = []
     findings: list[Finding] = []
     missing = []
+    survivors = _survivors(disks, wanted, existing, reinstalled) if reinstalled else {}
     for one in wanted:
+        if one.name in survivors:
+            for survived in survivors[one.name]:
+                (findings if isinstance(survived, Finding) else steps).append(survived)
+            continue
         if one.name not in existing and takeover.candidate(disks, one):
             for taken in takeover.plan(disks, one):
                 (findings if isinstance(taken, Finding) else steps).append(taken)
@@ -83,7 +92,30 @@ def plan(api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Sto
                 (findings if isinstance(found, Finding) else steps).append(found)
     findings = [one.inside("config") for one in [*findings, *_other_type(wanted, known or {})]]
     refuse([one for one in findings if not one.warning])
+    if api and reinstalled:
+        for other in _unlisted_pools(api, disks, wanted, reinstalled):
+            (findings if isinstance(other, Finding) else steps).append(other)
     return DiskPlan(missing, steps, findings)
+
+
+def _survivors(
+    disks: Disks, wanted: Sequence[FileSystem], existing: set[str], node: str
+) -> dict[str, list[TakeBackStep | Finding]]:
+    """What the items need whose disks a reinstalled node has kept, by their names."""
+    # a comparison is only sent with it if it has this option (shipping/subjects.py)
+    from . import take_back
+
+    found = {one.name: take_back.plan(disks, one, node, exists=one.name in existing) for one in wanted}
+    return {name: entries for name, entries in found.items() if entries is not None}
+
+
+def _unlisted_pools(
+    api: Api, disks: Disks, wanted: Sequence[FileSystem], node: str
+) -> Iterator[TakeBackStep | Finding]:
+    from . import take_back
+
+    settled = {*_names("zfs", _rows(api, "zfs")), *(one.name for one in wanted if one.kind == "zfs")}
+    return take_back.unlisted_pools(disks, api.get("/storage"), node, settled)
 
 
 def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
@@ -229,7 +261,7 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
         present = Disks(machine or Machine())
         wanted = [FileSystem.from_config(one, module.params) for one in module.params["config"]]
         known = storages(api, wanted)
-        planned = plan(api, present, wanted, known)
+        planned = plan(api, present, wanted, known, module.params.get("take_back_from") or "")
         for warning in planned.warnings:
             module.warn(f"{warning}.")
         # the installer has made a storage in the pool that the node boots from

@@ -47,7 +47,7 @@ def plan(disks: Disks, one: FileSystem) -> Start | Finding | None:
     unit = machine.cli.run(UNIT_NAME, path=one.path).stdout.strip()
     if not _is_ours(machine, unit, one, uuid):
         return None
-    if _has_files(place):
+    if has_files(place):
         problem = f"is not mounted, and {one.path} has files that the mount would hide"
         # Btrfs is recognized without its mount, so the run can go on
         return replace(one.finding("", problem, "Move them away"), warning=one.kind == "btrfs")
@@ -86,6 +86,6 @@ def _is_ours(machine: Machine, unit: str, one: FileSystem, uuid: str) -> bool:
     return settings == {"What": f"/dev/disk/by-uuid/{uuid}", "Where": one.path}
 
 
-def _has_files(place: Path) -> bool:
+def has_files(place: Path) -> bool:
     """Empty directories do not count: Proxmox VE creates those of a storage that lacks C(is_mountpoint)."""
     return any(entry.is_symlink() or not entry.is_dir() or entry.is_mount() for entry in place.rglob("*"))

@@ -42,7 +42,7 @@ DATASETS = Command(("zfs", "list", "-H", "-r", "-t", "filesystem", "-o", "name,m
 EXPORT = Command(("zpool", "export"), ("pool",), ok=(0, 1))
 _NEVER_WIPES = "This module never wipes a disk"
 _UNIT = """[Unit]
-Description=Mount datastore '{name}' under '{path}'
+Description={description}
 
 [Install]
 WantedBy=multi-user.target
@@ -64,6 +64,10 @@ class Mount:
     uuid: str
     mounted: bool = False
 
+    @property
+    def description(self) -> str:
+        return f"Mount datastore '{self.system.name}' under '{self.system.path}'"
+
     def summary(self) -> dict[str, object]:
         return _taken_over(self.system)
 
@@ -77,7 +81,7 @@ class Mount:
         if not self.mounted:
             machine.path(one.path).mkdir(parents=True, exist_ok=True)
             machine.cli.run(MOUNT, kind=one.kind, device=self.device, path=one.path, timeout=1800)
-        text = _UNIT.format(name=one.name, path=one.path, uuid=self.uuid, kind=one.kind)
+        text = _UNIT.format(description=self.description, path=one.path, uuid=self.uuid, kind=one.kind)
         write(machine.path(f"{UNITS}/{unit}"), text, 0o644)
         machine.cli.run(SYSTEMCTL, verb="daemon-reload")
 

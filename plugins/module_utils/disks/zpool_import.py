@@ -78,7 +78,7 @@ def plan(disks: Disks, pool: FileSystem) -> Iterator[Import | Finding]:
         yield pool.finding("devices", problem, "Import it with 'zpool import -R /mnt'")
     elif used:
         yield from unusable(disks, pool, "devices", used)
-    elif refusal := _refusal(disks.machine, pool, guids[0]):
+    elif refusal := _refusal(disks.machine, pool, guids[0], held):
         yield refusal
     else:
         yield Import(pool, guids[0])
@@ -87,13 +87,14 @@ def plan(disks: Disks, pool: FileSystem) -> Iterator[Import | Finding]:
             yield replace(pool.finding("devices", problem, "The next run compares its disks"), warning=True)
 
 
-def _refusal(machine: Machine, pool: FileSystem, guid: str) -> Finding | None:
+def _refusal(machine: Machine, pool: FileSystem, guid: str, held: list[Disk]) -> Finding | None:
     """What ZFS has against the import (show_import in cmd/zpool/zpool_main.c)."""
     try:
         text = machine.cli.run(SCAN, timeout=300).stdout
     except NotInstalled:
         # in check mode, before the role pve_host installs it
-        return None
+        is_active = any(one.get("exported") is False for disk in held for one in disk.contents)
+        return _in_use(pool) if is_active and "force_import" not in pool.consents else None
     blocks = [" ".join(block.partition("config:")[0].split()) for block in re.split(r"(?m)^\s*pool: ", text)]
     found = re.search(rf" id: {guid} state: (\w+)(.*)", "\n".join(blocks))
     if not found:

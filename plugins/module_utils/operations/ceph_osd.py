@@ -119,6 +119,12 @@ options:
     description:
       - Start OSDs whose systemd unit has failed, and wait for all OSDs.
       - If V(false), only warn about them. A stopped OSD is still started, and gets a warning if it is not up within a minute.
+  take_back_from:
+    description:
+      - The name of this node, if it has been reinstalled. The OSDs on its disks start with their numbers and their data, and are
+        marked in if Ceph has marked them out by itself.
+      - Refuses an OSD that ran on another host. No disk is wiped, despite O(allow_wipe).
+    version_added: 0.6.0
   drain_timeout:
     description:
       - Time limit in seconds until Ceph calls each of the removed OSDs safe to destroy, and all placement groups are clean.

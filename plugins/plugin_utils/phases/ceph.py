@@ -14,7 +14,7 @@ from ...module_utils.health import ceph as ceph_health
 from ...module_utils.node.answer import CephInfo, DaemonKind
 from ..ceph import checks as ceph_checks
 from ..ceph.layout import KINDS
-from . import ceph_cluster, hooks, removals
+from . import ceph_cluster, hooks, removals, storage
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import Data, Host, node_of
 from .model import Call, Note, Phase, Problem, Unknown, Work
@@ -138,7 +138,7 @@ def osds(host: Host) -> Work:
         )
         # a dead disk must not hold up the later phases
         options |= {"start_failed": False} if host.run.planning or host.run.variables.get("__pve_site") else {}
-        yield Call(options, comparison={"new": plan(host).new})
+        yield Call(options | storage.take_back(host), comparison={"new": plan(host).new})
 
 
 @PHASE.step("ceph_osd")

@@ -18,6 +18,7 @@ ORDER = (
     "compare.check",
     "compare.plan",
     "compare.record",
+    "preflight.disks",
     "preflight.probe",
     "preflight.others",
     "preflight.verdict",

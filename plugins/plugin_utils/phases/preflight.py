@@ -9,7 +9,7 @@ from __future__ import annotations
 from ...module_utils.node.interfaces import stack
 from ..preflight.probes import Member, probes_from
 from ..validation.raw import plain
-from . import rejoining
+from . import rejoining, storage
 from .context import Host, node_of
 from .members import membership
 from .model import Call, Phase, Work
@@ -39,6 +39,17 @@ def reinstalled(host: Host) -> Work:
     return rejoining.list_unconfirmed(host)
 
 
+@PHASE.step("node_storage", reads=True)
+def disks(host: Host) -> Work:
+    """In check mode. The phase storage would refuse the same disks, but only after the node has joined."""
+    facts = host.result(_FACTS).get("facts")
+    if not facts or not host.values["pve_storage_local"]:
+        return
+    joins = "pve_cluster_name" in host.values and not facts.get("cluster_name")
+    if joins or rejoining.is_rejoining(host):
+        yield from storage.survey(host)
+
+
 @PHASE.step("node_probe", reads=True)
 def probe(host: Host) -> Work:
     values = host.values
@@ -60,6 +71,8 @@ def probe(host: Host) -> Work:
         "default_links": [values["pve_host_address"]] if values["pve_host_cluster_name"] else [],
         "disks": {name: values[name] for name in ("pve_storage_local", "pbs_server_disks")},
         "ceph_allow_wipe": values.get("ceph_allow_wipe", False),
+        "rejoining": rejoining.is_rejoining(host),
+        "storage_problems": host.answer("preflight.disks").get("problems", []),
     }
     probes = {"targets": wanted.targets, "names": wanted.names, "addresses": wanted.addresses}
     yield Call({**plain(probes), "declared": declared})
@@ -69,15 +82,18 @@ def probe(host: Host) -> Work:
 def others(host: Host) -> Work:
     """To recognize the OSDs of a reinstalled node, which does not belong to a Ceph cluster yet."""
     members = _members(host)
-    cephs = [
-        one.result(_FACTS).get("facts", {}).get("ceph")
-        for one in map(host.run.host, members)
-        if one.values["pve_ceph_osds"]
-    ]
-    if any(one and not one["fsid"] for one in cephs):
-        yield from (
-            Call({"gather": ["ceph"]}, on=name) for name in host.values["pve_preflight_rack"] if name not in members
-        )
+    facts = {name: host.run.host(name).result(_FACTS).get("facts", {}) for name in members}
+    inside = [name for name in members if facts[name].get("ceph", {}).get("fsid")]
+    new = [name for name in members if facts[name].get("ceph") and name not in inside]
+    new = [name for name in new if host.run.host(name).values["pve_ceph_osds"]]
+    if not new:
+        return
+    asked = [name for name in host.values["pve_preflight_rack"] if name not in (*members, *host.run.postponed)]
+    # only the monitors know whether an OSD still exists
+    contents = [entry for name in new for disk in facts[name].get("disks", ()) for entry in disk["contents"]]
+    if any(entry["what"] == "ceph_osd" for entry in contents):
+        asked += inside[:1]
+    yield from (Call({"gather": ["ceph"]}, on=name) for name in asked)
 
 
 @PHASE.step("preflight_verdict", reads=True)
@@ -86,6 +102,9 @@ def verdict(host: Host) -> Work:
     fsids = sorted({fsid for one in answers if (fsid := node_of(one).get("ceph", {}).get("fsid"))})
     options = host.values.pick(**{name: f"pve_preflight_{name}" for name in ("rack", "artifact")})
     options["members"] = _members(host)
+    for ceph in (node_of(one).get("ceph", {}) for one in answers):
+        if ceph.get("answers"):
+            options["ceph_osds"] = {osd["uuid"]: osd["host"] or "" for osd in ceph["osds"]}
     options["brief"] = "__pve_site" in host.run.variables
     planning = "__pve_planning" in host.run.variables
     options |= {"artifact": ""} if planning else {}

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...module_utils.disks.file_systems import CONSENTS
+from . import rejoining
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -39,12 +40,19 @@ def defined_elsewhere(host: Host) -> Iterator[str]:
         yield from (one["storage"] for one in values.get(variable, ()) if one.get("storage"))
 
 
+def take_back(host: Host) -> dict[str, str]:
+    """The option of node_storage and ceph_osd for a reinstalled node."""
+    return {"take_back_from": host.values["pve_host_name"]} if rejoining.is_rejoining(host) else {}
+
+
 @PHASE.step("node_storage", reads=True)
 def survey(host: Host) -> Work:
     """In check mode."""
-    if config := host.values["pve_storage_local"]:
-        consents = {name: pools for name in CONSENTS if (pools := host.values[f"pve_storage_{name}"])}
-        yield Call({"config": config, **consents})
+    options = {name: pools for name in CONSENTS if (pools := host.values[f"pve_storage_{name}"])}
+    options |= take_back(host)
+    # a reinstalled node may have pools that only the cluster knows
+    if host.values["pve_storage_local"] or "take_back_from" in options:
+        yield Call({"config": host.values["pve_storage_local"], **options})
 
 
 @PHASE.step(reads=True)

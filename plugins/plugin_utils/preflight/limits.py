@@ -43,6 +43,7 @@ FINDINGS: Mapping[str, str] = {
     "disk_wear": WARN,
     "disk_unique": FAIL,
     "datastore_device_exists": FAIL,
+    "storage_device_usable": FAIL,
     # Ceph
     "ceph_nodes": FAIL,
     "ceph_memory": FAIL,
@@ -108,7 +109,8 @@ class Machine:
     """One host: what was read from it (empty if nothing could be), and what the inventory declares.
 
     C(facts) and C(probe) are what M(node_facts) and M(node_probe) return; C(problem) is set if they failed.
-    C(ceph_fsid) is the Ceph cluster of the rack, as this host or another one knows it.
+    C(ceph_fsid) is the Ceph cluster of the rack, as this host or another one knows it. C(ceph_osds) has the host of each of
+    its OSDs by UUID, if the monitors were asked.
     """
 
     name: str
@@ -119,6 +121,7 @@ class Machine:
     problem: Finding | None = None
     limits: dict[str, Any] = dataclasses.field(default_factory=dict)
     ceph_fsid: str | None = None
+    ceph_osds: Mapping[str, str] | None = None
 
     @property
     def bare(self) -> bool:

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ...module_utils.ceph.osd.disk_safety import possible_leftovers
+from ...module_utils.ceph.osd.take_back import NEVER_WIPES
 from ...module_utils.core.findings import Finding
 from ...module_utils.node import architectures
 from ..common.switches import read_switch
@@ -140,7 +141,7 @@ def osds(machine: Machine) -> Iterator[Finding]:
             if key == "device" and data.setdefault(disk["device"], name) != name:
                 problem = f"{name} and {data[disk['device']]} are the same disk, {disk['device']}"
                 yield machine.finding("osd_device_unique", problem)
-            consent = key == "device" and read_switch(osd.get("wipe")) and machine.declared.get("ceph_allow_wipe")
+            consent = key == "device" and may_wipe(machine, osd)
             if (
                 disk["empty"] is not True
                 and not consent
@@ -148,6 +149,17 @@ def osds(machine: Machine) -> Iterator[Finding]:
                 and not _interrupted(machine, disk)
             ):
                 yield _used(machine, name, disk)
+
+
+def may_wipe(machine: Machine, osd: dict[str, Any]) -> bool:
+    consent = read_switch(osd.get("wipe")) and machine.declared.get("ceph_allow_wipe")
+    return bool(consent) and not machine.declared.get("rejoining")
+
+
+def wipe_hint(machine: Machine) -> str:
+    if machine.declared.get("rejoining"):
+        return f"{NEVER_WIPES}. Take the disk out of pve_ceph_osds for now, and add it afterwards with wipe: true"
+    return "Choose another disk, or set wipe: true for this one and run with -e ceph_allow_wipe=true to erase it"
 
 
 def sizing(machine: Machine) -> set[str]:
@@ -166,8 +178,7 @@ def _used(machine: Machine, name: str, disk: dict[str, Any]) -> Finding:
     if disk["empty"] is None:
         return machine.finding("osd_device_empty", f"cannot tell whether {shown} is empty: {disk['reason']}")
     found = "; ".join(f"{entry['device']}: {entry['text']}" for entry in disk["contents"])
-    hint = "Choose another disk, or set wipe: true for this one and run with -e ceph_allow_wipe=true to erase it"
-    return machine.finding("osd_device_empty", f"{shown} is not empty: {found}", hint)
+    return machine.finding("osd_device_empty", f"{shown} is not empty: {found}", wipe_hint(machine))
 
 
 def _own(machine: Machine, disk: dict[str, Any]) -> bool:

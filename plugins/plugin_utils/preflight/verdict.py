@@ -14,7 +14,7 @@ from ...module_utils.core.findings import Finding
 from . import interfaces as interface_checks
 from . import machine as machine_checks
 from . import network as network_checks
-from . import packages, pairs
+from . import packages, pairs, used_disks
 from . import rack as rack_checks
 from .limits import FAIL, OFF, WARN, Machine, Rules
 
@@ -55,12 +55,15 @@ def _as_dict(finding: Finding, reason: str | None = None) -> dict[str, Any]:
 
 
 def machines(
-    results: Mapping[str, Mapping[str, Any]], ceph_hosts: Sequence[str] = (), ceph_fsids: Sequence[str] = ()
+    results: Mapping[str, Mapping[str, Any]],
+    ceph_hosts: Sequence[str] = (),
+    ceph_fsids: Sequence[str] = (),
+    ceph_osds: Mapping[str, str] | None = None,
 ) -> list[Machine]:
     """From C(facts) and C(probe), the registered results of M(node_facts) and M(node_probe), and C(declared), all by host.
 
     C(ceph_hosts): all hosts of the inventory with OSDs, even if they are not checked. C(ceph_fsids): the Ceph clusters that they
-    report.
+    report. C(ceph_osds): see C(Machine).
     """
     found = []
     for name, parts in results.items():
@@ -80,6 +83,7 @@ def machines(
     known = {fsid.lower() for fsid in (*ceph_fsids, *(machine.ask("ceph", "fsid") for machine in found)) if fsid}
     for machine in found:
         machine.ceph_fsid = machine.ask("ceph", "fsid") or (min(known) if len(known) == 1 else None)
+        machine.ceph_osds = ceph_osds
     return found
 
 
@@ -142,7 +146,8 @@ def _all(found: Sequence[Machine]) -> Iterator[Finding]:
             yield machine.problem
     known = [machine for machine in found if machine.facts]
     for machine in known:
-        for check in (*machine_checks.CHECKS, *packages.CHECKS, *interface_checks.CHECKS, network_checks.interfaces):
+        own = (*machine_checks.CHECKS, *used_disks.CHECKS, *packages.CHECKS, *interface_checks.CHECKS)
+        for check in (*own, network_checks.interfaces):
             yield from check(machine)
     for rack_check in (*rack_checks.CHECKS, network_checks.pings, network_checks.latency):
         yield from rack_check(known)

@@ -51,7 +51,11 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
     if module != "planned_changes":
         return []
     by_option = {"wait": "module_utils.lease.turn", "tracking": "module_utils.resources.tracking.run"}
+    calls = [options or {} for step in arguments["steps"] for options in step["modules"].values()]
+    takes_back = any("take_back_from" in options for options in calls)
     return [
+        *(() if takes_back else ("module_utils.disks.take_back", "module_utils.ceph.osd.take_back")),
+        "module_utils.ceph.osd.apply",
         "module_utils.core.history.recorder",
         "module_utils.resources.tracking.tasks",
         *(file for name, file in by_option.items() if not arguments.get(name)),

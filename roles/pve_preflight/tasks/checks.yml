@@ -2,6 +2,15 @@
 - name: Gather hardware information
   ansible.builtin.import_tasks: facts.yml
 
+- name: Check the disks of a node that has yet to join
+  baremetal.proxmox.step: {name: preflight.disks}
+  check_mode: true
+  register: __pve_preflight_disks
+  # The verdict reports its problems
+  failed_when: false
+  ignore_unreachable: true
+  any_errors_fatal: false
+
 - name: Test connectivity between hosts
   baremetal.proxmox.step: {name: preflight.probe}
   register: __pve_preflight_probe

@@ -1,2 +1,3 @@
 ---
-[]
+- name: Remove the lost monitors from the maps of the others
+  baremetal.proxmox.step: {name: recover.ceph_quorum}

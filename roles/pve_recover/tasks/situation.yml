@@ -28,6 +28,9 @@
   register: __pve_recover_preview
   when: lookup('baremetal.proxmox.due', 'recover.previews')
 
+- name: Look at Ceph's monitors
+  ansible.builtin.import_tasks: ceph_preview.yml
+
 - name: Show the recovery
   baremetal.proxmox.step: {name: recover.page}
   run_once: true

@@ -22,6 +22,7 @@ from ..health import CephWait
 from ..osd_map import Osd, OsdMap
 from ..verdicts import inactive, not_drained, not_safe
 from . import steps
+from .activation import activate
 from .disk_safety import DiskSafety
 from .disks import Disk
 from .lock import settle
@@ -37,7 +38,6 @@ ZAP = commands.Command(("ceph-volume", "lvm", "zap", "--destroy", "--osd-fsid"),
 ZAP_LABELS = commands.Command(
     ("ceph-bluestore-tool", "zap-device", "--yes-i-really-really-mean-it", "--dev"), ("device",)
 )
-ACTIVATE = commands.Command(("ceph-volume", "lvm", "activate"), ("number", "uuid"))
 # Creates the OSDs that an interrupted run did not get to (ceph-volume, devices/lvm/batch.py)
 BATCH = commands.Command(
     ("ceph-volume", "lvm", "batch"),
@@ -158,9 +158,13 @@ class Applier:
     @_take.register(steps.Start)
     def _start(self, step: steps.Start) -> None:
         if step.activate:
-            self.machine.cli.run(ACTIVATE, timeout=self.timeout, number=step.osd.number, uuid=step.osd.uuid)
+            activate(self.safety, self.ceph, step.osd, self.timeout)
         else:
             self._task(self.client.post(f"/nodes/{self.client.node}/ceph/start", service=step.osd.name))
+
+    @_take.register(steps.MarkIn)
+    def _mark_in(self, step: steps.MarkIn) -> None:
+        self.ceph.command("osd in", ids=[str(step.osd.number)])
 
     # Cleaning up
 

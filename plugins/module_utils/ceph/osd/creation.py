@@ -15,9 +15,9 @@ from .default_sizes import DefaultSizes
 from .disk_safety import DiskSafety
 from .disks import Disk, VolumeGroup
 from .options import GIB, OsdEntry
-from .steps import Clean, Complete, Configure, Create, Destroy, Forget, OsdPlan, OsdStep, Purge, Start, Wipe
+from .steps import Clean, Complete, Configure, Create, Destroy, Forget, MarkIn, OsdPlan, OsdStep, Purge, Start, Wipe
 
-ORDER = (Start, Purge, Clean, Destroy, Forget, Wipe, Create, Configure)
+ORDER = (Start, MarkIn, Purge, Clean, Destroy, Forget, Wipe, Create, Configure)
 # The metadata of a new physical volume takes the room of one extent
 _LVM_OVERHEAD = 4 << 20
 
@@ -49,22 +49,34 @@ class Creation(OsdPlan):
                 continue
             self._entry(entry, disk)
             for osd in self.kept.get(entry.index, ()):
-                if not start_failed and self.safety.failed(osd):
-                    advice = f"See 'journalctl -u ceph-osd@{osd.number}'. To try again, run ceph.yml"
-                    self.warnings.append(f"{entry.where}: {osd.name} has failed, and is not started. {advice}.")
-                elif not osd.up and not self.safety.running(osd):
-                    starts.append(Start(entry.where, osd, not self._activated(osd) and bool(disk.groups)))
+                starts += self._start(entry, disk, osd, start_failed)
                 for step in crush.changes(entry, osd, self.node):
                     settings.setdefault((step.prefix, repr(step.arguments)), step)
-                if osd.up and not osd.inside:
-                    self.warnings.append(
-                        f"{entry.where}: {osd.name} is out. To take it in, run 'ceph osd in {osd.number}'."
-                    )
         self._check_db_devices([step for step in self.steps if isinstance(step, Create)])
         every = [*(Purge(osd.name, osd) for osd in orphans), *starts, *self.steps, *settings.values()]
         self.steps = sorted(every, key=lambda step: next(i for i, kind in enumerate(ORDER) if isinstance(step, kind)))
         self._warn_of_lost_osds()
         return self.steps
+
+    def _start(self, entry: OsdEntry, disk: Disk, osd: Osd, start_failed: bool) -> list[OsdStep]:
+        """The steps until an existing OSD runs."""
+        if osd.up and not osd.inside:
+            self._warn_of_out(entry, osd)
+        if not start_failed and self.safety.failed(osd):
+            advice = f"See 'journalctl -u ceph-osd@{osd.number}'. To try again, run ceph.yml"
+            self.warnings.append(f"{entry.where}: {osd.name} has failed, and is not started. {advice}.")
+        elif not osd.up and not self.safety.running(osd):
+            return [Start(entry.where, osd, not self._activated(osd) and bool(disk.groups))]
+        return []
+
+    def _warn_of_out(self, entry: OsdEntry, osd: Osd) -> None:
+        self.warnings.append(f"{entry.where}: {osd.name} is out. To take it in, run 'ceph osd in {osd.number}'.")
+
+    def _wipe(self, entry: OsdEntry, disk: Disk) -> None:
+        if refusal := self.safety.refusal(disk, wipe=entry.wipe, allow_wipe=self.allow_wipe):
+            self.refuse(entry.where, f"the disk is not empty, found {disk.description()}. {refusal}")
+        else:
+            self.steps.append(Wipe(entry.where, disk))
 
     def _data_disks(self, entries: Sequence[OsdEntry]) -> dict[int, Disk]:
         """The data disk of each entry by its index."""
@@ -112,11 +124,7 @@ class Creation(OsdPlan):
         elif not interrupted and self.safety.only_leftovers(disk):
             self.steps.append(Clean(entry.where, None, False, (disk,)))
         elif not interrupted and disk.empty is not True:
-            refusal = self.safety.refusal(disk, wipe=entry.wipe, allow_wipe=self.allow_wipe)
-            if refusal:
-                self.refuse(entry.where, f"the disk is not empty, found {disk.description()}. {refusal}")
-            else:
-                self.steps.append(Wipe(entry.where, disk))
+            self._wipe(entry, disk)
         self._replace(entry)
         self._db_devices(entry, interrupted)
         leftovers.clean_db_devices(self, entry, interrupted)

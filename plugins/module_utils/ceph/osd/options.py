@@ -41,6 +41,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "timeout": {"type": "int", "default": 300},
     "drain_timeout": {"type": "int", "default": 3600},
     "start_failed": {"type": "bool", "default": True},
+    "take_back_from": {"type": "str"},
 }
 
 

@@ -8,11 +8,14 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
 
 from ...core.errors import TaskError, Timeout
 from ..health import CephWait
-from .apply import Applier
 from .steps import OsdStep, Start
+
+if TYPE_CHECKING:
+    from .apply import Applier
 
 # Seconds for the OSDs to come up, and for their placement groups to be clean. A longer recovery goes on by itself.
 UP_SECONDS, CLEAN_SECONDS = 60, 20

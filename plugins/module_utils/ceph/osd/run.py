@@ -23,7 +23,6 @@ from ..connection import Ceph, NotAvailable
 from ..health import CephWait
 from ..osd_map import Osd, OsdMap
 from . import leftovers, lock, options, reviving, steps
-from .apply import Applier
 from .creation import Creation
 from .default_sizes import DefaultSizes
 from .disk_safety import DiskSafety
@@ -35,6 +34,7 @@ from .steps import Configure, Create, OsdPlan, OsdStep
 
 if TYPE_CHECKING:
     from ...core.options import Options
+    from .apply import Applier
 
 # The monitors did not answer Proxmox (PVE/RADOS.pm, librados): an election, or they have just started
 _TRANSIENT = re.compile(r"got timeout|Connection timed out|error connecting to the cluster")
@@ -54,6 +54,7 @@ class OsdRun:
         self.machine = machine
         self.devices = devices
         self.node = client.node if client.installed else machine.hostname
+        self.reinstalled = self.params.get("take_back_from")
 
     def close(self) -> None:
         self.client.close()
@@ -66,7 +67,9 @@ class OsdRun:
         if self.ceph is None:
             if not self.module.check_mode and self.params["state"] != "gathered":
                 raise NotAvailable
-            if self.params["state"] != "gathered":
+            if self.reinstalled:
+                self.module.warn("Ceph is not running here yet. The plan assumes that it knows the OSDs on the disks.")
+            elif self.params["state"] != "gathered":
                 self.module.warn("Ceph is not running here yet. The plan assumes a new cluster without any OSD.")
         if self.ceph is None or self.params["state"] == "gathered":
             return self._main(entries)
@@ -103,7 +106,13 @@ class OsdRun:
 
     def _read(self) -> None:
         disks = Disks(self.machine, self.devices)
-        self.safety = DiskSafety(self.machine, disks, OsdMap.read(self.ceph) if self.ceph else OsdMap())
+        osd_map = OsdMap.read(self.ceph) if self.ceph else OsdMap()
+        if self.reinstalled and not self.ceph:
+            # a comparison is only sent with it if it has this option (shipping/subjects.py)
+            from .take_back import assumed_map
+
+            osd_map = assumed_map(disks)
+        self.safety = DiskSafety(self.machine, disks, osd_map)
 
     def _plan(self, entries: list[OsdEntry]) -> list[OsdStep]:
         plan: OsdPlan
@@ -130,7 +139,13 @@ class OsdRun:
 
     def _creation(self, entries: list[OsdEntry], orphans: Sequence[Osd]) -> Creation:
         sizes = DefaultSizes(self.machine, self.ceph, certain=not self.module.check_mode)
-        plan = Creation(self.safety, self.node, self.params["force"], sizes, allow_wipe=self.params["allow_wipe"])
+        plan: Creation
+        if self.reinstalled:
+            from .take_back import TakeBack
+
+            plan = TakeBack(self.safety, self.reinstalled, self.params["force"], sizes)
+        else:
+            plan = Creation(self.safety, self.node, self.params["force"], sizes, allow_wipe=self.params["allow_wipe"])
         plan.plan(entries, orphans, start_failed=self.params["start_failed"])
         return plan
 
@@ -139,6 +154,9 @@ class OsdRun:
         return [step for step in planned if self.params["start_failed"] or not reviving.is_revival(step)]
 
     def _applier(self, ceph: Ceph) -> Applier:
+        # a comparison is sent without it (shipping/subjects.py)
+        from .apply import Applier
+
         timeout, drain = float(self.params["timeout"]), float(self.params["drain_timeout"])
         return Applier(self.client, ceph, self.safety, timeout=timeout, drain_timeout=drain)
 

@@ -164,6 +164,22 @@ class Start(OsdStep):
 
 
 @dataclasses.dataclass(frozen=True)
+class MarkIn(OsdStep):
+    osd: Osd
+    effects = (MOVES_DATA,)
+
+    @property
+    def action(self) -> str:
+        return "mark in"
+
+    def details(self) -> dict[str, Any]:
+        return {"osd": self.osd.number}
+
+    def diff(self) -> tuple[Side, Side]:
+        return {self.osd.name: {"in": False}}, {self.osd.name: {"in": True}}
+
+
+@dataclasses.dataclass(frozen=True)
 class Configure(OsdStep):
     """One command of Ceph, such as a new device class. C(change): (property, before, after)."""
 

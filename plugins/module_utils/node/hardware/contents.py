@@ -19,7 +19,7 @@ from typing import Any
 from ...core.errors import CliError, NotInstalled, Timeout
 from ..commands import Command
 from ..machine import Machine
-from . import bluestore, firmware, lvm, sysfs
+from . import bluestore, firmware, lvm, sysfs, zfs_label
 from .devices import Devices
 
 # --no-act is read-only. Unlike blkid --probe, it does not stop at contradicting signatures
@@ -214,7 +214,7 @@ class _Inspection:
             self.lvm(path, details)
         elif what == "zfs":
             self.places += self.usage.pools.get(label or "", [])
-            self.add(path, what, f"ZFS, pool {label or 'unknown'}", pool=label, **details)
+            self.add(path, what, f"ZFS, pool {label or 'unknown'}", pool=label, **details, **self.pool_state(path))
         elif what == "filesystem":
             self.boot = self.boot or (uuid or "").lower() in self.usage.boot_uuids
             self.add(path, what, f"filesystem {kind}{f' ({label})' if label else ''}", **details)
@@ -226,6 +226,13 @@ class _Inspection:
             }
             self.add(path, what, texts.get(what, what), **details)
 
+    def pool_state(self, path: str) -> dict[str, Any]:
+        try:
+            found = zfs_label.read_label(self.reader(path))
+        except OSError:
+            found = None
+        return dataclasses.asdict(found) if found else {}
+
     def lvm(self, path: str, details: dict[str, Any]) -> None:
         try:
             found = lvm.read_physical_volume(self.reader(path))
@@ -235,6 +242,7 @@ class _Inspection:
         group = found.group if found else None
         volumes = found.volumes if found else {}
         state = f"volume group {group}" if group else "no volume group" if found else "unknown volume group"
+        details |= {"host": found.host, "system_id": found.system_id} if found and group else {}
         self.add(
             path, "lvm", f"LVM physical volume, {state}", volume_group=group, logical_volumes=sorted(volumes), **details
         )

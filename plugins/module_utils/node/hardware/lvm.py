@@ -25,10 +25,12 @@ Reader = Callable[[int, int], bytes]
 
 @dataclasses.dataclass(frozen=True)
 class PhysicalVolume:
-    """Its volume group, if any, and {logical volume: tags}."""
+    """Its volume group, if any, and {logical volume: tags}. C(host) has changed the group last."""
 
     group: str | None
     volumes: dict[str, list[str]]
+    host: str | None = None
+    system_id: str | None = None
 
 
 def read_physical_volume(reader: Reader) -> PhysicalVolume | None:
@@ -77,6 +79,8 @@ def _parse(text: str) -> PhysicalVolume:
     path: list[str] = []
     group: str | None = None
     volumes: dict[str, list[str]] = {}
+    # those of the text and of the group. Each logical volume has a creation_host, too.
+    strings: dict[str, str] = {}
     for line in map(str.strip, text.splitlines()):
         if line.endswith("{"):
             path.append(line[:-1].strip())
@@ -87,4 +91,6 @@ def _parse(text: str) -> PhysicalVolume:
             path.pop()
         elif line.startswith("tags = [") and len(path) == 3 and path[1] == "logical_volumes":
             volumes[path[2]] = re.findall(r'"([^"]*)"', line)
-    return PhysicalVolume(group, volumes)
+        elif len(path) < 2 and (string := re.match(r'(\w+) = "([^"]+)"', line)):
+            strings[string[1]] = string[2]
+    return PhysicalVolume(group, volumes, strings.get("creation_host"), strings.get("system_id"))

@@ -199,7 +199,7 @@ def test_an_osd_of_a_reinstalled_node_is_activated(world: OsdWorld) -> None:
     osd = world.osd(4, up=False)
     world.disk("sda", volumes(GROUP, {f"osd-block-{osd}": tags(osd, 4)}))
     world.run({"device": A})
-    assert world.writes == [f"ceph-volume lvm activate 4 {osd}"]
+    assert world.writes == [f"vgchange --activate y {GROUP}", f"ceph-volume lvm activate 4 {osd}"]
 
 
 def test_an_osd_that_is_out_stays_out(world: OsdWorld) -> None:

@@ -107,7 +107,7 @@ class NodeTools(Tools):
             return commands.Output(argv, 0, json.dumps({"report": [{argv[0][:2]: rows}]}))
         if argv[:2] == ["ip", "-json"]:
             return commands.Output(argv, 0, json.dumps([{"addr_info": [{"local": "10.99.0.11"}]}]))
-        if argv[0] in ("ceph-volume", "ceph-bluestore-tool", "vgchange", "lvremove", "systemctl", "umount"):
+        if argv[0] in ("ceph-volume", "ceph-bluestore-tool", "vgchange", "lvremove", "systemctl", "umount", "chown"):
             self.world.write(" ".join(argv))
             self.world.command(argv)
             return commands.Output(argv, 0, "")
@@ -394,7 +394,9 @@ class OsdWorld:
     def command(self, argv: list[str]) -> None:
         """Those that change something."""
         self.step()
-        if argv[:3] == ["ceph-volume", "lvm", "zap"]:
+        if argv[:3] == ["systemctl", "enable", "--now"]:
+            self._service("start", int(argv[3].removesuffix(".service").partition("@")[2]))
+        elif argv[:3] == ["ceph-volume", "lvm", "zap"]:
             for path in (self.tree.root / "dev").glob("sd?"):
                 if argv[-1].encode() in path.read_bytes():
                     self._zap(argv[-1], path)
@@ -411,7 +413,7 @@ class OsdWorld:
                 if physical["vg_name"] == row["vg_name"]:
                     physical["vg_free"] = str(int(physical["vg_free"]) + int(row.get("lv_size", 0)))
                     self._write_group(physical)
-        elif argv[0] == "vgchange":
+        elif argv[:3] == ["vgchange", "--activate", "n"]:
             self._closed(argv, lambda row: row["vg_name"] == argv[-1])
             for holder in (self.tree.root / "sys").rglob("holders/*"):
                 holder.unlink()
@@ -462,6 +464,8 @@ class OsdWorld:
             "osd crush rm-device-class *": lambda given: self._class(given, None),
             "osd crush set-device-class *": lambda given: self._class(given, given["class"]),
             "osd crush move *": self._move,
+            "osd in *": lambda given: self.osds[int(given["ids"][0])].update({"in": True, "autoout": False}),
+            "auth get *": lambda given: [{"entity": given["entity"], "key": "AQ=="}],
             "config set *": None,
             "config rm *": None,
         }
@@ -474,7 +478,7 @@ class OsdWorld:
                 "up": int(row["up"]),
                 "in": int(row["in"]),
                 "up_from": 0 if row["new"] else 7,
-                "state": ["exists", *(["new"] if row["new"] else []), *(["up"] if row["up"] else [])],
+                "state": ["exists", *(state for state in ("new", "up", "autoout") if row.get(state))],
             }
             for number, row in sorted(self.osds.items())
         ]

@@ -140,6 +140,7 @@ class Rack:
         self.results: dict[str, dict[str, Any]] = {}
         self.ceph_hosts: tuple[str, ...] = ()
         self.ceph_fsids: tuple[str, ...] = ()
+        self.ceph_osds: dict[str, str] | None = None
 
     def everywhere(self, **changes: Any) -> None:
         """Declares the same on all hosts."""
@@ -172,7 +173,7 @@ class Rack:
                 "facts": {"facts": known},
                 "probe": {"probe": probe, "clock": self.clock[host], "declared": self.declared[host]},
             }
-        return verdicts.machines({**results, **self.results}, self.ceph_hosts, self.ceph_fsids)
+        return verdicts.machines({**results, **self.results}, self.ceph_hosts, self.ceph_fsids, self.ceph_osds)
 
     def verdict(self) -> verdicts.Verdict:
         return verdicts.judge(self.machines())
