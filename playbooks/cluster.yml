@@ -25,6 +25,12 @@
       loop: "{{ query('baremetal.proxmox.decided', 'before_cluster.tasks') }}"
       loop_control: {loop_var: __pve_hook}
 
+    - name: Check the ZFS pools of a reinstalled node
+      baremetal.proxmox.step: {name: preflight.pools}
+      check_mode: true
+      changed_when: false
+      diff: false
+
     - name: Run the phase
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_cluster

@@ -80,6 +80,7 @@ ORDER = (
     "reboot.applied",
     "after_host.tasks",
     "before_cluster.tasks",
+    "preflight.pools",
     "cluster.read",
     "cluster.others",
     "cluster.check",

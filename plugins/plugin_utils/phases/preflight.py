@@ -50,6 +50,13 @@ def disks(host: Host) -> Work:
         yield from storage.survey(host)
 
 
+@PHASE.step("node_storage", reads=True)
+def pools(host: Host) -> Work:
+    """In check mode, just before a node rejoins. Only ZFS can tell whether a pool has enough disks, and Debian lacks it."""
+    if rejoining.is_rejoining(host) and any(one["type"] == "zfs" for one in host.values["pve_storage_local"]):
+        yield from storage.survey(host)
+
+
 @PHASE.step("node_probe", reads=True)
 def probe(host: Host) -> Work:
     values = host.values

@@ -5,7 +5,9 @@
 - name: Check the disks of a node that has yet to join
   baremetal.proxmox.step: {name: preflight.disks}
   check_mode: true
+  diff: false
   register: __pve_preflight_disks
+  changed_when: false
   # The verdict reports its problems
   failed_when: false
   ignore_unreachable: true

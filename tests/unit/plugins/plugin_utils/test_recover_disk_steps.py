@@ -47,6 +47,13 @@ def test_disks_are_checked_before_the_join(cluster, more, checked):
     assert bool(calls(preflight.disks, pve_cluster_name="prod", pve_storage_local=[POOL], **facts, **more)) is checked
 
 
+def test_pools_are_checked_again_once_zfs_is_installed():
+    assert arguments(preflight.pools, pve_storage_local=[POOL], **REJOINING) == [
+        {"config": [POOL], "take_back_from": "pve3"}
+    ]
+    assert arguments(preflight.pools, pve_storage_local=[POOL]) == []
+
+
 @pytest.mark.parametrize("contents, asked", [([], []), ([{"what": "ceph_osd"}], ["pve1"])])
 def test_a_member_is_asked_about_the_osds_of_a_new_node(contents, asked):
     def facts(fsid):

@@ -119,6 +119,11 @@ def test_lun_without_a_host_is_refused(api, disks, contents, item):
     assert "nothing on it shows that it was pve3's" in refusal(api, disks, item)
 
 
+def test_multipath_disk_counts_as_a_lun(api, disks):
+    disks.put("A", {**ZFS, "host": None}, {**HELD, "kind": "multipath device"}, transport="sas")
+    assert "is a LUN" in refusal(api, disks, POOL)
+
+
 def test_thin_pool_is_activated_once(api, disks):
     api.groups = ["thin"]
     disks.put("A", LVM)
