@@ -162,8 +162,8 @@ class Recovery:
         is_ours = bool(affected and affected.origin in self._request.nodes)
         if not scene.view.is_online(guest.node):
             return guest.node in self._request.nodes
-        if affected and is_ours and affected.ha_state:
-            return True
+        if affected and is_ours and (affected.ha_state or self._ledger.state.rejoining.get(guest.node)):
+            return bool(affected.ha_state) or not scene.view.running.get(guest.path)
         is_managed = scene.requested_state(guest) in ("started", "stopped")
         is_waiting = bool(affected and is_ours and affected.start and not is_managed)
         is_suspect = is_managed or guest.node in self._request.nodes

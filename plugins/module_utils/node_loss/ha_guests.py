@@ -23,18 +23,26 @@ def _read_services(ha: Ha) -> Mapping[str, Mapping[str, object]]:
     return ha.status().get("service_status") or {}
 
 
+def change(api: Api, path: str, settings: Mapping[str, object]) -> bool:
+    """Return False for a guest in the state error, which Proxmox only lets be disabled."""
+    try:
+        api.put(path, **settings)
+    except ApiError as error:
+        if "error state" not in error.reason:
+            raise
+        return False
+    return True
+
+
 def take(api: Api, ha: Ha, sid: str) -> None:
-    """Proxmox only lets a guest leave the state error by way of disabled. The manager then forgets an ignored one."""
+    """The manager forgets a guest that is ignored."""
 
     def is_forgotten() -> tuple[bool, object]:
         state = _read_services(ha).get(sid, {}).get("state")
         wanted = "disabled" if state == "error" else "ignored"
-        try:
-            if api.get(f"{RESOURCES}/{sid}").get("state") != wanted:
-                api.put(f"{RESOURCES}/{sid}", state=wanted)
-        except ApiError as error:
-            if "error state" not in error.reason:
-                raise
+        if api.get(f"{RESOURCES}/{sid}").get("state") != wanted and not change(
+            api, f"{RESOURCES}/{sid}", {"state": wanted}
+        ):
             return False, "error"
         return state is None, state
 

@@ -18,6 +18,7 @@ from ..guests.guest import Guest
 from ..lease.losses import Affected, Pin
 from ..resources.replication import runs
 from ..resources.replication.job_state import Job
+from . import ha_guests
 from .ha_guests import RESOURCES
 from .ledger import Ledger
 from .scene import Scene, sid_of
@@ -27,7 +28,7 @@ def note_guests(scene: Scene, ledger: Ledger) -> None:
     """Remember what ran on the lost nodes, while the cluster still knows it."""
     request = scene.request
     with ledger.editing() as state:
-        for node in (node for node in request.nodes if node in scene.view.nodes and not scene.view.is_online(node)):
+        for node in (node for node in request.nodes if not scene.view.is_online(node)):
             state.rejoining[node] = request.is_rejoining
             for guest in (guest for guest in scene.guests.values() if guest.node == node):
                 if guest.vmid not in state.guests or scene.status(guest) != "unknown":
@@ -78,8 +79,10 @@ def pin(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> None:
         with ledger.editing() as state:
             if not any((one.path, one.setting) == (path, setting) for one in state.pins):
                 state.pins.append(Pin(node, path, setting, before))
-        if ledger.is_due(wording.item("suspend", f"{setting.removeprefix('no')} of {path.rpartition('/')[2]}")):
-            scene.api.put(path, **{setting: value})
+        is_due = ledger.is_due(wording.item("suspend", f"{setting.removeprefix('no')} of {path.rpartition('/')[2]}"))
+        if is_due and not ha_guests.change(scene.api, path, {setting: value}):
+            # it does not move in that state, and its rescue tries again
+            ledger.pinned.remove((path, setting))
 
 
 def _list_pins(scene: Scene, guest: Guest) -> Iterator[tuple[str, str, int | None, int]]:

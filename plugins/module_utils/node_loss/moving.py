@@ -79,7 +79,8 @@ class Mover:
         try:
             work(rescue)
         except ProxmoxError as error:
-            self.failures[rescue.guest.vmid] = f"{rescue.guest.title} is not back: {error.message.rstrip('.')}"
+            title, why = rescue.guest.title, error.message.rstrip(".")
+            self.failures[rescue.guest.vmid] = f"{title} is not back: {why.removeprefix(f'{title} ')}"
 
     def _prepare(self, rescue: Rescue) -> None:
         """Note what will be outdated, and stop what could overwrite it."""
@@ -105,6 +106,7 @@ class Mover:
         with self._ledger.making(rescue.change(rescue.action)):
             if self._ledger.state.guests[guest.vmid].ha_state:
                 ha_guests.take(self._api, self._scene.ha, sid_of(guest))
+                holds.pin(self._scene, self._ledger, guest, self._ledger.state.guests[guest.vmid].origin)
             self._require_idle(guest)
             self._rewrite(rescue)
             if rescue.job:

@@ -21,6 +21,7 @@ from ..maintenance import homes
 from ..resources.backups.catalog import reason
 from ..resources.replication import runs
 from ..resources.replication.job_state import Job
+from . import ha_guests
 from .datasets import Datasets, choose_kept_name
 from .ledger import Ledger
 from .scene import Scene
@@ -38,7 +39,7 @@ class Release:
             if affected.origin in nodes and not affected.parked:
                 self._release_guest(self._scene.guests.get(vmid), affected)
         for node in nodes:
-            is_gone = node not in self._view.nodes
+            is_gone = node not in self._scene.members
             if node in self._state.rejoining and (is_gone or (self._view.is_online(node) and self._is_ready(node))):
                 self._release_node(node)
 
@@ -46,7 +47,7 @@ class Release:
         if guest and not self._view.is_online(guest.node):
             return
         for node in list(affected.outdated):
-            if guest is None or node not in self._view.nodes or self._set_aside(guest, node):
+            if guest is None or node not in self._scene.members or self._set_aside(guest, node):
                 with self._ledger.editing():
                     affected.outdated.remove(node)
         if not affected.jobs:
@@ -143,14 +144,14 @@ class Release:
 
     def _release_node(self, node: str) -> None:
         for pin in [pin for pin in self._state.pins if pin.node == node]:
-            self._unpin(pin)
-            with self._ledger.editing() as state:
-                state.pins.remove(pin)
+            if self._unpin(pin):
+                with self._ledger.editing() as state:
+                    state.pins.remove(pin)
         with self._ledger.editing() as state:
             for vmid, guest in list(state.guests.items()):
                 if guest.origin == node and not (guest.parked or guest.ha_state or guest.jobs or self._waits(vmid)):
                     del state.guests[vmid]
-            if any(guest.origin == node for guest in state.guests.values()):
+            if node in [*(guest.origin for guest in state.guests.values()), *(pin.node for pin in state.pins)]:
                 state.rejoining[node] = False
             else:
                 del state.rejoining[node]
@@ -162,12 +163,19 @@ class Release:
             return False
         return not (self._view.is_online(guest.node) and self._view.running.get(guest.path))
 
-    def _unpin(self, pin: Pin) -> None:
+    def _unpin(self, pin: Pin) -> bool:
         collection, _slash, name = pin.path.rpartition("/")
-        if not any(name in (row.get("sid"), row.get("group")) for row in self._api.get(collection)):
-            return
-        if self._ledger.is_due(wording.item("resume", f"{pin.setting.removeprefix('no')} of {name}")):
-            self._api.put(pin.path, **({"delete": pin.setting} if pin.before is None else {pin.setting: pin.before}))
+        exists = any(name in (row.get("sid"), row.get("group")) for row in self._api.get(collection))
+        subject = f"{pin.setting.removeprefix('no')} of {name}"
+        if not (exists and self._ledger.is_due(wording.item("resume", subject))):
+            return True
+        settings: dict[str, object] = {"delete": pin.setting} if pin.before is None else {pin.setting: pin.before}
+        if ha_guests.change(self._api, pin.path, settings):
+            return True
+        self._ledger.warn(
+            f"the {subject} stays off, because that guest is in the HA state error", "Repair it, and run again"
+        )
+        return False
 
 
 def _mentions(config: str, volume: str) -> bool:

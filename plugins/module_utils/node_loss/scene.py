@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import Any
 
 from ..api.connection import Api
+from ..cluster.membership import read_membership
 from ..guests.config import Section
 from ..guests.guest import Guest
 from ..health.guests import down
@@ -71,6 +72,12 @@ class Scene:
         return {vmid: replace(guest, name=self.settings(guest).name) for vmid, guest in known if self.text(guest)}
 
     @cached_property
+    def members(self) -> set[str]:
+        """From corosync.conf, because the API still lists a removed node for a moment."""
+        conf = read_membership(self.machine).conf
+        return set(conf.nodes) if conf else set()
+
+    @cached_property
     def options(self) -> Mapping[str, Any]:
         """Those of the datacenter."""
         return dict(self.api.get("/cluster/options"))
@@ -116,7 +123,7 @@ class Scene:
 
     def list_absent_nodes(self) -> list[str]:
         """Return the nodes that are offline, although the user has not named them."""
-        return sorted(set(self.view.nodes) - {*self.list_hosts(), *self.request.nodes})
+        return sorted(self.members - {*self.list_hosts(), *self.request.nodes})
 
     def count_free_memory(self) -> dict[str, int]:
         rows = (row for row in self._survey.probe.resources if row["type"] == "node" and row.get("maxmem"))

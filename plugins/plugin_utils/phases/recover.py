@@ -163,10 +163,13 @@ def situation(host: Host) -> Work:
 def _list_addresses(lost: Host) -> Iterator[object]:
     """Return those that the inventory has for a node. That of its connection may be a tunnel, and has been tried."""
     values = lost.values
+    # the default may need facts of the node
     yield from filter(None, [values.read("pve_host_address").value])
-    yield from (link["address"] for link in values.read("pve_cluster_links").value or ())
-    for interface in values.read("pve_network_interfaces").value or ():
-        yield from read_list(interface.get("addresses") or ())
+    if not values.read("pve_cluster_links").findings:
+        yield from (link["address"] for link in values.get("pve_cluster_links", ()))
+    if not values.read("pve_network_interfaces").findings:
+        for interface in values.get("pve_network_interfaces", ()):
+            yield from read_list(interface.get("addresses") or ())
 
 
 def _options(host: Host, state: str) -> Data:

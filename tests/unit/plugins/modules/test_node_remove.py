@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.identity import VARIABLE, Run
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.record import Holder, Record
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import removal
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import answers, removal, signs_of_life
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster as flow
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_remove import NodeRemove
@@ -50,6 +50,7 @@ def with_dead_node(api: StandIn, tmp_path: Path, monkeypatch: Any) -> None:
     monkeypatch.setattr(flow, "Machine", lambda: machine)
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(removal, "corosync_status", lambda _machine: ([], {"quorate": True, "qdevice": None}))
+    monkeypatch.setattr(answers, "probe", lambda _machine, _addresses: {})
     monkeypatch.setattr(cluster, "run", lambda *_words: "")
     for name, text in FILES.items():
         api.write(name, text)
@@ -135,9 +136,24 @@ def test_local_disks_are_lost(api: StandIn) -> None:
     api.write("nodes/pve3/qemu-server/130.conf", "name: shop\nscsi0: tank:vm-130-disk-0,size=8G\n")
     message = run(api, recover=[130])["msg"]
     assert "recover: VM 130 has disks on tank of pve3, which is lost" in message
-    assert (
-        "Move /etc/pve/nodes/pve3/qemu-server/130.conf out of /etc/pve, and restore the guest from a backup" in message
-    )
+    assert "playbooks/recover.yml -e pve_recover_node=pve3 --check" in message
+
+
+def test_a_guest_goes_to_a_node_with_its_storage_and_loses_its_lock(api):
+    api.write("storage.cfg", FILES["storage.cfg"].replace("pve1,pve3", "pve2,pve3"))
+    api.write("nodes/pve3/qemu-server/130.conf", f"lock: backup\n{FILES['nodes/pve3/qemu-server/130.conf']}")
+    (api.pve / "nodes/pve2/qemu-server").mkdir(parents=True, exist_ok=True)
+    assert run(api, recover=[130])["changes"][0]["to"] == "pve2"
+    assert api.read("nodes/pve2/qemu-server/130.conf") == FILES["nodes/pve3/qemu-server/130.conf"]
+
+
+@pytest.mark.parametrize("is_new", [False, True])
+def test_no_guest_is_recovered_from_a_node_that_answers(api, monkeypatch, is_new):
+    monkeypatch.setattr(answers, "probe", lambda _machine, addresses: dict.fromkeys(addresses, "answers a ping"))
+    monkeypatch.setattr(signs_of_life, "is_installed_anew", lambda *_arguments: is_new)
+    result = run(api, recover=[130])
+    assert ("pve3 is not off: 192.0.2.3 of pve3 answers a ping" in result.get("msg", "")) is not is_new
+    assert (api.pve / "nodes/pve3/qemu-server/130.conf").exists() is not is_new
 
 
 def test_ceph_without_the_node(api: StandIn) -> None:

@@ -1,0 +1,193 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""HA, and what happens to the lost node pve3 afterwards: it is back, has a new boot disk, or never returns."""
+
+import json
+
+import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import expected_votes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from pvestandin.storage import records
+
+from .lost_node import fixture_site  # noqa: F401
+
+
+def manage(site, vmid, nodes=None, **rule):
+    site.start_ha()
+    site.call("POST", "/cluster/ha/resources", sid=f"vm:{vmid}")
+    if nodes:
+        site.call(
+            "POST",
+            "/cluster/ha/rules",
+            type="node-affinity",
+            rule=f"r{vmid}",
+            resources=f"vm:{vmid}",
+            nodes=nodes,
+            **rule,
+        )
+    site.rounds(4)
+
+
+def resource(site, vmid):
+    return site.call("GET", f"/cluster/ha/resources/vm:{vmid}")
+
+
+def fail_over(site):
+    site.kill("pve3", 600)
+    site.rounds(8)
+
+
+def with_failed_over_guest(site):
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve1")
+    manage(site, 101, "pve3:2,pve1:1")
+    fail_over(site)
+    site.schedule()
+    assert site.node_of(101) == "pve1"
+
+
+def test_a_guest_of_ha_is_left_to_it(site):
+    site.add_vm(101, "web", "nas")
+    manage(site, 101)
+    site.kill("pve3", 600)
+    assert site.recover()["guests"][0]["action"] == "ha"
+    assert site.writes == [] and site.node_of(101) != "pve3"
+
+
+@pytest.mark.parametrize("has_failed_over", [False, True])
+def test_a_guest_that_ha_strands_is_rescued(site, has_failed_over):
+    site.add_vm(110, "shop", "tank")
+    site.replicate("110-0", "pve2")
+    manage(site, 110, "pve3:3,pve1:2,pve2:1")
+    site.kill("pve3", 600)
+    site.rounds(8 * has_failed_over)
+    result = site.recover()
+    assert result.get("msg") is None
+    (guest,) = result["guests"]
+    site.rounds(6)
+    assert (guest["source"], site.node_of(110), site.runs(110)) == ("replica", "pve2", True)
+    assert resource(site, 110)["state"] == "started"
+
+
+def test_a_strict_rule_is_respected(site):
+    site.add_vm(101, "web", "nas")
+    manage(site, 101, "pve3", strict=1)
+    fail_over(site)
+    assert "rule r101 allows no other node" in site.recover()["guests"][0]["text"]
+
+
+def test_newer_data_outlasts_the_return_of_its_node(site):
+    with_failed_over_guest(site)
+    site.recover()
+    assert (site.job("101-0")["disable"], resource(site, 101)["failback"]) == (1, 0)
+    for module, item in (
+        (ReplicationJob, {"id": "101-0", "disable": False}),
+        (HaResource, {"sid": "vm:101", "failback": True}),
+    ):
+        assert (
+            "the recovery of pve3 holds it" in site.module(module, config=[item])["warnings"][0] and site.writes == []
+        )
+    site.set_offline()
+    site.rounds(6)
+    assert site.node_of(101) == "pve1"
+    ((kept,),) = site.recover()["kept"].values()
+    assert [command[1] for command in site.zfs] == ["destroy", "rename"]
+    assert site.volumes("pve3") == ["tank:vm-101-disk-0", kept] and "-kept-" in kept
+    assert "disable" not in site.job("101-0") and resource(site, 101).get("failback", 1) and site.record() == State()
+    assert not site.recover()["changed"]
+
+
+def test_the_holds_stay_while_the_volumes_cannot_be_set_aside(site):
+    with_failed_over_guest(site)
+    site.recover()
+    site.set_offline()
+    site.has_zfs = False
+    assert "cannot be set aside" in site.recover()["warnings"][0]
+    assert (site.job("101-0")["disable"], resource(site, 101)["failback"]) == (1, 0)
+
+
+def test_a_job_that_always_led_to_the_node_is_left_alone(site):
+    site.add_vm(101, "web", "tank", node="pve1")
+    site.replicate("101-0", "pve3")
+    site.kill("pve3")
+    assert not site.recover()["changed"]
+
+
+def test_a_volume_in_use_is_not_set_aside(site):
+    site.add_vm(101, "web", "tank")
+    site.replicate("101-0", "pve1")
+    site.write(
+        "nodes/pve3/qemu-server/102.conf", "name: other\nscsi0: tank:vm-101-disk-0\nhostpci0: 01:00\n", volumes=False
+    )
+    site.kill("pve3")
+    site.recover()
+    site.set_offline()
+    assert site.recover()["kept"] == {} and site.zfs == []
+
+
+def test_a_node_with_a_new_boot_disk_keeps_what_has_survived(site):
+    site.add_vm(101, "web", "nas")
+    site.add_vm(102, "files", "tank")
+    site.add_vm(103, "wiki", "local")
+    site.add_vm(104, "pinned", "tank")
+    site.back_up(102)
+    site.back_up(103)
+    manage(site, 101, "pve3:2,pve1:1")
+    manage(site, 104, "pve3", strict=1)
+    fail_over(site)
+    for file in (site.base / "pve3/var/lib/vz/images").glob("*/*"):
+        file.unlink()
+    for record in records.of_storage("local", node="pve3"):
+        records.drop(record.volid, "pve3")
+    site.answering = {"192.0.2.3"}
+    options = {"state": "rejoining", "surviving_storages": ["tank"], "running": ["102", "103"]}
+    guests = site.preview(**options)
+    assert [(vmid, one["action"], one["node"]) for vmid, one in guests.items()] == [
+        (102, "keep", "pve3"),
+        (103, "restore", "pve3"),
+        (104, "keep", "pve3"),
+    ]
+    site.recover(**options)
+    site.set_offline()
+    site.rounds(6)
+    assert site.node_of(101) != "pve3" and not site.runs(104) and site.record().rejoining == {"pve3": True}
+    assert site.recover()["guests"] == list(guests.values())
+    site.rounds(8)
+    assert [(site.node_of(vmid), site.runs(vmid)) for vmid in range(101, 105)] == [("pve3", True)] * 4
+    assert site.record() == State() and resource(site, 104)["state"] == "started"
+
+
+def test_a_node_that_never_returns_is_removed(site):
+    with_failed_over_guest(site)
+    site.write("nodes/pve3/qemu-server/104.conf", "name: notes\nscsi0: own:vm-104-disk-0\n", volumes=False)
+    site.write("storage.cfg", site.read("storage.cfg") + "\nzfspool: own\n\tpool own\n\tnodes pve3\n")
+    site.preview(remove=["pve3"])
+    assert site.recover(remove=["pve3"]).get("msg") is None
+    (kept,) = site.pve.glob("priv/baremetal-proxmox-guests/104-*.conf")
+    assert "name: notes" in kept.read_text() and not (site.pve / "nodes/pve3").exists()
+    assert "pve3" not in "".join(map(site.read, ("corosync.conf", "storage.cfg", "replication.cfg", "ha/rules.cfg")))
+    assert resource(site, 101).get("failback", 1) and site.record() == State()
+
+
+def test_a_guest_with_a_copy_is_not_given_up(site):
+    site.add_vm(103, "wiki", "tank")
+    site.back_up(103)
+    site.kill("pve3")
+    assert "VM 103 wiki can still be recovered" in site.recover(remove=["pve3"], exclude=["103"])["msg"]
+    assert site.node_of(103) == "pve3" and "pve3" in site.read("corosync.conf")
+
+
+@pytest.mark.parametrize(("remove", "is_lowered"), [([], False), (["pve3"], False), (["pve2", "pve3"], True)])
+def test_quorum_is_only_forced_if_all_absent_nodes_are_removed(site, monkeypatch, remove, is_lowered):
+    lowered = []
+    monkeypatch.setattr(expected_votes, "lower", lambda _machine: lowered.append(site.set_offline("pve2", "pve3")))
+    site.set_offline("pve2", "pve3")
+    members = json.loads(site.read(".members"))
+    site.write(".members", json.dumps({**members, "cluster": {**members["cluster"], "quorate": 0}}))
+    result = site.recover(nodes=["pve2", "pve3"], remove=remove)
+    assert (bool(lowered), "no quorum without pve2, pve3" in result.get("msg", "")) == (is_lowered, not is_lowered)
+    assert ("pve2" in site.read("corosync.conf")) is not is_lowered
