@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NoReturn
 
 from ..core.errors import InputError
-from ..lease.losses import advice
+from ..core.lost_node import advice
 from . import corosync
 from .membership import AUTHKEY, LOCAL_CONF, Membership
 from .peer import Peer

@@ -22,11 +22,6 @@ PATH = "/etc/pve/priv/baremetal-proxmox-losses.json"
 FORMAT = 1
 
 
-def advice(node: str) -> str:
-    """Return the sentence that every message about a lost node ends with."""
-    return f"Run 'ansible-playbook playbooks/recover.yml -e pve_recover_node={node} --check'"
-
-
 @dataclass
 class Parked:
     """A configuration that has made way for a restore. C(file): where it was. C(kept): the slots that need no backup."""

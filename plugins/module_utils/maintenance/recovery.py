@@ -14,9 +14,9 @@ from typing import Any
 
 from ..api.connection import Api
 from ..core.findings import Finding, listed
+from ..core.lost_node import advice
 from ..guests.config import GuestConfig, Section
 from ..guests.devices import Disk
-from ..lease.losses import advice
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.guests import located

@@ -29,9 +29,9 @@ from ..core.effects import Declared
 from ..core.errors import InputError, ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.history import recording
+from ..core.lost_node import advice
 from ..core.wait import Deadline
 from ..lease.lock import held
-from ..lease.losses import advice
 from ..lease.record import Record
 from ..node.files import write
 from ..node.machine import Machine

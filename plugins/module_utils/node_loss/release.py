@@ -12,11 +12,12 @@ from collections.abc import Iterator
 from ..core import wording
 from ..core.errors import ApiError, ProxmoxError, Timeout
 from ..core.findings import listed
+from ..core.lost_node import advice
 from ..core.wait import Deadline
 from ..guests.cluster_view import Listing
 from ..guests.guest import Guest
 from ..guests.storages import Storage
-from ..lease.losses import Affected, Pin, advice
+from ..lease.losses import Affected, Pin
 from ..maintenance import homes
 from ..resources.backups.catalog import reason
 from ..resources.replication import runs

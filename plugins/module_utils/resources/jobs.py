@@ -37,7 +37,7 @@ from ..core.kinds import (
     within,
 )
 from ..core.resource import Field, Item, Reference, Resource, Variant
-from . import cron_jobs, postponing, retention
+from . import cron_jobs, recovery_holds, retention
 from .access.pools import Pool
 from .cluster import Guest, Node
 from .member_lists import NOTE, MemberList
@@ -280,7 +280,7 @@ class ReplicationJob(Resource):
         return list(Replicas.read(api).jobs.values())
 
     def postponed(self, api: Any, items: Sequence[Wanted]) -> Mapping[str, str]:
-        return postponing.held_by_recovery(self, api, items)
+        return recovery_holds.settings(self, api, items)
 
     def ignored(self, api: Any, items: Sequence[Wanted]) -> Iterable[Finding]:
         """A new target in the inventory looks the same as a guest that has moved to its target, and on to a third node."""

@@ -15,8 +15,6 @@ from ..api.connection import Api
 from ..core.changes import Wanted
 from ..core.grouping import Sentence
 from ..core.resource import Resource
-from ..lease import losses
-from ..node.machine import Machine
 from .cluster import Guest
 
 _NAMES = "it names the"
@@ -39,23 +37,6 @@ def warning(resource: Resource, key: str, reason: str) -> Sentence:
     common = "it names something that is postponed" if reason.startswith(_NAMES) else reason
     general = f"Each of the {resource.plural} {{}} is postponed, because {common}"
     return Sentence(f"{resource.name} {key} is postponed, because {reason}", key, general)
-
-
-def held_by_recovery(resource: Resource, api: Api, items: Sequence[Wanted]) -> dict[str, str]:
-    """The jobs and HA settings that keep the newer data on a lost node from being overwritten."""
-    held = losses.read(Machine()).list_held_paths() if items and not api.host else {}
-    nodes = {item.key: held.get(resource.address(item.key)) for item in items if held}
-    return {key: f"the recovery of {node} holds it. {losses.advice(node)}" for key, node in nodes.items() if node}
-
-
-def parked_guests(api: Api, items: Sequence[Wanted]) -> dict[str, str]:
-    """Their configuration has made way for a restore. They would be created empty."""
-    affected = losses.read(Machine()).guests if items and not api.host else {}
-    parked = {
-        item.key: affected[item.key].origin for item in items if item.key in affected and affected[item.key].parked
-    }
-    api.skipped.update((Guest, vmid) for vmid in parked)
-    return {vmid: f"its restore was interrupted. {losses.advice(node)}" for vmid, node in parked.items()}
 
 
 def guests(resource: Resource, api: Api, items: Sequence[Wanted]) -> dict[str, str]:

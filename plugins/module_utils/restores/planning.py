@@ -14,9 +14,9 @@ from typing import Any
 from ..core import units, wording
 from ..core.effects import DESTROYS, INTERRUPTS
 from ..core.findings import Finding, Invalid, listed, missing
+from ..core.lost_node import advice
 from ..guests import volume_users
 from ..guests.guest import Guest
-from ..lease.losses import advice
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved
 from ..resources.cluster import KINDS

@@ -49,6 +49,7 @@ PLAYBOOKS = {
     "patch": "Write manual changes as a patch for the inventory",
     "plan": "Show what site.yml would do",
     "preflight": "Check the machines",
+    "recover": "Recover from the loss of a node",
     "report": "Write the report",
     "restore": "Restore guests or the whole site",
     "shutdown": "Shut the cluster down",

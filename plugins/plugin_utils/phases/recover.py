@@ -10,8 +10,8 @@ from collections.abc import Iterator
 
 from ...module_utils.core.effects import Change
 from ...module_utils.core.findings import listed, missing
+from ...module_utils.core.lost_node import advice
 from ...module_utils.core.parsers import read_list
-from ...module_utils.lease.losses import advice
 from ..cluster import inventory_edits
 from ..cluster.members import has_joined
 from ..validation.raw import plain

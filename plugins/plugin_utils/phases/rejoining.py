@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.lease.losses import advice
+from ...module_utils.core.lost_node import advice
 from . import members
 from .context import Host
 from .model import Problem

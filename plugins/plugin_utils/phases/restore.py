@@ -102,7 +102,7 @@ def _as_listed(host: Host) -> dict[int, dict[str, Any]]:
 
 def _list_unreachable(host: Host) -> list[str]:
     """Return the nodes that a restore of single guests goes on without."""
-    answers = {name: host.run.host(name).result(READ) for name in host.run.nodes}
+    answers = {name: host.run.host(name).result(READ) for name in host.run.variables.get("ansible_play_hosts_all", ())}
     if builds(host) or not any("node" in answer for answer in answers.values()):
         return []
     return [name for name, answer in answers.items() if answer.get("unreachable")]

@@ -9,7 +9,7 @@ To Ansible, they are unreachable from then on, so that no play waits for them ag
 
 from __future__ import annotations
 
-from ...module_utils.lease.losses import advice
+from ...module_utils.core.lost_node import advice
 from ...module_utils.node.answer import NodeInfo
 from ..install.new_host_key import is_about_host_key
 from ..phases import inner_servers

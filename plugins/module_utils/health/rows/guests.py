@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
 
-from ...lease.losses import advice
+from ...core.lost_node import advice
 from ..check import OFTEN, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
 from .backups import first_of
 
@@ -101,6 +101,13 @@ class Failing:
     error: str
 
 
+@dataclass(frozen=True)
+class Returned:
+    """A node that is online, although its recovery has not ended."""
+
+    node: str
+
+
 def _command(words: str, vmids: Collection[str]) -> str:
     if len(vmids) == 1 or len(vmids) > MOST_GUESTS:
         return f"'{words} {next(iter(vmids)) if len(vmids) == 1 else 'VMID'}'"
@@ -126,6 +133,19 @@ def down(reading: Down, _context: Context) -> Faults:
             f"these guests cannot run, and may have been off before: {first_of(reading.uncertain, MOST_GUESTS)}"
         )
     yield Fault("; ".join(parts), {"node": reading.node}, advice(reading.node), host=reading.node)
+
+
+@ROWS.add(
+    "recovery/{node}",
+    Returned,
+    title="A lost node is back, but its replication and failback are still paused",
+    advice=advice("NODE"),
+    severity=Severity.WARNING,
+    quiet=Quiet.NODE,
+)
+def returned(reading: Returned, _context: Context) -> Faults:
+    text = "it is back, but its recovery has not ended, so replication and failback to it may be paused"
+    yield Fault(text, {"node": reading.node}, advice(reading.node), host=reading.node)
 
 
 @ROWS.add(

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from functools import lru_cache
 
+from ...lease import losses
 from ..guests import down, needs, orphans, states, volumes
 from ..guests.survey import Survey
-from ..rows.guests import Down, Failing, Lack, Locked, Paused, Stopped
+from ..rows.guests import Down, Failing, Lack, Locked, Paused, Returned, Stopped
 from ..rows.volumes import Lost, LostMedium, Orphans
 from .probe import Probe
 from .source import Machines, Readings, Sources
@@ -25,6 +26,12 @@ def down_with_nodes(probe: Probe) -> Readings:
     # without the API, because the watch takes this reading in each round
     if down.may_have_offline_nodes(probe.machine):
         yield from down.read(_survey(probe))
+
+
+@SOURCES.add("recovery", Returned, on=Machines.NODES)
+def unfinished_recovery(probe: Probe) -> Readings:
+    if probe.name in losses.read(probe.machine).rejoining:
+        yield Returned(probe.name)
 
 
 @SOURCES.add("guests", Lack, Locked, Paused, Stopped, Failing, on=Machines.NODES)

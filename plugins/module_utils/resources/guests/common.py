@@ -20,7 +20,7 @@ from ...core.findings import Finding
 from ...core.kinds import read_bool
 from ...core.resource import Item, Reference, Resource, Variant
 from ...guests.options import parse_options
-from .. import many_at_once, postponing
+from .. import many_at_once, postponing, recovery_holds
 from ..cluster import Node
 from ..mappings import HardwareMapping
 from ..relations import guest_vlans
@@ -196,7 +196,7 @@ class ManagedGuest(GuestDefinition):
         return {str(item["clone"])} if item.get("clone") else set()
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
-        return postponing.guests(self, api, items) | postponing.parked_guests(api, items)
+        return postponing.guests(self, api, items) | recovery_holds.guests(api, items)
 
     def gone(self, values: Item) -> bool:
         return values.get("state") == "absent"

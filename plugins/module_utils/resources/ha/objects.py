@@ -23,7 +23,7 @@ from ...core.findings import Finding, listed
 from ...core.kinds import BOOL, INT, SET, STR, Kind, split_list
 from ...core.resource import Field, Item, Reference, Resource, Variant
 from ...core.wait import Deadline
-from .. import postponing, versions
+from .. import recovery_holds, versions
 from ..cluster import Guest, Node
 from ..jobs import ReplicationJob
 from ..member_lists import NOTE, MemberList
@@ -121,7 +121,7 @@ class HaGroup(_OnNodes):
                 yield change.finding("", f"cannot be deleted: used by HA resource '{row['sid']}'", pending=True)
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
-        return postponing.held_by_recovery(self, api, items)
+        return recovery_holds.settings(self, api, items)
 
 
 class HaResource(Resource):
@@ -177,7 +177,7 @@ class HaResource(Resource):
     )
 
     def postponed(self, api: Any, items: Sequence[Any]) -> Mapping[str, str]:
-        return postponing.held_by_recovery(self, api, items)
+        return recovery_holds.settings(self, api, items)
 
     def effects(self, change: Any) -> Iterable[str]:
         yield from super().effects(change)

@@ -16,7 +16,7 @@ from typing import Any
 from ...api.connection import Api
 from ...core.changes import Change
 from ...core.findings import Finding, listed
-from ...lease.losses import advice
+from ...core.lost_node import advice
 from ..backups import gaps
 from ..replicas import guest_of
 from . import copies, runs

@@ -9,6 +9,7 @@ import os
 
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import CephError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import Timeout
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import shutdown_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import journal
 
@@ -113,6 +114,10 @@ FAULTS = {
     "orphans/tank/pve2": (
         "no guest owns tank:vm-300-disk-0",
         sets("pve2.api", {"storage/tank/content": [{"volid": "tank:vm-300-disk-0"}]}),
+    ),
+    "recovery/pve2": (
+        "its recovery has not ended",
+        sets("files", {losses.PATH: '{"format": 1, "rejoining": {"pve2": false}, "guests": {}, "pins": []}'}),
     ),
     "guests-down/pve2": ("down: container 200 g200", both(guest(), sets("off", {"pve2"}))),
     "guest-needs/pve2/bridge/vmbr9": ("bridge vmbr9 does not exist", guest("net0: name=eth0,bridge=vmbr9")),

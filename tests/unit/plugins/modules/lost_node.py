@@ -19,7 +19,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import on_cluster
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.node_recover import NodeRecover
-from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import postponing
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import recovery_holds
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.node_files import NodeFiles
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import conf
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Cluster
@@ -86,7 +86,7 @@ class LossSite(Cluster):
         monkeypatch.setattr(
             answers, "probe", lambda _machine, asked: dict.fromkeys(self.answering & set(asked), "answers")
         )
-        for module in (on_cluster, postponing):
+        for module in (on_cluster, recovery_holds):
             monkeypatch.setattr(module, "Machine", lambda: self.machine)
 
     def _run_zfs(self, node, program, verb, *words):

@@ -159,10 +159,19 @@ def test_listed_and_never_finished_by_anybody_is_this_machine(world: World) -> N
 
 
 @pytest.mark.parametrize("certificates", [None, frozenset({"pve1", "pve2"})])
-def test_a_reinstalled_machine_is_told_to_remove_the_old_node(world: World, certificates: Any) -> None:
+def test_a_reinstalled_machine_is_told_the_recovery(world: World, certificates: Any) -> None:
     text = refusal(world, peer(LISTED, certificates=certificates))
     assert "lists another machine with this name (node ID 2, offline)" in text
-    assert "run 'pvecm delnode pve2' on a member" in text
+    assert "playbooks/recover.yml -e pve_recover_node=pve2 --check" in text and "delnode" not in text
+
+
+@pytest.mark.parametrize("online", [False, True])
+def test_a_reinstalled_machine_rejoins_on_request_unless_its_name_is_in_use(world, online):
+    cluster = peer(LISTED, online=frozenset({"pve1", "pve2"} if online else {"pve1"}))
+    if online:
+        assert "another machine with this name is online" in refusal(world, cluster, rejoin=True)
+    else:
+        assert decide(world, cluster, rejoin=True) is Action.ENTER
 
 
 def test_another_machine_of_that_name_is_online(world: World) -> None:

@@ -1,0 +1,165 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What recover.yml concludes from the answers of the nodes, and when it changes nothing."""
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.cluster.inventory_edits import list_edits
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import rejoining
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import READ, Run
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.tasks import decided, task
+
+NODES = ["pve1", "pve2", "pve3"]
+LOGIN, SITUATION = "__pve_recover_login", "__pve_recover_situation"
+NEW_KEY = {"up": False, "host_key": {"fingerprint": "SHA256:new", "file": "/etc/ssh/key.pub", "listed": False}}
+ALONE = {"node": {"cluster": {"member": False, "name": None, "unfinished": None, "authkey_sha256": None}}}
+BMC = {"address": "192.0.2.203", "username": "admin", "password": "secret"}
+
+
+class HostVars(dict):
+    raw_get = dict.__getitem__
+
+
+def member(*offline, **more):
+    nodes = [{"name": name, "online": name not in offline} for name in NODES]
+    cluster = {
+        "member": True,
+        "name": "prod",
+        "quorate": True,
+        "unfinished": None,
+        "nodes": nodes,
+        "lost": list(offline),
+    }
+    return {"node": {"cluster": {**cluster, **more}}}
+
+
+def run_of(host="pve1", *, check=False, lost=None, survivor=None, play=NODES, **given):
+    common = {"groups": {"pve": NODES}, "pve_cluster_name": "prod", "pve_recover_node": "pve3", **given}
+    hosts = HostVars({name: {**common, "inventory_hostname": name, "inventory_hostname_short": name} for name in NODES})
+    for name in NODES[:2]:
+        hosts[name][READ] = survivor or member("pve3")
+    hosts["pve3"] |= lost or {LOGIN: {"up": False, "error": "No route to host"}}
+    return Run({**hosts[host], "hostvars": hosts, "ansible_play_hosts": play}, DataLoader(), check_mode=check)
+
+
+def after_survey(host="pve1", **given):
+    (call,) = task(run_of(**given), "recover.situation").calls
+    return run_of(host, **given, **{SITUATION: call.returns})
+
+
+@pytest.mark.parametrize(
+    ("given", "problem"),
+    [
+        ({"pve_recover_node": ""}, "pve_recover_node: required"),
+        ({"pve_recover_confirm": "pve2"}, "pve_recover_confirm: expected the lost nodes (pve3), found pve2"),
+        ({"pve_recover_node": "pve2,pve3", "pve_recover_confirm": "pve3"}, "expected the lost nodes (pve2, pve3)"),
+        ({"pve_recover_remove": "yes"}, "pve_recover_remove: no lost node `yes`"),
+        ({"play": ["pve1"]}, "--limit leaves out pve2."),
+    ],
+)
+def test_a_wrong_request(given, problem):
+    (found,) = task(run_of(**given), "recover.request").problems
+    assert problem in found
+
+
+@pytest.mark.parametrize(
+    ("given", "situation", "is_rejoining"),
+    [
+        ({}, "is off", False),
+        ({"lost": {LOGIN: {"up": True}, READ: ALONE}}, "was installed anew", True),
+        ({"lost": {LOGIN: {"up": True}, READ: {"msg": "no Python"}}}, "was installed anew", True),
+        ({"lost": {LOGIN: NEW_KEY}}, "was installed anew", True),
+        ({"survivor": member()}, "is online", False),
+        ({"survivor": member(rejoining=["pve3"])}, "is online", True),
+    ],
+)
+def test_the_situation(given, situation, is_rejoining):
+    run = after_survey("pve3", **given)
+    assert (run.own.answer("recover.situation")["nodes"], rejoining.is_rejoining(run.own)) == (
+        {"pve3": situation},
+        is_rejoining,
+    )
+
+
+@pytest.mark.parametrize(
+    ("given", "problem"),
+    [
+        ({"lost": {LOGIN: {"up": True}, READ: member("pve1", "pve2")}}, "only cut off from the cluster"),
+        (
+            {"lost": {LOGIN: {"up": False, "error": "Permission denied (publickey)."}}},
+            "pve3 is on, but refuses the login",
+        ),
+        ({"lost": {LOGIN: NEW_KEY}, "pve_recover_confirm": "pve3"}, "ssh-keygen -lf /etc/ssh/key.pub"),
+        ({"lost": {LOGIN: NEW_KEY}, "pve_recover_remove": "pve3"}, "pve3 answers with a new installation"),
+        (
+            {"lost": {LOGIN: NEW_KEY}, "pve_recover_node": "pve2,pve3", "survivor": member("pve2", "pve3")},
+            "pve2 does not",
+        ),
+        ({"survivor": ALONE}, "no member of the cluster answers besides pve3"),
+    ],
+)
+def test_a_situation_that_stops_the_run(given, problem):
+    (found,) = task(run_of(**given), "recover.situation").problems
+    assert problem in found
+
+
+@pytest.mark.parametrize(
+    ("confirm", "check", "acts"), [("", False, False), ("pve3", True, False), ("pve3", False, True)]
+)
+def test_nothing_changes_without_the_confirmation(confirm, check, acts):
+    given = {"pve_recover_confirm": confirm, "check": check, "pve_power_bmc": BMC, "pve_recover_host_key": "SHA256:new"}
+    run = after_survey("pve3", **given)
+    assert (decided(run, "recover.acts"), decided(run, "recover.previews")) == (acts, True)
+    assert [call.arguments["power"] for call in task(run, "recover.cut_power").calls] == ["off"] * acts
+    assert task(run, "recover.login").calls[0].arguments["host_keys"] == ["SHA256:new"] * bool(confirm)
+    assert bool(task(run, "recover.page").problems) == (not confirm)
+
+
+def test_the_module_gets_what_the_inventory_knows():
+    given = {
+        "pve_network_interfaces": [
+            {"name": "vmbr0", "type": "bridge", "addresses": ["198.51.100.3/24"], "gateway": "198.51.100.1"}
+        ],
+        "pve_guests": [
+            {"name": "web", "kind": "vm", "vmid": 110},
+            {"name": "old", "kind": "vm", "vmid": 111, "running": False},
+        ],
+        "pve_recover_exclude": "110, db",
+    }
+    (call,) = task(after_survey(**given), "recover.guests").calls
+    assert "198.51.100.3/24" in call.arguments["addresses"] and "198.51.100.1" not in call.arguments["addresses"]
+    assert [call.arguments[name] for name in ("nodes", "running", "exclude")] == [["pve3"], ["110"], ["110", "db"]]
+    assert task(after_survey("pve2", **given), "recover.guests").calls == []
+
+
+@pytest.mark.parametrize(
+    ("given", "is_refused"),
+    [({}, True), ({"survivor": member("pve3", lost=[])}, False), ({SITUATION: {"rejoining": ["pve3"]}}, False)],
+    ids=["installed anew", "interrupted join", "confirmed"],
+)
+def test_other_playbooks_name_the_command(given, is_refused):
+    problems = task(run_of(lost={READ: ALONE}, **given), "preflight.reinstalled").problems
+    assert ["recover.yml -e pve_recover_node=pve3" in one for one in problems] == [True] * is_refused
+
+
+def test_the_edits_after_a_removal():
+    variables = {
+        "pve_ceph_mons": ["pve1", "pve3", "pve33"],
+        "pve_datacenter_replication_jobs": [{"id": "106-0", "target": "pve2"}, {"id": "107-0", "target": "pve2"}],
+        "pve_guests": [{"name": "files", "node": "pve3"}, {"name": "notes"}, {"name": "db", "node": "pve1"}],
+        "pve_ha_placement": [{"name": "web", "nodes": ["pve3:2", "pve1:1"]}],
+    }
+    result = {
+        "guests": [{"vmid": 106, "name": "files", "node": "pve2"}, {"vmid": 109, "name": "notes", "node": "pve3"}],
+        "changes": [{"action": "delete", "item": "replication job 106-0"}],
+    }
+    assert list_edits(variables, ["pve3"], ["pve3"], result) == [
+        "Remove the host pve3 from all groups",
+        "pve_ceph_mons: remove the node",
+        "pve_datacenter_replication_jobs[106-0]: the job is deleted. Remove it, or give it a target other than the guest's node",
+        "pve_guests[files].node: set it to pve2",
+        "pve_guests[notes]: restore its data or remove it. Otherwise, site.yml creates it empty",
+        "pve_ha_placement[web].nodes: remove the node",
+    ]
