@@ -90,6 +90,16 @@ health:
       description:
         - Garbage collections and jobs, each with C(kind), C(id), C(store), whether it is C(scheduled), and of its last run the
           C(result), the C(time) and whether it has C(failed).
+        - C(type) is V(gc), V(prune), V(verify) or V(sync). C(task) is the UPID of the last run, and C(warning) is the first
+          warning in its log, as far as they are known.
+        - C(missing_chunks) counts the chunks that the last complete garbage collection did not find, and C(damaged) names one
+          backup for each of them. Both cover the first 20,000 lines of its log.
+        - C(next_run) is when the job is due, or null. C(catching_up) is true if that was over an hour ago, but the server or
+          the job has only just become able to run.
+        - A running job has the UPID C(running_task), and C(running_since). A scheduled job that has been running for over a day
+          also has C(silent_since), the time of its last log entry, and C(first_sync) if it is a sync job that has never
+          completed.
+        - C(maintenance) and C(unplugged) describe the job's datastore.
       type: list
       elements: dict
     machine:

@@ -43,5 +43,8 @@ def summary(name: str, health: Health, now: float) -> Iterator[str]:
         elif store.get("unplugged"):
             yield f"{name}: removable datastore {store['name']} is not mounted."
     for job in health["jobs"]:
+        if job.get("running_since"):
+            yield f"{name}: {job['kind']} {job['id']}: running for {age(now - job['running_since'])}."
+            continue
         when = f", {age(max(0, now - job['time']))} ago" if job["time"] else ""
         yield f"{name}: {job['kind']} {job['id']}: {job['result'] or 'has not run yet'}{when}."

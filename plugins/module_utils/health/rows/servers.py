@@ -6,11 +6,12 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ...core.units import age, size
-from ..check import DAY, OFTEN, SENT_BY_PROXMOX, Consumer, Context, Fault, Faults, Rows, Severity, Unknown
+from ..check import DAY, OFTEN, SELDOM, SENT_BY_PROXMOX, Consumer, Context, Fault, Faults, Rows, Severity, Unknown
 from .backups import first_of
 from .machine import Certificate
 from .storages import is_filling
@@ -18,6 +19,13 @@ from .storages import is_filling
 ROWS = Rows()
 # The estimate moves with each backup and garbage collection
 _RELIEF_DAYS = 10
+# The scheduler starts a job within a minute
+LATE_SECONDS = 3600
+# How long a running job may log nothing. A prune job logs each backup, but other jobs are silent during a whole disk image.
+SHORTEST_SILENCE = DAY
+_USUAL_SILENCE = 3 * DAY
+_FIRST_SYNC_SILENCE = 14 * DAY
+_MANAGER = "proxmox-backup-manager"
 
 
 @dataclass
@@ -45,11 +53,58 @@ class Datastore:
 
 @dataclass
 class Job:
+    """A job or a garbage collection. RV(baremetal.proxmox.pbs_info#module:health.jobs) describes the fields."""
+
     kind: str
     id: str
     scheduled: bool
     failed: bool
     result: str | None
+    type: str = ""
+    store: str = ""
+    time: int | None = None
+    task: str | None = None
+    warning: str | None = None
+    missing_chunks: int = 0
+    damaged: Sequence[str] = field(default_factory=list)
+    next_run: int | None = None
+    catching_up: bool = False
+    running_task: str | None = None
+    running_since: int | None = None
+    silent_since: int | None = None
+    first_sync: bool = False
+    maintenance: bool = False
+    unplugged: bool = False
+
+    @property
+    def subject(self) -> str:
+        return f"{self.kind} {self.id}"
+
+    @property
+    def names(self) -> dict[str, str]:
+        return {"type": self.type, "job": self.id, "datastore": self.store}
+
+    @property
+    def has_warnings(self) -> bool:
+        return (self.result or "").startswith("WARNINGS")
+
+    @property
+    def can_start(self) -> bool:
+        return self.scheduled and not (self.running_task or self.maintenance or self.unplugged)
+
+    @property
+    def allowed_silence(self) -> int:
+        if self.type == "prune":
+            return SHORTEST_SILENCE
+        if self.first_sync:
+            return _FIRST_SYNC_SILENCE
+        return _USUAL_SILENCE
+
+    @property
+    def start_command(self) -> str:
+        if self.type == "gc":
+            return f"{_MANAGER} garbage-collection start {self.store}"
+        return f"{_MANAGER} {self.type}-job run {self.id}"
 
 
 def certificate(expires: float, now: float) -> Certificate:
@@ -122,3 +177,100 @@ def job(reading: Job, _context: Context) -> Faults:
         yield Fault(f"{subject} has failed: {reading.result}", names)
     elif reading.failed:
         yield Fault(f"{subject}, which has no schedule, has failed: {reading.result}", names, severity=Severity.WARNING)
+
+
+def _task_command(action: str, upid: str | None) -> str:
+    if upid is None:
+        return f"{_MANAGER} task list --all"
+    return f"{_MANAGER} task {action} {shlex.quote(upid)}"
+
+
+@ROWS.add(
+    "missing-chunks/{node}/{datastore}",
+    Job,
+    title="The last complete garbage collection has found that backups lack chunks",
+    advice="Verify the datastore, replace the damaged backups, check the disks, and collect garbage again",
+    severity=Severity.CRITICAL,
+    rounds=SELDOM,
+)
+def missing_chunks(reading: Job, _context: Context) -> Faults:
+    if reading.type != "gc":
+        return
+    if reading.maintenance:
+        yield Unknown(reading.names)
+    elif reading.missing_chunks:
+        yield Fault(
+            f"datastore {reading.store} has lost chunks that these backups need, and possibly others:"
+            f" {first_of(reading.damaged, 5)}",
+            reading.names,
+            f"Find all damaged backups with `{_MANAGER} verify {reading.store} --ignore-verified false`."
+            f" Replace them, and then run `{reading.start_command}`",
+        )
+    elif reading.failed:
+        yield Unknown(reading.names)
+
+
+@ROWS.add(
+    "job-warnings/{node}/{type}/{job}",
+    Job,
+    title="A garbage collection or a scheduled job of a backup server has ended with warnings",
+    advice="Read the log of its task",
+    severity=Severity.WARNING,
+    rounds=SELDOM,
+)
+def job_warnings(reading: Job, _context: Context) -> Faults:
+    if not reading.scheduled and reading.type != "gc":
+        return
+    if reading.maintenance or reading.failed or reading.result is None:
+        yield Unknown(reading.names)
+    elif reading.has_warnings and not reading.missing_chunks:
+        text = f"{reading.subject} has ended with {reading.result}"
+        if reading.warning:
+            text += f" ({reading.warning})"
+        yield Fault(text, reading.names, f"Run `{_task_command('log', reading.task)}`")
+
+
+@ROWS.add(
+    "job-hangs/{node}/{type}/{job}",
+    Job,
+    title="A scheduled job or garbage collection is running, but [has logged nothing for days](#backup-servers)",
+    advice="Read the log of its task, and stop the task",
+    severity=Severity.WARNING,
+    rounds=SELDOM,
+    explained_by=["datastore/{node}/{datastore}"],
+)
+def job_hangs(reading: Job, context: Context) -> Faults:
+    if reading.silent_since is None or context.now - reading.silent_since <= reading.allowed_silence:
+        return
+    if reading.maintenance or reading.unplugged:
+        yield Unknown(reading.names)
+        return
+    yield Fault(
+        f"{reading.subject} seems to hang: it is running, but has logged nothing for"
+        f" {age(context.now - reading.silent_since)}",
+        reading.names,
+        f"It cannot start again until it ends. Run `{_task_command('log', reading.running_task)}`,"
+        " and the same command with `stop` in place of `log`",
+    )
+
+
+@ROWS.add(
+    "job-overdue/{node}/{type}/{job}",
+    Job,
+    title="A scheduled job or garbage collection has not started an hour after it was due",
+    advice="Read the journal of proxmox-backup-proxy, and start the job by hand",
+    severity=Severity.WARNING,
+    rounds=SELDOM,
+    explained_by=["datastore/{node}/{datastore}"],
+)
+def job_overdue(reading: Job, context: Context) -> Faults:
+    if not reading.scheduled or reading.running_task:
+        return
+    if not reading.can_start or reading.catching_up:
+        yield Unknown(reading.names)
+    elif reading.next_run is not None and context.now - reading.next_run > LATE_SECONDS:
+        yield Fault(
+            f"{reading.subject} was due {age(context.now - reading.next_run)} ago, but has not started",
+            reading.names,
+            f"Look for the reason with `journalctl -u proxmox-backup-proxy`, or try `{reading.start_command}`",
+        )

@@ -55,6 +55,16 @@ def test_garbage_collection_keeps_shared_chunks(pbs, store):
     assert read(2000) == DATA
 
 
+def test_garbage_collection_warns_once_of_each_missing_chunk(pbs, store):
+    lost = list(store.base.glob(".chunks/*/*"))
+    for chunk in lost:
+        chunk.unlink()
+    result, log = pbs.task(pbs.call("POST", "/admin/datastore/store1/gc"))
+    assert result == f"WARNINGS: {len(lost)}"
+    assert f"non-existent chunk {lost[0].name}, required by" in log
+    assert pbs.call("GET", "/admin/gc")[0]["last-run-state"] == result
+
+
 def test_sync_copies_chunks(pbs, store):
     pbs.datastore("store2", "/srv/store2")
     pbs.call("POST", "/config/sync", id="copy", store="store2", remote_store="store1")

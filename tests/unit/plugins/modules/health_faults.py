@@ -13,6 +13,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import los
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import shutdown_record
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import journal
 
+from . import server_job_answers
 from .health_rack import DAY, bond, refused
 
 HA = "/cluster/ha/status/current"
@@ -209,6 +210,10 @@ FAULTS = {
         "has failed: no space",
         sets("api", {"/admin/gc": [{"store": "store1", "schedule": "daily", "last-run-state": "no space"}]}),
     ),
+    "missing-chunks/pbs1/store1": ("has lost chunks", server_job_answers.lose_chunks),
+    "job-warnings/pbs1/prune/old": ("ended with WARNINGS: 1", server_job_answers.prune_with_warning),
+    "job-hangs/pbs1/sync/offsite": ("seems to hang", server_job_answers.stall_sync),
+    "job-overdue/pbs1/prune/old": ("has not started", server_job_answers.skip_prune),
     "support/proxmox-ve-8": ("support ended", OLD_RELEASE),
     "memory": ("not have enough memory", sets("files", LARGE)),
 }

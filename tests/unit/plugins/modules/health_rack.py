@@ -20,7 +20,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.api.product impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.connection import Ceph
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.timed_calls import TimedCalls
-from ansible_collections.baremetal.proxmox.plugins.module_utils.health import backup_server
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health import backup_server, server_jobs
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import commands, machine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.hardware.devices import Devices
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores.journal import Journal
@@ -160,6 +160,7 @@ class Rack:
             (machine, "resolve", lambda name: (name, [])),
             (node_info, "Machine", lambda: self.current),
             (status, "Machine", lambda: self.current),
+            (server_jobs, "Machine", lambda: self.current),
             (TimedCalls, "call", lambda _self, function, path: function(path)),
             (Devices, "number", lambda _self, path: "8:0" if path == "/dev/sda" else None),
             (DirectReader, "send", lambda _self, _method, path, *_more: self._get(path)),
@@ -213,7 +214,7 @@ class Rack:
             resources += [{"type": "node", "node": name, "status": "offline" if name in self.off else "online"}]
             resources += [{**nas, "node": name}]
         empty = "sdn/zones replication /cluster/ha/status/current /cluster/backup-info/not-backed-up /admin/gc"
-        empty += " /admin/prune /admin/verify /admin/sync /admin/datastore/store1/snapshots"
+        empty += " /admin/prune /admin/verify /admin/sync /admin/datastore /admin/datastore/store1/snapshots"
         empty += " tasks /cluster/tasks /cluster/replication qemu lxc network storage/tank/content"
         answers = {
             **{name: [] for name in empty.split()},
@@ -227,6 +228,7 @@ class Rack:
             "disks/zfs/tank": {"name": "tank", "state": "ONLINE"},
             "lxc/100/config": {"hostname": "web"},
             **{f"{one['type']}/{one['vmid']}/config": {} for one in self.guests},
+            "status": {"uptime": 99 * DAY},
             "/status/datastore-usage": [self.store],
             "/admin/datastore/store1/namespace": [{"ns": ""}],
             **self.api,

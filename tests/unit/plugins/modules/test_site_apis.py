@@ -121,6 +121,7 @@ def test_health_of_a_backup_server():
         ("GET", "/status/datastore-usage", {}, usage),
         ("GET", "/admin/datastore/one/namespace", {}, [{"ns": "rack"}]),
         ("GET", "/admin/datastore/one/snapshots", {"ns": "rack"}, [snapshot]),
+        ("GET", "/admin/datastore", {}, [{"store": "one"}]),
         ("GET", "/admin/gc", {}, [{**failed, "schedule": "daily"}]),
         (
             "GET",
@@ -143,5 +144,6 @@ def test_health_of_a_backup_server():
     assert list(judged.sentences(servers.readings(health, [], now), now, "pbs1", fails=False)) == [
         "pbs1: datastore one is 90% full",
         "pbs1: datastore one will be full in 10 days",
+        "pbs1: prune job p has ended with WARNINGS: 1. Run `proxmox-backup-manager task list --all`",
         "pbs1: verification job by-hand, which has no schedule, has failed: no space",
     ]

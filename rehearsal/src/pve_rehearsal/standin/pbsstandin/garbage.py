@@ -39,7 +39,7 @@ def start(ctx: Context, name: str) -> str:
         for ns in store.namespaces():
             for group in store.groups(ns):
                 for snapshot in group.snapshots():
-                    used.update(*chunks.indexes(snapshot).values())
+                    _mark(store, snapshot, used, worker)
                     sums["index-file-count"] += 1
                     sums["index-data-bytes"] += sum(file.stat().st_size for file in snapshot.directory.iterdir())
         worker.log("Start GC phase2 (sweep unused chunks)")
@@ -51,6 +51,16 @@ def start(ctx: Context, name: str) -> str:
         files.replace(store.base / ".gc-status", status, 0o644, root=False)
 
     return jobs.run(ctx, jobs.GARBAGE, name, name, work)
+
+
+def _mark(store: stores.Store, snapshot: stores.Snapshot, used: set[str], worker: tasks.Worker) -> None:
+    """Add a snapshot's chunks to those in use. A missing chunk is only logged for the first index that needs it."""
+    for name, digests in chunks.indexes(snapshot).items():
+        for digest in digests:
+            if digest not in used and not chunks.path(store, digest).exists():
+                index = snapshot.directory / name
+                worker.warn(f'warning: unable to access non-existent chunk {digest}, required by "{index}"')
+            used.add(digest)
 
 
 def _sweep(store: stores.Store, used: set[str], sums: dict[str, int]) -> None:
