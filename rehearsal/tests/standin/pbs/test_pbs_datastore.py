@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -157,6 +159,14 @@ def test_garbage_collection(pbs: Any) -> None:
     assert (status["index-file-count"], status["last-run-state"], status["schedule"]) == (2, "OK", "daily")
     assert status["next-run"] > status["last-run-endtime"]
     assert [entry["store"] for entry in pbs.call("GET", "/admin/gc")] == ["store1"]
+
+
+def test_a_first_collection_never_looks_late(pbs: Any, tmp_path: Path) -> None:
+    pbs.datastore(gc_schedule="daily")
+    state = tmp_path / "var/lib/proxmox-backup/jobstates/garbage_collection-store1.json"
+    state.write_text('{"created":{"time":1700000000}}')
+    before = time.time()
+    assert pbs.call("GET", "/admin/gc")[0]["next-run"] > before
 
 
 def test_what_the_store_holds(pbs: Any) -> None:

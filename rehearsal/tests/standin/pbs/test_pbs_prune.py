@@ -6,6 +6,7 @@ import random
 import time
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -179,3 +180,15 @@ def test_a_job_prunes_its_namespace_down_to_its_depth(pbs: Any) -> None:
     (job,) = pbs.call("GET", "/admin/prune")
     assert job["last-run-state"] == "OK"
     assert job["next-run"] > job["last-run-endtime"]
+
+
+def test_a_job_warns_of_a_backup_that_it_cannot_remove(pbs: Any, tmp_path: Path) -> None:
+    store = pbs.datastore()
+    pbs.snapshots(store, "vm/100", [int(when.timestamp()) for when in YEAR[-3:]])
+    oldest = min(store.base.glob("vm/100/*Z"))
+    oldest.symlink_to(oldest.rename(tmp_path / "elsewhere"))
+    pbs.call("POST", "/config/prune", id="nightly", store="store1", schedule="daily", keep_last="1")
+    result, log = pbs.task(pbs.call("POST", "/admin/prune/nightly/run"))
+    assert result == "WARNINGS: 1"
+    assert f'\nfailed to remove dir "vm/100/{oldest.name}": while destroying snapshot' in log
+    assert len(pbs.call("GET", "/admin/datastore/store1/snapshots")) == 2

@@ -61,11 +61,17 @@ def test_it_is_there_with_a_password(section: dict[str, Any], pbs: Any, tmp_path
     ("change", "message"),
     [
         ({"datastore": "nosuch"}, "Cannot find datastore 'nosuch'"),
-        ({"fingerprint": ":".join(["00"] * 32)}, "fingerprint does not match"),
-        ({"username": "backup@pbs!other"}, "401"),
-        ({"fingerprint": None}, "certificate verify failed"),
+        ({"username": "backup@pbs!other"}, "^bk: error fetching datastores - 401 Unauthorized$"),
     ],
 )
 def test_what_is_wrong(section: dict[str, Any], change: dict[str, Any], message: str) -> None:
     with pytest.raises(Failure, match=message):
         storage.check("bk", {**section, **change})
+
+
+@pytest.mark.parametrize("fingerprint", [":".join(["00"] * 32), None])
+def test_an_unknown_certificate_is_named(section: dict[str, Any], fingerprint: str | None) -> None:
+    presented = certificate.fingerprint().upper()
+    with pytest.raises(Failure) as raised:
+        storage.check("bk", {**section, "fingerprint": fingerprint})
+    assert str(raised.value) == f"bk: error fetching datastores - fingerprint '{presented}' not verified, abort!"

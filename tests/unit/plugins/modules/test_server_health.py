@@ -5,6 +5,7 @@
 """Pools, datastores and garbage collections of a backup server, in the watch and in verify.yml."""
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
 
 from .health_rack import DAY, Rack, refused, verdict, warnings
 
@@ -132,3 +133,13 @@ def test_a_collection_without_a_state_is_judged_by_its_tasks(rack, results, fail
     rack.api["/admin/gc"] = [{"store": "store1", "schedule": "weekly"}]
     rack.api["tasks"] = [{"status": one, "endtime": rack.now} if one else {} for one in results]
     assert verdict(rack.host())["findings"] == ["pbs1: garbage collection store1 has failed: EIO"] * fails
+
+
+def test_a_new_certificate_is_named_once_for_all_nodes(rack):
+    reason = f"error fetching datastores - fingerprint '{':'.join(['ED'] * 32)}' not verified, abort"
+    rack.api["storage"] = [{"storage": "pbs", "type": "pbs", "enabled": 1, "active": 0}]
+    rack.api["storage/pbs/content"] = ApiError(500, "GET", "/content", f"pbs: {reason}!\n")
+    assert verdict(rack.host())["findings"] == [
+        f"pve1, pve2, pve3: storage pbs is inactive: {reason}. If the server has a new certificate, run site.yml,"
+        " or set the fingerprint of the storage"
+    ]

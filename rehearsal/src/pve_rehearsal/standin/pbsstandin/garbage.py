@@ -95,6 +95,8 @@ def status(name: str) -> dict[str, Any]:
                 found[key] = state[key]
         if "last-run-endtime" in state:
             found["duration"] = state["last-run-endtime"] - tasks.decode(found["upid"]).starttime
-    if "next-run" in state:
-        found["next-run"] = state["next-run"]
+    # unlike the scheduler, this ignores when the schedule was set
+    upcoming = jobs.next_run(config.get("gc-schedule"), found.get("last-run-endtime") or int(time.time()))
+    if upcoming is not None:
+        found["next-run"] = upcoming
     return found

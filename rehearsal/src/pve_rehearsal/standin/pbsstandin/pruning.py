@@ -71,7 +71,13 @@ def _prune_in_datastore(
     for snapshot, mark in reversed(prune.marks(target.snapshots(), options)):
         worker.log(f"{'would ' if dry else ''}{mark.value} {snapshot.name}")
         if mark is prune.Mark.REMOVE and not dry and not keep_all:
-            shutil.rmtree(snapshot.directory)
+            try:
+                shutil.rmtree(snapshot.directory)
+            except OSError as error:
+                path = "".join(f"ns/{part}/" for part in target.ns.split("/") if part) + snapshot.name
+                worker.warn(
+                    f'failed to remove dir "{path}": while destroying snapshot "{snapshot.directory}": {error.strerror}'
+                )
 
 
 def _may_prune(ctx: Context, store: stores.Store, target: stores.Group) -> bool:

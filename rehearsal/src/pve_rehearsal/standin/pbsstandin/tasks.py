@@ -142,7 +142,7 @@ class Worker:
 
     def warn(self, message: str) -> None:
         self.warnings += 1
-        self.log(f"WARN: {message}")
+        self.log(message)
 
     def result(self) -> str:
         return f"WARNINGS: {self.warnings}" if self.warnings else "OK"

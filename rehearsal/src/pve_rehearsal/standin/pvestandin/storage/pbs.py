@@ -6,6 +6,7 @@ import hashlib
 import http.client
 import json
 import ssl
+from contextlib import closing, suppress
 from typing import Any
 from urllib.parse import quote
 
@@ -17,10 +18,16 @@ PORT = 8007
 TIMEOUT = 7.0
 
 
+class _Refused(ValueError):
+    """The server was reached, but has an unknown certificate or has answered with an error."""
+
+
 def check(storage: str, section: Section) -> None:
     """Raise in Proxmox's words unless the server answers, lets the user in and has the datastore."""
     try:
         stores = _datastores(storage, section)
+    except _Refused as error:
+        raise Failure(f"{storage}: error fetching datastores - {error}") from error
     except (OSError, ValueError, KeyError, http.client.HTTPException) as error:
         reason = getattr(error, "strerror", None) or str(error)
         target = f"{section['server']}:{section.get('port') or PORT}"
@@ -43,24 +50,37 @@ def _datastores(storage: str, section: Section) -> list[str]:
 
 
 def _get(storage: str, section: Section, path: str) -> Any:
-    fingerprint = section.get("fingerprint")
+    with closing(_connect(section)) as connection:
+        return _call(connection, "GET", path, _credentials(connection, storage, section))
+
+
+def _connect(section: Section) -> http.client.HTTPSConnection:
+    """Trust the storage's fingerprint. Without one, trust the authorities of this machine."""
+    address = str(section["server"]), int(section.get("port") or PORT)
     context = ssl.create_default_context()
-    if fingerprint:
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE  # the fingerprint is compared below
-    connection = http.client.HTTPSConnection(
-        str(section["server"]), int(section.get("port") or PORT), timeout=TIMEOUT, context=context
-    )
+    wanted = str(section.get("fingerprint") or "").replace(":", "").upper()
+    if not wanted:
+        with suppress(ssl.SSLCertVerificationError):
+            return _open(*address, context)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE  # the fingerprint is compared below
+    connection = _open(*address, context)
+    assert isinstance(connection.sock, ssl.SSLSocket)
+    found = hashlib.sha256(connection.sock.getpeercert(binary_form=True) or b"").digest().hex(":").upper()
+    if found.replace(":", "") != wanted:
+        connection.close()
+        raise _Refused(f"fingerprint '{found}' not verified, abort!")
+    return connection
+
+
+def _open(host: str, port: int, context: ssl.SSLContext) -> http.client.HTTPSConnection:
+    connection = http.client.HTTPSConnection(host, port, timeout=TIMEOUT, context=context)
     try:
         connection.connect()
-        assert isinstance(connection.sock, ssl.SSLSocket)
-        if fingerprint:
-            found = hashlib.sha256(connection.sock.getpeercert(binary_form=True) or b"").hexdigest()
-            if found != str(fingerprint).replace(":", "").lower():
-                raise ValueError("fingerprint does not match")
-        return _call(connection, "GET", path, _credentials(connection, storage, section))
-    finally:
+    except OSError:
         connection.close()
+        raise
+    return connection
 
 
 def _credentials(connection: http.client.HTTPSConnection, storage: str, section: Section) -> dict[str, str]:
@@ -85,5 +105,5 @@ def _call(
     response = connection.getresponse()
     raw = response.read()
     if response.status >= 400:
-        raise ValueError(f"{response.status} {response.reason}")
+        raise _Refused(f"{response.status} {response.reason}")
     return json.loads(raw)["data"]
