@@ -248,8 +248,8 @@ class Reader:
         for one in self._hanging_stores:
             if one["error"]:
                 raise Blocked(one["error"], datastore=one["name"])
-        resting = backup_server.in_maintenance(self.machine)
-        for job in backup_server.jobs_that_count(server_jobs.read(self.probe.server), self._stores, resting):
+        # Jobs of a datastore in maintenance are included. Without them, their problems would seem to have ended.
+        for job in server_jobs.read(self.probe.server):
             yield typed(servers.Job, job)
 
     def _server_certificate(self) -> Readings:

@@ -25,6 +25,8 @@ LATE_SECONDS = 3600
 SHORTEST_SILENCE = DAY
 _USUAL_SILENCE = 3 * DAY
 _FIRST_SYNC_SILENCE = 14 * DAY
+# However much a job logs, it holds up its next runs. Only a first sync may take longer.
+_LONGEST_RUN = 30 * DAY
 _MANAGER = "proxmox-backup-manager"
 
 
@@ -87,6 +89,11 @@ class Job:
     @property
     def has_warnings(self) -> bool:
         return (self.result or "").startswith("WARNINGS")
+
+    @property
+    def may_lack_chunks(self) -> bool:
+        """Whether this is a garbage collection whose log does not explain its warnings, or cannot be read."""
+        return self.type == "gc" and self.has_warnings and not self.warning
 
     @property
     def can_start(self) -> bool:
@@ -192,6 +199,7 @@ def _task_command(action: str, upid: str | None) -> str:
     advice="Verify the datastore, replace the damaged backups, check the disks, and collect garbage again",
     severity=Severity.CRITICAL,
     rounds=SELDOM,
+    lenient=True,
 )
 def missing_chunks(reading: Job, _context: Context) -> Faults:
     if reading.type != "gc":
@@ -206,7 +214,7 @@ def missing_chunks(reading: Job, _context: Context) -> Faults:
             f"Find all damaged backups with `{_MANAGER} verify {reading.store} --ignore-verified false`."
             f" Replace them, and then run `{reading.start_command}`",
         )
-    elif reading.failed:
+    elif reading.failed or reading.may_lack_chunks:
         yield Unknown(reading.names)
 
 
@@ -227,27 +235,35 @@ def job_warnings(reading: Job, _context: Context) -> Faults:
         text = f"{reading.subject} has ended with {reading.result}"
         if reading.warning:
             text += f" ({reading.warning})"
+        elif reading.may_lack_chunks:
+            text += ", which usually means that backups have lost chunks"
         yield Fault(text, reading.names, f"Run `{_task_command('log', reading.task)}`")
 
 
 @ROWS.add(
     "job-hangs/{node}/{type}/{job}",
     Job,
-    title="A scheduled job or garbage collection is running, but [has logged nothing for days](#backup-servers)",
+    title="A scheduled job or garbage collection [has logged nothing for days, or has run for a month](#jobs)",
     advice="Read the log of its task, and stop the task",
     severity=Severity.WARNING,
     rounds=SELDOM,
     explained_by=["datastore/{node}/{datastore}"],
 )
 def job_hangs(reading: Job, context: Context) -> Faults:
-    if reading.silent_since is None or context.now - reading.silent_since <= reading.allowed_silence:
+    if reading.silent_since is None or reading.running_since is None:
+        return
+    silence, duration = context.now - reading.silent_since, context.now - reading.running_since
+    if silence > reading.allowed_silence:
+        symptom = f"it is running, but has logged nothing for {age(silence)}"
+    elif duration > _LONGEST_RUN and not reading.first_sync:
+        symptom = f"it has been running for {age(duration)}"
+    else:
         return
     if reading.maintenance or reading.unplugged:
         yield Unknown(reading.names)
         return
     yield Fault(
-        f"{reading.subject} seems to hang: it is running, but has logged nothing for"
-        f" {age(context.now - reading.silent_since)}",
+        f"{reading.subject} seems to hang: {symptom}",
         reading.names,
         f"It cannot start again until it ends. Run `{_task_command('log', reading.running_task)}`,"
         " and the same command with `stop` in place of `log`",

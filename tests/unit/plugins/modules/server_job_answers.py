@@ -9,7 +9,11 @@ from datetime import UTC, datetime
 from .health_rack import DAY
 
 BACKUP = "/mnt/store1/ns/rack/vm/100/2026-12-15T08:40:46Z/disk.img.fidx"
-NOT_REMOVED = 'failed to remove dir "vm/100/2026-12-15T08:40:46Z": Permission denied (os error 13)'
+NOT_REMOVED = (
+    'failed to remove dir "vm/100/2026-12-15T08:40:46Z": while destroying snapshot'
+    ' "/mnt/store1/vm/100/2026-12-15T08:40:46Z": unable to acquire snapshot lock'
+    r' "/run/proxmox-backup/locks/store1/vm-100-2026\\x2d12\\x2d15T08\\x3a40\\x3a46Z"'
+)
 
 
 def missing_chunk(number, index=BACKUP):

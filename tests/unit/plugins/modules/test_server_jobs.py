@@ -91,6 +91,14 @@ def test_warnings_are_reported_without_their_log(rack):
     upid = answers.lose_chunks(rack)
     rack.api[f"tasks/{upid}/log"] = refused("log")
     assert problem_ids(rack) == ["job-warnings/pbs1/gc/store1"]
+    assert "WARNINGS: 2, which usually means that backups have lost chunks" in only_sentence(rack)
+    assert f"{MISSING}/" in examine(rack).unknown
+
+
+def test_a_clean_collection_ends_missing_chunks(rack):
+    answers.collect(rack)
+    examination = examine(rack)
+    assert (examination.problems, examination.unknown) == ([], set())
 
 
 def test_a_collection_without_a_schedule_finds_missing_chunks(rack):
@@ -146,12 +154,14 @@ def test_the_next_run_does_not_resolve_warnings_before_it_ends(rack):
     [
         ("OK", 2.9, 2.9, False),
         ("OK", 3.1, 3.1, True),
-        ("OK", 40, 1, False),
+        ("OK", 29, 1, False),
+        ("OK", 31, 0, True),
+        ("sync aborted", 40, 1, False),
         ("sync aborted", 13, 13, False),
         ("sync aborted", 15, 15, True),
     ],
 )
-def test_a_sync_hangs_when_its_log_is_silent(rack, earlier_result, days, silent_days, hangs):
+def test_a_sync_hangs_when_it_is_silent_or_endless(rack, earlier_result, days, silent_days, hangs):
     answers.stall_sync(rack, days, silent_days)
     rack.pbs1.api["tasks"] = [
         {"worker_id": "far:main:store1::offsite"},
@@ -165,6 +175,11 @@ def test_a_sync_hangs_when_its_log_is_silent(rack, earlier_result, days, silent_
 def test_the_allowed_silence_depends_on_the_type(rack, job_type, days, hangs):
     answers.keep_running(rack, f"/admin/{job_type}", "job:store1", days, days)
     assert problem_ids(rack) == [f"job-hangs/pbs1/{job_type}/offsite"] * hangs
+
+
+def test_a_job_that_logs_but_does_not_end_is_reported_with_its_duration(rack):
+    answers.keep_running(rack, "/admin/verify", "verificationjob:store1", 45, 0)
+    assert "verification job offsite seems to hang: it has been running for 45 days." in only_sentence(rack)
 
 
 def test_a_hanging_collection_is_found_in_the_tasks(rack):
@@ -305,3 +320,15 @@ def test_the_watch_reads_no_contents_of_a_datastore(rack):
     rack.titles()
     assert rack.sent[0]["severity"] == "error"
     assert [path for _host, path in rack.requests if path.startswith("/admin/datastore/")] == []
+
+
+@pytest.mark.parametrize("plant", [answers.lose_chunks, answers.prune_with_warning, answers.skip_prune])
+def test_the_watch_does_not_take_maintenance_for_a_repair(rack, plant):
+    plant(rack)
+    assert len(rack.titles()) == 1
+    rack.api["/admin/datastore"] = [{"store": "store1", "maintenance": "read-only"}]
+    rack.api["/config/datastore"] = [{"name": "store1"}]
+    rack.pbs1.files["/etc/proxmox-backup/datastore.cfg"] = (
+        "datastore: store1\n\tpath /mnt/store1\n\tmaintenance-mode read-only\n"
+    )
+    assert rack.titles(40) == []
