@@ -119,10 +119,10 @@
     - name: Create the job templates
       awx.awx.job_template: "{{ __awx_options }}"
       register: __awx_template
-      # A project of an earlier release lacks this playbook
+      # A project of an earlier release lacks these playbooks
       failed_when:
         - __awx_template is failed
-        - item.playbook != 'history' or 'Playbook not found' not in __awx_template | string
+        - item.playbook not in ('history', 'recover') or 'Playbook not found' not in __awx_template | string
       loop: "{{ awx_templates }}"
       loop_control:
         label: "{{ item.name }}"

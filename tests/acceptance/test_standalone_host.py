@@ -21,6 +21,7 @@ ELSEWHERE = {"install", "new", "awx"}
 SEPARATE = {"access", "plan", "patch", "gather", "verify", "report", "shutdown", "startup"}
 ARGUMENTS = {
     "accept": ["--tags", "function,sameness", "-e", "pve_accept_with_guests=true"],
+    "recover": ["-e", "pve_recover_node=pve3", "-e", "pve_recover_confirm=pve3"],
     "restore": ["-e", "pve_restore_guests=proxy"],
     "backup_server_recovery": ["--check"],
     "ceph_upgrade": ["-e", "pve_ceph_release=squid"],

@@ -28,6 +28,7 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     backup_site,
     contract,
+    lost_node,
     test_ceph_mgr_mds,
     test_ceph_osd_removal,
     test_ceph_quorum,
@@ -150,6 +151,14 @@ def test_client_sends_no_malformed_path():
 def test_names_of_node_remove(api, tmp_path, monkeypatch, good):
     test_node_remove.with_dead_node(api, tmp_path, monkeypatch)
     refuses(api.pve, good, lambda name: test_node_remove.run(api, name=name, recover=[130]), lambda: api.writes)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("good", ["pve1", "pve3"])
+def test_names_of_node_recover(tmp_path, monkeypatch, good):
+    site = lost_node.LossSite(tmp_path, monkeypatch)
+    site.kill("pve3")
+    refuses(site.pve, good, lambda name: site.recover(nodes=[name], remove=[name]), lambda: site.writes)
 
 
 @pytest.mark.slow

@@ -7,6 +7,9 @@
 import time
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import signs_of_life
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
 from ansible_collections.baremetal.proxmox.plugins.module_utils.restores import restoring
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.ceph.fake_ceph import FakeCeph
@@ -231,6 +234,28 @@ def test_a_failed_restore_leaves_the_guest_as_it_was_and_the_others_go_on(site):
     file.write_bytes(file.read_bytes()[:-1])
     assert "VM 103 wiki is not back" in site.recover()["msg"]
     assert site.read("nodes/pve3/qemu-server/103.conf") == before and site.runs(101) and site.runs(102)
+
+
+def test_a_restore_does_not_call_a_guest_that_is_down_existing(site):
+    with_four_guests(site)
+    result = site.run(lambda connect: GuestRestore(connect).run(), guests=[{"name": "wiki"}], check=True)
+    assert (
+        "VM 103 wiki is down with pve3" in result["msg"]
+        and "recover.yml" in result["msg"]
+        and "new_vmid" in result["msg"]
+    )
+
+
+def test_a_guest_stays_while_nobody_knows_who_has_its_image_open(site, monkeypatch):
+    def silent(*_arguments):
+        raise ProxmoxError("rbd cannot tell")
+
+    site.add_vm(101, "cloud", "nas")
+    site.kill("pve3")
+    monkeypatch.setattr(signs_of_life, "of_images", lambda *_arguments: ["192.0.2.3 has it open"])
+    assert "pve3 is not off: 192.0.2.3 has it open" in site.recover()["msg"]
+    monkeypatch.setattr(signs_of_life, "of_images", silent)
+    assert site.recover()["guests"][0]["action"] == "stay" and site.node_of(101) == "pve3"
 
 
 def die(*_arguments):

@@ -51,6 +51,15 @@ def test_one_guest(typed):
     assert ("all" in found, found["guests"]) == (False, [{"vmid": 110, "name": "web", "node": "pve2", "start": True}])
 
 
+def test_a_node_that_is_off_gets_no_guest():
+    class HostVars(dict):
+        raw_get = dict.__getitem__
+
+    hosts = HostVars(pve2={"inventory_hostname": "pve2", "pve_host_name": "pve2", READ: {"unreachable": True}})
+    found = planned(pve_restore_guests="web", hostvars=hosts, ansible_play_hosts_all=["pve1", "pve2"])
+    assert found["guests"] == [{"vmid": 110, "name": "web", "start": True}]
+
+
 def test_guests_come_back_as_ha_wants_them():
     rules = [
         {"name": "a", "how": "apart", "guests": ["vm:110", "vm:140"]},

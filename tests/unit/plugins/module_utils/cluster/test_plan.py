@@ -167,7 +167,7 @@ def test_a_reinstalled_machine_is_told_the_recovery(world: World, certificates: 
 
 @pytest.mark.parametrize("online", [False, True])
 def test_a_reinstalled_machine_rejoins_on_request_unless_its_name_is_in_use(world, online):
-    cluster = peer(LISTED, online=frozenset({"pve1", "pve2"} if online else {"pve1"}))
+    cluster = peer(LISTED, online="12" if online else "1", certificates=frozenset({"pve1", "pve2"}))
     if online:
         assert "another machine with this name is online" in refusal(world, cluster, rejoin=True)
     else:
