@@ -11,3 +11,4 @@ bugfixes:
     and removes stale locks. It keeps the quorum of a cluster whose expected votes were lowered.
   - restore.yml - Single guests can be restored while a node is off. A guest that is down with its node is no longer reported as
     existing.
+  - site.yml - A new replication job whose guest has failed over to its target is created in the reverse direction.

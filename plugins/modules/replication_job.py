@@ -23,6 +23,7 @@ notes:
     the guest's own node lacks any of its volumes.
   - When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. Later, the
     module warns if that node has neither the guest nor a replica of it.
+  - In C(site.yml), a new job whose guest has already moved to the target leads to the guest's C(node) instead.
 options:
   config:
     description: List of replication jobs. Use V(null) to unset a setting. O(state=merged) leaves omitted settings alone.

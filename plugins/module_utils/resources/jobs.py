@@ -43,7 +43,7 @@ from .cluster import Guest, Node
 from .member_lists import NOTE, MemberList
 from .relations import backup_jobs, failover
 from .relations.state import State
-from .replicas import Replicas, guest_of
+from .replicas import Replicas, choose_new_target, guest_of
 from .replication import eligibility, last_copy
 from .replication.copies import Pools
 from .storage import Storage
@@ -247,6 +247,7 @@ class ReplicationJob(Resource):
         " A replica stays if the guest's own node lacks any of its volumes.",
         "When a guest moves to a target, Proxmox turns that job around. So O(config[].target) only creates a job. Later, the"
         " module warns if that node has neither the guest nor a replica of it.",
+        "In C(site.yml), a new job whose guest has already moved to the target leads to the guest's C(node) instead.",
     )
     examples = """
 - name: Replicate the disks of a database every five minutes
@@ -330,7 +331,7 @@ class ReplicationJob(Resource):
         targets = {(str(row["id"]).partition("-")[0], str(row["target"])): str(row["id"]) for row in rows}
         yield from eligibility.findings(api, [change for change in made if change.key not in leaving])
         for change in made:
-            guest, target = change.key.partition("-")[0], str(change.to_set["target"])
+            guest, target = guest_of(change.key), choose_new_target(api, change.key, str(change.to_set["target"]))
             if change.key in leaving:
                 hint = "Run again when Proxmox has removed it"
                 yield change.finding("", "a job with this ID is still being removed", hint, pending=True)
@@ -344,7 +345,9 @@ class ReplicationJob(Resource):
             elif (guest, target) not in targets and (volumes := pools.all_volumes(target, int(guest))):
                 problem = f"{target} already has {', '.join(volumes)}. The job may fail on that data, or delete it"
                 hint = "If it is left from an earlier guest and no longer needed, remove it there with 'pvesm free'"
-                yield change.finding("target", problem, hint, warning=True)
+                # on the guest's own node, that data may be newer than what runs now
+                is_turned = target != change.to_set["target"] and not change.to_set.get("disable")
+                yield change.finding("target", problem, hint, warning=not is_turned)
                 if not change.to_set.get("disable"):
                     yield from last_copy.check_start(api, change, target)
             if target not in nodes:
@@ -353,6 +356,9 @@ class ReplicationJob(Resource):
     @staticmethod
     def _reason_to_keep(api: Api, change: Any) -> str:
         return last_copy.find_reason_to_keep(api, change.key, str(change.present.raw["target"]))
+
+    def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
+        super().create(api, change, {**form, "target": choose_new_target(api, change.key, str(form["target"]))})
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         api.delete(self.address(change.key), keep=bool(self._reason_to_keep(api, change)) or None)

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..api.connection import Api
+from .cluster import Guest
 
 
 def guest_of(job: str) -> str:
@@ -45,3 +46,16 @@ class Replicas:
         if vmid in self.homes:
             nodes.add(self.homes[vmid])
         return nodes
+
+
+def choose_new_target(api: Api, job: str, target: str) -> str:
+    """Return where a new job leads. If its guest has moved to the target, that is the node on which the run declares it."""
+    vmid, declared = guest_of(job), ""
+    for part in api.forecast.parts if getattr(api, "forecast", None) else ():
+        for resource, items in part.listings:
+            if isinstance(resource, Guest):
+                declared = next((str(item.values.get("node") or "") for item in items if item.key == vmid), declared)
+    if not declared:
+        return target
+    rows = api.get("/cluster/resources", type="vm")
+    return declared if any(str(row["vmid"]) == vmid and row["node"] == target for row in rows) else target

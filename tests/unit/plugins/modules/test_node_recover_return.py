@@ -9,8 +9,10 @@ import json
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import expected_votes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
+from ansible_collections.baremetal.proxmox.plugins.modules import resources
 from pvestandin.storage import records
 
 from .lost_node import fixture_site  # noqa: F401
@@ -191,3 +193,23 @@ def test_quorum_is_only_forced_if_all_absent_nodes_are_removed(site, monkeypatch
     result = site.recover(nodes=["pve2", "pve3"], remove=remove)
     assert (bool(lowered), "no quorum without pve2, pve3" in result.get("msg", "")) == (is_lowered, not is_lowered)
     assert ("pve2" in site.read("corosync.conf")) is not is_lowered
+
+
+@pytest.mark.parametrize("has_old_volume", [False, True])
+def test_a_new_job_of_a_guest_that_has_moved_to_its_target_leads_back(site, monkeypatch, has_old_volume):
+    def start(connect):
+        monkeypatch.setattr(batch.Connections, "client", lambda own, _runner: connect(own.module))
+        resources.main()
+
+    site.add_vm(101, "web", "tank", node="pve1")
+    if has_old_volume:
+        records.put(records.get("tank:vm-101-disk-0", "pve1"), "pve3")
+    config = {
+        "vm": {"config": [{"vmid": 101, "node": "pve3"}]},
+        "replication_job": {"config": [{"id": "101-0", "type": "local", "target": "pve1"}]},
+    }
+    result = site.run(start, config=config)
+    if has_old_volume:
+        assert "pve3 already has tank:vm-101-disk-0" in result["msg"] and site.writes == []
+    else:
+        assert site.job("101-0")["target"] == "pve3" and not site.run(start, config=config)["changed"]
