@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from functools import partial
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -121,8 +122,11 @@ class Recovery:
                 with ledger.editing():
                     if requested != "ignored" and not affected.ha_state:
                         affected.ha_state, affected.start = requested, requested == "started"
-                if affected.ha_state and ledger.is_due(wording.item("suspend", f"HA for {sid_of(guest)}")):
-                    ha_guests.take(self._api, scene.ha, sid_of(guest))
+                if affected.ha_state:
+                    sid = sid_of(guest)
+                    ledger.make(
+                        wording.item("suspend", f"HA for {sid}"), partial(ha_guests.take, self._api, scene.ha, sid)
+                    )
         self.rescues |= {rescue.guest.vmid: rescue for rescue in self._plan(scene, {})}
 
     def _rescue(self, scene: Scene, unproven: Mapping[str, str], only: set[str] | None = None) -> None:
@@ -234,7 +238,7 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
 def _recover(recovery: Recovery, scene: Scene, ledger: Ledger, silence: proof.Silence, ceph: Ceph | None) -> None:
     if ledger.is_preview:
         for vmid in (vmid for vmid, guest in ledger.state.guests.items() if guest.parked):
-            ledger.is_due(wording.guest({"action": "resume", "vmid": int(vmid)}, "resume the restore of"))
+            ledger.changes.append(wording.guest({"action": "resume", "vmid": int(vmid)}, "resume the restore of"))
     else:
         recovery.parking.settle()
         scene = recovery.look()

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 
 from ..ceph.connection import Ceph
 from ..cluster import qdevice
@@ -16,6 +17,7 @@ from ..core import wording
 from ..core.changes import refuse
 from ..core.findings import Finding, listed
 from ..core.history import recording
+from ..guests.guest import Guest
 from ..maintenance.removal import Removal
 from .ha_guests import RESOURCES
 from .ledger import Ledger
@@ -69,15 +71,20 @@ class Farewell:
     def _give_up_guests(self, parking: Parking) -> None:
         for guest in self._hopeless:
             values = {"action": "give up", "vmid": int(guest.vmid), "name": guest.name}
-            if self._ledger.is_due(wording.guest(values, "give up", place=f"and keep its configuration in {FOLDER}")):
-                if self._scene.ha_resource(guest):
-                    self._scene.api.delete(f"{RESOURCES}/{sid_of(guest)}")
-                parking.archive(guest.vmid, guest.config_file)
+            change = wording.guest(values, "give up", place=f"and keep its configuration in {FOLDER}")
+            self._ledger.make(change, partial(self._give_up, guest, parking))
+
+    def _give_up(self, guest: Guest, parking: Parking) -> None:
+        if any(row["sid"] == sid_of(guest) for row in self._scene.api.get(RESOURCES)):
+            self._scene.api.delete(f"{RESOURCES}/{sid_of(guest)}")
+        parking.archive(guest.vmid, guest.config_file)
 
     def _remove_qdevice(self) -> None:
         """A single node needs none, and would lose its quorum with it."""
         machine = self._scene.machine
         device = (corosync_status(machine)[1] or {}).get("qdevice")
         is_alone = len(self._scene.list_hosts()) == 1 and not self._scene.list_absent_nodes()
-        if device and is_alone and self._ledger.is_due(wording.item("remove", "the QDevice")):
-            qdevice.remove(machine, self._scene.request.timeout)
+        if device and is_alone:
+            self._ledger.make(
+                wording.item("remove", "the QDevice"), partial(qdevice.remove, machine, self._scene.request.timeout)
+            )

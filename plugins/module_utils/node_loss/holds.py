@@ -11,6 +11,7 @@ Proxmox turns the job of a guest around when the guest has moved to its replica,
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 from ..core import wording
 from ..core.kinds import parse_property_string, read_bool
@@ -65,8 +66,7 @@ def hold(scene: Scene, ledger: Ledger, guest: Guest, origin: str, only: str = ""
         affected.jobs = sorted({*affected.jobs, *due})
         affected.outdated = sorted({*affected.outdated, origin})
     for job_id in due:
-        if ledger.is_due(wording.item("pause", job_id, kind="replication job")):
-            runs.pause(scene.api, [job_id])
+        ledger.make(wording.item("pause", job_id, kind="replication job"), partial(runs.pause, scene.api, [job_id]))
     pin(scene, ledger, guest, origin)
 
 
@@ -79,8 +79,8 @@ def pin(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> None:
         with ledger.editing() as state:
             if not any((one.path, one.setting) == (path, setting) for one in state.pins):
                 state.pins.append(Pin(node, path, setting, before))
-        is_due = ledger.is_due(wording.item("suspend", f"{setting.removeprefix('no')} of {path.rpartition('/')[2]}"))
-        if is_due and not ha_guests.change(scene.api, path, {setting: value}):
+        change = wording.item("suspend", f"{setting.removeprefix('no')} of {path.rpartition('/')[2]}")
+        if not ledger.make(change, partial(ha_guests.change, scene.api, path, {setting: value})):
             # it does not move in that state, and its rescue tries again
             ledger.pinned.remove((path, setting))
 

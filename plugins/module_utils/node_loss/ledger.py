@@ -7,16 +7,28 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager
-from typing import Any
+from typing import Any, TypeVar
 
 from ..core.effects import Declared
+from ..core.errors import ConnectionLost
 from ..core.findings import Finding
 from ..core.history import recording
 from ..core.reader import require_reader
 from ..lease import losses
 from ..node.machine import Machine
+
+_Result = TypeVar("_Result")
+_ATTEMPTS = 3
+
+
+def despite_lost_answers(work: Callable[[], _Result]) -> _Result:
+    """pveproxy may drop a connection at any time. C(work) has to read again, or do no harm twice."""
+    for _attempt in range(_ATTEMPTS - 1):
+        with contextlib.suppress(ConnectionLost):
+            return work()
+    return work()
 
 
 class Ledger:
@@ -35,13 +47,15 @@ class Ledger:
             return contextlib.nullcontext(self.state)
         return losses.editing(self.machine, self.state)
 
-    def is_due(self, change: Declared) -> bool:
-        """List a quick change, and return whether it is really to be made."""
-        if change not in self.changes:
-            self.changes.append(change)
+    def make(self, change: Declared, work: Callable[[], object]) -> bool:
+        """Make and list a quick change that can be repeated. C(work) returns False if Proxmox does not allow it now."""
         if not self.is_preview:
             require_reader()
-        return not self.is_preview
+            if despite_lost_answers(work) is False:
+                return False
+        if change not in self.changes:
+            self.changes.append(change)
+        return True
 
     @contextlib.contextmanager
     def making(self, change: Declared) -> Iterator[None]:

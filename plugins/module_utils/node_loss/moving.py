@@ -13,7 +13,7 @@ from dataclasses import replace
 from functools import partial
 
 from ..core import wait, workers
-from ..core.errors import ApiError, ProxmoxError, writing
+from ..core.errors import ApiError, ProxmoxError, TaskError, writing
 from ..core.wait import Deadline
 from ..guests.guest import Guest
 from ..guests.startup import Startup
@@ -22,11 +22,13 @@ from ..maintenance import config_text
 from ..node.files import write
 from ..resources.backups.catalog import reason
 from ..restores import restoring
+from ..restores.journal import Entry
 from ..restores.planning import Job
+from ..restores.restorer import UNFINISHED
 from ..restores.session import SPARE_VMID, Session
 from . import ha_guests, holds
 from .copies import DISK
-from .ledger import Ledger
+from .ledger import Ledger, despite_lost_answers
 from .parking import Parking
 from .rescue import KEEP, MOVE, RESTORE, Rescue
 from .scene import Scene, sid_of
@@ -105,7 +107,7 @@ class Mover:
             return
         with self._ledger.making(rescue.change(rescue.action)):
             if self._ledger.state.guests[guest.vmid].ha_state:
-                ha_guests.take(self._api, self._scene.ha, sid_of(guest))
+                despite_lost_answers(partial(ha_guests.take, self._api, self._scene.ha, sid_of(guest)))
                 holds.pin(self._scene, self._ledger, guest, self._ledger.state.guests[guest.vmid].origin)
             self._require_idle(guest)
             self._rewrite(rescue)
@@ -145,8 +147,15 @@ class Mover:
     def _restore(self, rescue: Rescue, job: Job) -> None:
         vmid, restorer = rescue.guest.vmid, self._session.restorer
         self._parking.park(rescue.guest, rescue.surviving_slots)
+
+        def restore() -> Entry:
+            begun = restorer.journal.read().restores.get(job.vmid)
+            if begun and restorer.settle(begun) == UNFINISHED:
+                return begun
+            return restoring.carry_out(restorer, job, SPARE_VMID)
+
         try:
-            entry = restoring.carry_out(restorer, job, SPARE_VMID)
+            entry = despite_lost_answers(restore)
         except ProxmoxError:
             # what is left of it otherwise is for the next run
             if job.vmid not in restorer.journal.read().restores:
@@ -159,11 +168,11 @@ class Mover:
         affected = self._ledger.state.guests.get(guest.vmid)
         if rescue.start:
             with self._ledger.making(rescue.change("start")):
-                self._start(guest)
+                despite_lost_answers(partial(self._start, guest))
         if affected is None:
             return
         if affected.ha_state:
-            ha_guests.give_back(self._api, sid_of(guest), affected.ha_state)
+            despite_lost_answers(partial(ha_guests.give_back, self._api, sid_of(guest), affected.ha_state))
         with self._ledger.editing():
             affected.ha_state = ""
             if rescue.start:
@@ -184,7 +193,7 @@ class Mover:
             return
         try:
             self._api.post(f"{guest.path}/status/start")
-        except ProxmoxError as error:
+        except (ApiError, TaskError) as error:
             # the start of a killed run may have won
             if has_arrived() != (True, "running"):
                 raise ProxmoxError(f"it does not start on {guest.node}: {reason(error)}") from error

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator
+from functools import partial
 
 from ..core import wording
 from ..core.errors import ApiError, ProxmoxError, Timeout
@@ -24,7 +25,7 @@ from ..resources.replication import runs
 from ..resources.replication.job_state import Job
 from . import ha_guests
 from .datasets import Datasets, choose_kept_name
-from .ledger import Ledger
+from .ledger import Ledger, despite_lost_answers
 from .scene import Scene
 
 
@@ -56,8 +57,9 @@ class Release:
         # only the guest's node knows the target of a job that Proxmox has yet to turn around
         targets = {job.id: job.target for job in self._scene.list_jobs_on(guest.node)} if guest else {}
         for job_id in [job_id for job_id in affected.jobs if targets.get(job_id) not in affected.outdated]:
-            if job_id in targets and self._ledger.is_due(wording.item("resume", job_id, kind="replication job")):
-                runs.resume(self._api, [job_id])
+            if job_id in targets:
+                change = wording.item("resume", job_id, kind="replication job")
+                self._ledger.make(change, partial(runs.resume, self._api, [job_id]))
             with self._ledger.editing():
                 affected.jobs.remove(job_id)
 
@@ -71,8 +73,8 @@ class Release:
                 change = wording.entry(
                     {"action": "set aside", "item": volume, "node": node}, "set aside", f"{volume} on {node}"
                 )
-                if name and self._ledger.is_due(change):
-                    self._datasets.set_aside(node, storage, volume, name)
+                if name:
+                    self._ledger.make(change, partial(self._datasets.set_aside, node, storage, volume, name))
                 self._ledger.kept.setdefault(node, []).append(name or volume)
         except ProxmoxError as error:
             problem = f"the old volumes of {guest.title} on {node} cannot be set aside: {reason(error)}"
@@ -131,7 +133,7 @@ class Release:
         for source, job in lagging.values():
             # refused while a job of the guest is running
             with contextlib.suppress(ApiError):
-                runs.schedule(self._api, source, job.id)
+                despite_lost_answers(partial(runs.schedule, self._api, source, job.id))
 
         def have_run() -> tuple[bool, None]:
             nonlocal lagging
@@ -168,10 +170,10 @@ class Release:
         collection, _slash, name = pin.path.rpartition("/")
         exists = any(name in (row.get("sid"), row.get("group")) for row in self._api.get(collection))
         subject = f"{pin.setting.removeprefix('no')} of {name}"
-        if not (exists and self._ledger.is_due(wording.item("resume", subject))):
+        if not exists:
             return True
         settings: dict[str, object] = {"delete": pin.setting} if pin.before is None else {pin.setting: pin.before}
-        if ha_guests.change(self._api, pin.path, settings):
+        if self._ledger.make(wording.item("resume", subject), partial(ha_guests.change, self._api, pin.path, settings)):
             return True
         self._ledger.warn(
             f"the {subject} stays off, because that guest is in the HA state error", "Repair it, and run again"

@@ -7,7 +7,7 @@
 import time
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ConnectionLost, ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import signs_of_life
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_restore import GuestRestore
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
@@ -256,6 +256,23 @@ def test_a_guest_stays_while_nobody_knows_who_has_its_image_open(site, monkeypat
     assert "pve3 is not off: 192.0.2.3 has it open" in site.recover()["msg"]
     monkeypatch.setattr(signs_of_life, "of_images", silent)
     assert site.recover()["guests"][0]["action"] == "stay" and site.node_of(101) == "pve3"
+
+
+@pytest.mark.parametrize("is_carried_out", [False, True])
+def test_each_write_may_lose_its_answer(site, monkeypatch, is_carried_out):
+    def send(method, path, params, timeout):
+        if method == "GET" or (method, path) in dropped:
+            return real_send(method, path, params, timeout)
+        dropped.add((method, path))
+        if is_carried_out:
+            real_send(method, path, params, timeout)
+        raise ConnectionLost(method, path, "closed", maybe_done=True)
+
+    with_four_guests(site)
+    dropped, real_send = set(), site.send
+    monkeypatch.setattr(site, "send", send)
+    assert site.recover().get("msg") is None and len(site.writes) == 5 + is_carried_out
+    assert [site.runs(vmid) for vmid in (101, 102, 103)] == [True] * 3 and site.job("102-0")["disable"] == 1
 
 
 def die(*_arguments):
