@@ -22,7 +22,7 @@ description:
 notes:
   - The module refuses while an address of the node or of its guests answers, while Ceph reports one of
     its daemons as up, and while a client has one of its RBD images open. It does not use a BMC.
-  - It deletes no volume of a guest.
+  - It deletes no volume, except for the cloud-init drive of a VM that it restores.
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 extends_documentation_fragment:
   - baremetal.proxmox.node

@@ -24,10 +24,16 @@ FORMAT = 1
 
 @dataclass
 class Parked:
-    """A configuration that has made way for a restore. C(file): where it was. C(kept): the slots that need no backup."""
+    """A configuration that has made way for a restore. C(file): where it was.
+
+    C(kept): the slots that need no backup. C(slots): where the backup has the data of each slot.
+    C(edits): the settings that change with the restore.
+    """
 
     file: str
     kept: list[str] = field(default_factory=list)
+    slots: dict[str, str] = field(default_factory=dict)
+    edits: dict[str, str | None] = field(default_factory=dict)
 
 
 @dataclass
@@ -68,7 +74,7 @@ class State:
         """Return the API paths of the jobs and HA settings that the recovery has changed, each with its lost node."""
         held = {pin.path: pin.node for pin in self.pins}
         for vmid, guest in self.guests.items():
-            held |= {f"/cluster/replication/{job}": guest.origin for job in guest.jobs}
+            held |= {f"/cluster/replication/{job}": [*guest.outdated, guest.origin][0] for job in guest.jobs}
             if guest.ha_state:
                 held |= {f"/cluster/ha/resources/{prefix}:{vmid}": guest.origin for prefix in ("vm", "ct")}
         return held

@@ -49,15 +49,18 @@ def without_stale_lock(text: str) -> str:
     return text
 
 
-def with_restored_volumes(text: str, restored: Section, kept: Collection[str]) -> str:
+def with_restored_volumes(text: str, restored: Section, kept: Collection[str], slots: Mapping[str, str]) -> str:
     """Return a guest's latest settings with the volumes of its restored backup, except in the slots that are C(kept).
 
-    The snapshots are lost with the old volumes. A restored volume without a slot becomes an unused one.
+    C(slots): where the backup has the data of each slot. The snapshots are lost with the old volumes.
+    A restored volume without a slot becomes an unused one.
     """
     own = GuestConfig.from_file(text).current
     changes: dict[str, str | None] = dict.fromkeys([*HIBERNATION, "parent", *own.unused_disks])
     for slot, disk in own.disks.items():
-        new = restored.disks.get(slot)
+        new = restored.disks.get(slots.get(slot, slot))
+        if new and disk.holds_data and slot not in slots and slot in slots.values():
+            new = None
         if disk.storage and slot not in kept:
             is_replaced = new and new.storage and new.holds_data == disk.holds_data
             if new and is_replaced:

@@ -115,7 +115,8 @@ class Recovery:
         with ledger.editing() as state:
             state.rejoining |= dict.fromkeys(self._request.nodes, True)
         for guest in scene.guests.values() if away else ():
-            holds.pin(scene, ledger, guest, away[0])
+            for node in away:
+                holds.pin(scene, ledger, guest, node)
             requested = scene.requested_state(guest)
             if guest.node in away and guest.vmid in ledger.state.guests and requested:
                 affected = ledger.state.guests[guest.vmid]
@@ -148,7 +149,7 @@ class Recovery:
                 continue
             affected, requested = self._ledger.state.guests.get(guest.vmid), scene.requested_state(guest)
             is_off = not scene.will_be_online(guest.node)
-            if is_off and requested in ("started", "stopped") and not (affected and affected.ha_state):
+            if is_off and scene.will_ha_recover(guest) and not (affected and affected.ha_state):
                 yield _leave_to_ha(scene, guest)
             elif not self._request.selects(guest):
                 yield Rescue(guest, STAY, guest.node, remarks=["It was left out"])
@@ -156,7 +157,8 @@ class Recovery:
                 yield Rescue(guest, STAY, guest.node, remarks=[unproven[guest.vmid]])
             else:
                 start = requested == "started" or bool(affected and affected.start)
-                rescue = planner.plan(guest, start and not scene.settings(guest).is_template)
+                start = start and not scene.settings(guest).is_template
+                rescue = planner.plan(guest, start, affected.outdated if affected else ())
                 if affected and affected.start is None and rescue.action != STAY and not rescue.start:
                     rescue.remarks.append("Nothing tells whether it was running")
                 yield rescue
@@ -172,9 +174,7 @@ class Recovery:
         is_waiting = bool(affected and is_ours and affected.start and not is_managed)
         is_suspect = is_managed or guest.node in self._request.nodes
         # the status of a guest that has just been moved is still that of its old node
-        if not (
-            is_waiting or (is_suspect and not scene.is_being_changed(guest) and not planner.has_its_volumes(guest))
-        ):
+        if not (is_waiting or (is_suspect and not scene.is_being_changed(guest) and not planner.is_intact(guest))):
             return False
         if scene.view.running.get(guest.path):
             if affected:
@@ -189,6 +189,8 @@ def _has_local_volumes(scene: Scene, guest: Guest) -> bool:
 
 
 def _leave_to_ha(scene: Scene, guest: Guest) -> Rescue:
+    if scene.ha_status.get("disarm"):
+        return Rescue(guest, STAY, guest.node, remarks=["HA is disarmed. Run 'ha-manager crm-command arm-ha'"])
     rules = {scene.find_forbidding_rule(guest, node) for node in scene.list_hosts()}
     if all(rules):
         return Rescue(guest, STAY, guest.node, remarks=[f"{min(rules).capitalize()} allows no other node"])
@@ -240,7 +242,7 @@ def _recover(recovery: Recovery, scene: Scene, ledger: Ledger, silence: proof.Si
         for vmid in (vmid for vmid, guest in ledger.state.guests.items() if guest.parked):
             ledger.changes.append(wording.guest({"action": "resume", "vmid": int(vmid)}, "resume the restore of"))
     else:
-        recovery.parking.settle()
+        recovery.parking.settle([node for node in scene.request.nodes if not scene.view.is_online(node)])
         scene = recovery.look()
     if scene.request.is_rejoining:
         recovery.prepare_rejoin(scene)

@@ -16,6 +16,7 @@ from ..api.connection import Api
 from ..core import units
 from ..core.errors import ProxmoxError
 from ..guests.cluster_view import ClusterView, Listing
+from ..guests.config import Section
 from ..guests.devices import Disk
 from ..guests.guest import Guest
 from ..maintenance import homes
@@ -66,20 +67,28 @@ class Copies:
             return Copy(DISK)
         if not (storage.is_known and storage.is_enabled_on(node)):
             return None
+        jobs = [job for job in self.jobs if str(job.vmid) == guest.vmid and job.target == node]
+        is_home = node == guest.node or (node in self._lost and not jobs and self._is_stranded(guest, disk))
         if node in self._lost and not self._view.is_online(node):
-            return Copy(DISK) if node == guest.node and disk.storage in self._assumed else None
-        is_home = node == guest.node
+            return Copy(DISK) if is_home and disk.storage in self._assumed else None
         if not is_home and storage.settings.get("type") != "zfspool":
             return None
-        jobs = [job for job in self.jobs if str(job.vmid) == guest.vmid and job.target == node]
         try:
             if not self._has(node, disk):
                 return None
         except ProxmoxError as error:
-            if jobs or (is_home and node in self._lost):
+            if jobs or is_home:
                 doubts.append(f"{node} may have {disk.volume}, but {reason(error)}")
             return None
         return Copy(DISK) if is_home else self._date(node, disk, jobs)
+
+    def is_intact(self, guest: Guest, config: Section) -> bool:
+        """Return whether the guest's node is known to have all of its data."""
+        return all(self.find(guest, disk, guest.node, []) for disk in list_data_disks(config).values())
+
+    def _is_stranded(self, guest: Guest, disk: Disk) -> bool:
+        """Return whether HA has moved the guest away from this volume. The original is then on the lost node."""
+        return guest.node not in self._lost and self.find(guest, disk, guest.node, []) is None
 
     def _has(self, node: str, disk: Disk) -> bool:
         if not self._view.is_online(node):
@@ -98,3 +107,7 @@ class Copies:
                 return None
             return Copy(REPLICA, _RECENT if any(job.enabled for job in jobs) else _ANCIENT)
         return None if moment is None else Copy(REPLICA, moment)
+
+
+def list_data_disks(config: Section) -> dict[str, Disk]:
+    return {slot: disk for slot, disk in config.disks.items() if disk.holds_data and disk.storage}

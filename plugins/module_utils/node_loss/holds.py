@@ -10,7 +10,7 @@ Proxmox turns the job of a guest around when the guest has moved to its replica,
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import partial
 
 from ..core import wording
@@ -32,12 +32,13 @@ def note_guests(scene: Scene, ledger: Ledger) -> None:
         for node in (node for node in request.nodes if not scene.view.is_online(node)):
             state.rejoining[node] = request.is_rejoining
             for guest in (guest for guest in scene.guests.values() if guest.node == node):
-                if guest.vmid not in state.guests or scene.status(guest) != "unknown":
-                    start = scene.was_running(guest)
-                    affected = state.guests.setdefault(guest.vmid, Affected(node))
-                    affected.origin = node
-                    if not affected.ha_state:
-                        affected.start = True if start is None and guest.vmid in request.running else start
+                known = state.guests.get(guest.vmid)
+                if known and known.origin == node and scene.status(guest) == "unknown":
+                    continue
+                affected, start = state.guests.setdefault(guest.vmid, Affected(node)), scene.was_running(guest)
+                affected.origin = node
+                if not affected.ha_state:
+                    affected.start = True if start is None and guest.vmid in request.running else start
 
 
 def hold_failed_over(scene: Scene, ledger: Ledger) -> None:
@@ -72,17 +73,18 @@ def hold(scene: Scene, ledger: Ledger, guest: Guest, origin: str, only: str = ""
 
 def pin(scene: Scene, ledger: Ledger, guest: Guest, node: str) -> None:
     """Keep HA from moving a guest by itself, until the lost node can take it."""
-    for path, setting, before, value in _list_pins(scene, guest):
-        if (path, setting) in ledger.pinned:
+    for path, setting, present, value in _list_pins(scene, guest):
+        earlier = [one for one in ledger.state.pins if (one.path, one.setting) == (path, setting)]
+        is_set = present is not None and read_bool(present) == bool(value)
+        if is_set and not earlier:
             continue
-        ledger.pinned.add((path, setting))
         with ledger.editing() as state:
-            if not any((one.path, one.setting) == (path, setting) for one in state.pins):
-                state.pins.append(Pin(node, path, setting, before))
+            if not any(one.node == node for one in earlier):
+                state.pins.append(Pin(node, path, setting, earlier[0].before if earlier else present))
         change = wording.item("suspend", f"{setting.removeprefix('no')} of {path.rpartition('/')[2]}")
-        if not ledger.make(change, partial(ha_guests.change, scene.api, path, {setting: value})):
-            # it does not move in that state, and its rescue tries again
-            ledger.pinned.remove((path, setting))
+        # a guest in the state error takes no setting, but does not move either. Its rescue tries again.
+        if not is_set and change not in ledger.changes:
+            ledger.make(change, partial(ha_guests.change, scene.api, path, {setting: value}))
 
 
 def _list_pins(scene: Scene, guest: Guest) -> Iterator[tuple[str, str, int | None, int]]:
@@ -92,11 +94,14 @@ def _list_pins(scene: Scene, guest: Guest) -> Iterator[tuple[str, str, int | Non
         return
     path, has_rule = f"{RESOURCES}/{sid}", any(sid in rule.guests for rule in scene.ha.node_rules)
     if group := scene.ha.groups.get(str(resource.get("group"))):
-        if not read_bool(group.get("nofailback", 0)):
-            yield f"/cluster/ha/groups/{group['group']}", "nofailback", group.get("nofailback"), 1
-    elif has_rule and read_bool(resource.get("failback", 1)):
-        yield path, "failback", 1 if "failback" in resource else None, 0
+        yield f"/cluster/ha/groups/{group['group']}", "nofailback", _read(group, "nofailback"), 1
+    elif has_rule:
+        yield path, "failback", _read(resource, "failback"), 0
     scheduler = scene.options.get("crs") or {}
     scheduler = parse_property_string(scheduler) if isinstance(scheduler, str) else scheduler
-    if read_bool(scheduler.get("ha-auto-rebalance", 0)) and read_bool(resource.get("auto-rebalance", 1)):
-        yield path, "auto-rebalance", 1 if "auto-rebalance" in resource else None, 0
+    if read_bool(scheduler.get("ha-auto-rebalance", 0)):
+        yield path, "auto-rebalance", _read(resource, "auto-rebalance"), 0
+
+
+def _read(row: Mapping[str, object], setting: str) -> int | None:
+    return int(read_bool(row[setting])) if setting in row else None

@@ -40,7 +40,6 @@ class Ledger:
         self.changes: list[dict[str, Any]] = []
         self.findings: list[Finding] = []
         self.kept: dict[str, list[str]] = {}
-        self.pinned: set[tuple[str, str]] = set()
 
     def editing(self) -> AbstractContextManager[losses.State]:
         if self.is_preview:

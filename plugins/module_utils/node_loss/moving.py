@@ -15,6 +15,7 @@ from functools import partial
 from ..core import wait, workers
 from ..core.errors import ApiError, ProxmoxError, TaskError, writing
 from ..core.wait import Deadline
+from ..guests.devices import CLOUD_INIT_VOLUME
 from ..guests.guest import Guest
 from ..guests.startup import Startup
 from ..lease.losses import Affected
@@ -30,7 +31,7 @@ from . import ha_guests, holds
 from .copies import DISK
 from .ledger import Ledger, despite_lost_answers
 from .parking import Parking
-from .rescue import KEEP, MOVE, RESTORE, Rescue
+from .rescue import KEEP, MOVE, RESTORE, STAY, Rescue
 from .scene import Scene, sid_of
 
 _ARRIVAL_SECONDS = 60
@@ -52,10 +53,13 @@ class Mover:
         if self._ledger.is_preview:
             self._ledger.changes += [rescue.change(rescue.action) for rescue in due if rescue.action != KEEP]
             self._ledger.changes += [rescue.change("start") for rescue in due if rescue.start]
-        elif due:
-            outcome = workers.run(list(self._list_jobs(due)))
-            if outcome.failed:
-                raise outcome.error()
+            return
+        outcome = workers.run(list(self._list_jobs(due)))
+        if outcome.failed:
+            raise outcome.error()
+        for rescue in rescues:
+            if rescue.action == STAY and self._scene.view.is_online(rescue.node):
+                self._hand_over(rescue.guest)
 
     def _order(self, rescue: Rescue) -> Startup:
         return Startup.read(self._scene.settings(rescue.guest).settings.get("startup"))
@@ -89,15 +93,25 @@ class Mover:
         guest, scene = rescue.guest, self._scene
         if rescue.action == KEEP:
             return
+        origins = [guest.node] if guest.node in scene.request.nodes else list(scene.request.nodes)
         with self._ledger.editing() as state:
-            affected = state.guests.setdefault(guest.vmid, Affected(scene.request.nodes[0], rescue.start))
-            state.rejoining.setdefault(affected.origin, False)
+            affected = state.guests.setdefault(guest.vmid, Affected(origins[0], rescue.start))
+            affected.origin = affected.origin if affected.origin in origins else origins[0]
+            state.rejoining = dict.fromkeys(origins, False) | state.rejoining
             if scene.requested_state(guest) not in ("", "ignored"):
                 affected.ha_state, affected.start = affected.ha_state or scene.requested_state(guest), rescue.start
             if rescue.action == RESTORE:
-                affected.outdated = sorted({*affected.outdated, *scene.view.nodes})
+                affected.outdated = sorted({*affected.outdated, *scene.list_hosts()})
         if rescue.lost or any(copy.kind != DISK for copy in rescue.sources.values()):
-            holds.hold(scene, self._ledger, guest, affected.origin)
+            for origin in origins:
+                holds.hold(scene, self._ledger, guest, origin)
+
+    def _hand_over(self, guest: Guest) -> None:
+        affected = self._ledger.state.guests.get(guest.vmid)
+        if affected and affected.ha_state:
+            despite_lost_answers(partial(ha_guests.give_back, self._api, sid_of(guest), affected.ha_state))
+            with self._ledger.editing():
+                affected.ha_state = ""
 
     def _bring(self, rescue: Rescue) -> None:
         guest = rescue.guest
@@ -139,19 +153,20 @@ class Mover:
         if (before := self._machine.read(file)) is None:
             raise ProxmoxError(f"it has left {rescue.guest.node} meanwhile. Run again")
         text = config_text.without_stale_lock(before)
-        if rescue.edits:
+        if rescue.edits and not rescue.job:
             text = config_text.edit(text, rescue.edits)
         if text != before:
             write(self._machine.path(file), text)
 
     def _restore(self, rescue: Rescue, job: Job) -> None:
         vmid, restorer = rescue.guest.vmid, self._session.restorer
-        self._parking.park(rescue.guest, rescue.surviving_slots)
+        self._parking.park(rescue)
 
         def restore() -> Entry:
             begun = restorer.journal.read().restores.get(job.vmid)
             if begun and restorer.settle(begun) == UNFINISHED:
                 return begun
+            self._free_cloud_init_drive(job)
             return restoring.carry_out(restorer, job, SPARE_VMID)
 
         try:
@@ -163,20 +178,24 @@ class Mover:
             raise
         self._parking.complete(vmid, entry)
 
+    def _free_cloud_init_drive(self, job: Job) -> None:
+        """The restore needs its fixed name. Proxmox writes that drive anew at each start (PVE/QemuServer/Cloudinit.pm)."""
+        for volume in (volume for volume in job.saved.allocated if volume.cloud_init):
+            content = f"/nodes/{job.node}/storage/{job.layout.placed[volume.slot]}/content"
+            for row in self._api.get(content, vmid=job.vmid):
+                if CLOUD_INIT_VOLUME.search(row["volid"]):
+                    self._api.delete(f"{content}/{row['volid']}")
+
     def _finish(self, rescue: Rescue, *, is_last: bool) -> None:
         guest = _arrived(rescue)
         affected = self._ledger.state.guests.get(guest.vmid)
         if rescue.start:
             with self._ledger.making(rescue.change("start")):
                 despite_lost_answers(partial(self._start, guest))
-        if affected is None:
-            return
-        if affected.ha_state:
-            despite_lost_answers(partial(ha_guests.give_back, self._api, sid_of(guest), affected.ha_state))
-        with self._ledger.editing():
-            affected.ha_state = ""
-            if rescue.start:
+        if affected and rescue.start:
+            with self._ledger.editing():
                 affected.start = False
+        self._hand_over(guest)
         if rescue.start and not is_last:
             with wait.idle():
                 time.sleep(self._order(rescue).up)

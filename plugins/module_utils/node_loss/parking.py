@@ -10,16 +10,18 @@ Proxmox would destroy every volume in a configuration that a restore replaces, e
 from __future__ import annotations
 
 import time
+from collections.abc import Collection
 
 from ..core.errors import writing
+from ..core.lost_node import advice
 from ..guests.config import GuestConfig
-from ..guests.guest import Guest
 from ..lease.losses import Parked
 from ..maintenance import config_text
 from ..node.files import write
 from ..restores.journal import Entry
 from ..restores.session import Session
 from .ledger import Ledger
+from .rescue import Rescue
 
 FOLDER = "/etc/pve/priv/baremetal-proxmox-guests"
 
@@ -28,12 +30,15 @@ class Parking:
     def __init__(self, ledger: Ledger, session: Session) -> None:
         self._ledger, self._session, self._machine = ledger, session, ledger.machine
 
-    def park(self, guest: Guest, kept: list[str]) -> None:
+    def park(self, rescue: Rescue) -> None:
         """A restore also overwrites the guest's firewall, so that file is copied."""
+        guest = rescue.guest
         self._machine.path(FOLDER).mkdir(exist_ok=True)
         self._copy(_firewall(guest.vmid), _parked(guest.vmid, "fw"))
         with self._ledger.editing() as state:
-            state.guests[guest.vmid].parked = Parked(guest.config_file, kept)
+            state.guests[guest.vmid].parked = Parked(
+                guest.config_file, rescue.surviving_slots, dict(rescue.backup_slots), rescue.edits
+            )
         self._rename(guest.config_file, _parked(guest.vmid))
 
     def complete(self, vmid: str, entry: Entry) -> None:
@@ -41,7 +46,9 @@ class Parking:
         parked = self._ledger.state.guests[vmid].parked
         if parked and (text := self._machine.read(_parked(vmid))):
             restored = GuestConfig.from_file(self._machine.read(entry.file) or "").current
-            write(self._machine.path(entry.file), config_text.with_restored_volumes(text, restored, parked.kept))
+            text = config_text.edit(text, parked.edits)
+            merged = config_text.with_restored_volumes(text, restored, parked.kept, parked.slots)
+            write(self._machine.path(entry.file), merged)
             self._copy(_parked(vmid, "fw"), _firewall(vmid))
             self._machine.path(_parked(vmid)).unlink()
         self._session.restorer.journal.drop(entry.vmid)
@@ -55,11 +62,19 @@ class Parking:
             self._rename(_parked(vmid), parked.file)
         self._forget(vmid)
 
-    def settle(self) -> None:
+    def settle(self, lost: Collection[str]) -> None:
         """Complete or undo what a killed run has begun. The session has already dealt with the restores themselves."""
         for vmid in [vmid for vmid, guest in self._ledger.state.guests.items() if guest.parked]:
+            begun = self._session.restorer.journal.read().restores.get(int(vmid))
             if entry := self._session.waiting.get(int(vmid)):
                 self.complete(vmid, entry)
+            elif begun and begun.node not in lost:
+                self._ledger.warn(f"the restore of guest {vmid} has to wait for {begun.node}", advice(begun.node))
+            elif begun:
+                # only the stub of the restore is there
+                self._machine.path(begun.file).unlink(missing_ok=True)
+                self._session.restorer.journal.drop(begun.vmid)
+                self.put_back(vmid)
             elif int(vmid) in self._session.present and self._machine.lstat(_parked(vmid)):
                 place = self.archive(vmid, _parked(vmid))
                 self._ledger.warn(

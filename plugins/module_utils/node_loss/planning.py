@@ -9,13 +9,14 @@ A guest that would go on with less than that stays down, unless the user has nam
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+import uuid
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from math import inf
 
 from ..core.findings import Invalid, listed
 from ..guests.config import Section
-from ..guests.devices import Disk
 from ..guests.guest import VM, Guest
 from ..maintenance import config_text, homes
 from ..resources.backups.catalog import Backup, Catalog
@@ -23,7 +24,8 @@ from ..resources.backups.saved import Saved
 from ..resources.guests.placement import Placement
 from ..restores.planning import Job
 from ..restores.space import Layout, Space
-from .copies import BACKUP, DISK, Copies, Copy
+from . import backups
+from .copies import BACKUP, DISK, Copies, Copy, list_data_disks
 from .rescue import KEEP, MOVE, RESTORE, STAY, Rescue
 from .scene import Scene
 
@@ -44,6 +46,10 @@ class _Offer:
         return -len(self.lost), sorted(copy.time for copy in self.sources.values())
 
     @property
+    def is_usable(self) -> bool:
+        return not self.obstacles and "rootfs" not in self.lost and bool(self.sources or not self.lost)
+
+    @property
     def needs_backup(self) -> bool:
         return any(copy.kind == BACKUP for copy in self.sources.values())
 
@@ -62,77 +68,61 @@ class Planner:
     def _placement(self) -> Placement:
         return Placement(self._view)
 
-    def has_its_volumes(self, guest: Guest) -> bool:
-        disks = _list_data_disks(self._scene.settings(guest))
-        return all(self._copies.find(guest, disk, guest.node, []) for disk in disks.values())
+    def is_intact(self, guest: Guest) -> bool:
+        return self._copies.is_intact(guest, self._scene.settings(guest))
 
-    def plan(self, guest: Guest, start: bool) -> Rescue:
+    def plan(self, guest: Guest, start: bool, outdated: Collection[str]) -> Rescue:
+        """C(outdated): the nodes that the guest has left behind in an earlier recovery."""
         config = self._scene.settings(guest)
         staying = Rescue(guest, STAY, guest.node)
         if (lock := config.settings.get("lock")) in ("create", "destroyed"):
             return replace(staying, remarks=[f"It is incomplete (lock: {lock})"])
-        if self._scene.will_be_online(guest.node) and self.has_its_volumes(guest):
-            sources = dict.fromkeys(_list_data_disks(config), Copy(DISK))
-            return Rescue(guest, KEEP, guest.node, sources, start=start)
+        if self._scene.will_be_online(guest.node) and self.is_intact(guest):
+            return Rescue(guest, KEEP, guest.node, dict.fromkeys(list_data_disks(config), Copy(DISK)), start=start)
         doubts: list[str] = []
-        backup = self._find_backup(guest, config, doubts)
-        offers = [self._make_offer(guest, config, node, backup, doubts) for node in self._scene.list_hosts()]
-        for node in self._scene.list_absent_nodes():
-            self._make_offer(guest, config, node, None, doubts)
+        choice = self._choose_backup(guest, config)
+        offers = [self._make_offer(guest, config, node, choice, doubts) for node in self._scene.list_hosts()]
+        for node in (node for node in self._scene.list_absent_nodes() if node not in outdated):
+            self._make_offer(guest, config, node, choice, doubts)
         best = max(offers, key=lambda offer: (offer.rank, not offer.obstacles))
         if best.lost and not best.sources:
-            remarks = [*doubts] or ["No copy of it has survived"]
-            return replace(staying, lost=best.lost, remarks=remarks, is_hopeless=not doubts)
-        usable = [offer for offer in offers if offer.sources or not offer.lost]
-        usable = [offer for offer in usable if not offer.obstacles and "rootfs" not in offer.lost]
+            doubts += choice.list_doubts(0) + [f"The {choice.backup} has none of its volumes"] * bool(choice.backup)
+            return replace(
+                staying, lost=best.lost, remarks=doubts or ["No copy of it has survived"], is_hopeless=not doubts
+            )
+        usable = [offer for offer in offers if offer.is_usable]
         if not usable:
             return replace(staying, lost=best.lost, remarks=best.obstacles or ["Its root file system is lost"])
         chosen = self._choose(guest, config, usable)
-        drawbacks = list(doubts)
+        doubts += choice.list_doubts(min((copy.time for copy in chosen.sources.values()), default=inf))
         if chosen.rank < best.rank:
-            drawbacks.append(f"{best.node} has newer data, but {listed(best.obstacles)}")
-        if (drawbacks or chosen.lost) and not self._request.names(guest):
-            return replace(staying, lost=chosen.lost, remarks=[*drawbacks, _NAME_IT])
-        rescue = Rescue(guest, MOVE, chosen.node, chosen.sources, chosen.lost, start, drawbacks)
-        if backup and chosen.needs_backup:
-            rescue.action, rescue.job = RESTORE, self._make_job(guest, chosen.node, backup)
-            if self._view.read_config_file(guest).snapshots:
-                rescue.remarks.append("Its snapshots are lost")
+            doubts.append(f"{best.node} has newer data, but {listed(best.obstacles)}")
+        if (doubts or chosen.lost) and not self._request.names(guest):
+            return replace(staying, lost=chosen.lost, remarks=[*doubts, _NAME_IT])
+        rescue = Rescue(guest, MOVE, chosen.node, chosen.sources, chosen.lost, start, doubts)
+        if choice.backup and chosen.needs_backup:
+            rescue.action, rescue.job = RESTORE, self._make_job(guest, chosen.node, choice.backup)
+            rescue.backup_slots = choice.slots
+            whole = self._view.read_config_file(guest)
+            parts = {"snapshots": whole.snapshots, "pending changes": whole.pending.settings}
+            rescue.remarks += [f"Its {name} are lost" for name, part in parts.items() if part]
         self._drop_leftovers(rescue, config)
         self._take_memory(rescue, config)
         return rescue
 
-    def _find_backup(self, guest: Guest, config: Section, doubts: list[str]) -> Backup | None:
-        if not any(
-            self._view.get_storage(disk.storage).is_shared is False for disk in _list_data_disks(config).values()
-        ):
-            return None
+    def _choose_backup(self, guest: Guest, config: Section) -> backups.Choice:
+        if all(self._view.get_storage(disk.storage).is_shared for disk in list_data_disks(config).values()):
+            return backups.Choice()
         own = Saved(guest.kind.type, self._scene.text(guest))
-        backup = self._catalog.recent(int(guest.vmid), own, 0) or self._find_renamed(guest, own)
-        newer = [one for one in self._catalog.of(int(guest.vmid)) if not backup or one.time > backup.time]
-        is_replicated = any(str(job.vmid) == guest.vmid and job.enabled for job in self._copies.jobs)
-        if not is_replicated:
-            doubts += [problem[0].upper() + problem[1:] for problem in self._catalog.problems]
-            doubts += [f"The {one} is damaged, unreadable or of another guest" for one in newer[:1]]
-        return backup
+        return backups.choose(self._catalog, int(guest.vmid), own, self._request.nodes)
 
-    def _find_renamed(self, guest: Guest, own: Saved) -> Backup | None:
-        """Return the latest backup if it has the guest's UUID or MAC address."""
-        for backup in self._catalog.of(int(guest.vmid))[:1]:
-            try:
-                if backup.type == own.type and not backup.damaged and self._catalog.saved(backup).shares_marks(own):
-                    return backup
-            except Invalid:
-                break
-        return None
-
-    def _make_offer(self, guest: Guest, config: Section, node: str, backup: Backup | None, doubts: list[str]) -> _Offer:
-        saved = self._catalog.saved(backup) if backup else None
-        held = {volume.slot for volume in saved.volumes if volume.held} if saved else set()
-        offer = _Offer(node, {}, [])
-        for slot, disk in _list_data_disks(config).items():
+    def _make_offer(
+        self, guest: Guest, config: Section, node: str, choice: backups.Choice, doubts: list[str]
+    ) -> _Offer:
+        offer, backup = _Offer(node, {}, []), choice.backup
+        for slot, disk in list_data_disks(config).items():
             found = [self._copies.find(guest, disk, node, doubts)]
-            if backup and slot in held:
+            if backup and slot in choice.slots:
                 found.append(Copy(BACKUP, backup.time))
             if newest := max(filter(None, found), key=lambda copy: copy.time, default=None):
                 offer.sources[slot] = newest
@@ -206,6 +196,9 @@ class Planner:
                 rescue.remarks.append(f"{disk.file} is ejected, because {node} does not have it")
         memory = config.disks_with_memory_state.get("vmstate")
         is_current = all(copy.kind == DISK for copy in rescue.sources.values())
+        if not is_current and config.settings.get("vmgenid", "0") != "0":
+            # it tells a system, such as a domain controller, that it has gone back in time
+            rescue.edits["vmgenid"] = str(uuid.uuid4())
         if memory and not (is_current and self._view.get_storage(memory.storage).is_shared):
             rescue.edits |= dict.fromkeys(config_text.HIBERNATION)
             rescue.remarks.append("It was hibernated, and will boot anew")
@@ -220,7 +213,3 @@ class Planner:
             rescue.remarks.append(f"It is not started, because {rescue.node} has too little free memory. {_NAME_IT}")
         else:
             self._free_memory[rescue.node] -= config.memory
-
-
-def _list_data_disks(config: Section) -> Mapping[str, Disk]:
-    return {slot: disk for slot, disk in config.disks.items() if disk.holds_data and disk.storage}

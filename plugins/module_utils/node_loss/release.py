@@ -24,6 +24,7 @@ from ..resources.backups.catalog import reason
 from ..resources.replication import runs
 from ..resources.replication.job_state import Job
 from . import ha_guests
+from .copies import Copies
 from .datasets import Datasets, choose_kept_name
 from .ledger import Ledger, despite_lost_answers
 from .scene import Scene
@@ -34,11 +35,12 @@ class Release:
         self._scene, self._ledger = scene, ledger
         self._api, self._view, self._state = scene.api, scene.view, ledger.state
         self._datasets = Datasets(scene.api)
+        self._copies = Copies(scene.api, scene.view, ())
 
     def run(self) -> None:
         nodes = self._scene.request.nodes
         for vmid, affected in list(self._state.guests.items()):
-            if affected.origin in nodes and not affected.parked:
+            if not affected.parked and {affected.origin, *affected.outdated}.intersection(nodes):
                 self._release_guest(self._scene.guests.get(vmid), affected)
         for node in nodes:
             is_gone = node not in self._scene.members
@@ -46,6 +48,7 @@ class Release:
                 self._release_node(node)
 
     def _release_guest(self, guest: Guest | None, affected: Affected) -> None:
+        """No copy is outdated before the guest has all its volumes again."""
         if guest and not self._view.is_online(guest.node):
             return
         for node in list(affected.outdated):
@@ -65,7 +68,7 @@ class Release:
 
     def _set_aside(self, guest: Guest, node: str) -> bool:
         """Return whether no job can touch the old volumes of a guest on a node any more."""
-        if not self._view.is_online(node):
+        if not (self._view.is_online(node) and self._copies.is_intact(guest, self._scene.settings(guest))):
             return False
         try:
             for storage, volume in list(self._list_left_behind(guest, node)):
@@ -99,7 +102,7 @@ class Release:
     def _is_ready(self, node: str) -> bool:
         """Return whether HA may move guests to a node. A container would be down during the whole first replication."""
         for guest in self._state.guests.values():
-            if guest.origin == node and (guest.jobs or guest.parked or guest.ha_state or node in guest.outdated):
+            if node in guest.outdated or (guest.origin == node and (guest.parked or guest.ha_state)):
                 return False
         managed = (guest for guest in self._scene.guests.values() if self._scene.ha_resource(guest))
         needed = {name for guest in managed for name in self._scene.settings(guest).list_data_storages()}
@@ -147,14 +150,20 @@ class Release:
 
     def _release_node(self, node: str) -> None:
         for pin in [pin for pin in self._state.pins if pin.node == node]:
-            if self._unpin(pin):
+            is_shared = [(one.path, one.setting) for one in self._state.pins].count((pin.path, pin.setting)) > 1
+            if is_shared or self._unpin(pin):
                 with self._ledger.editing() as state:
                     state.pins.remove(pin)
         with self._ledger.editing() as state:
+            waiting = [pin.node for pin in state.pins]
             for vmid, guest in list(state.guests.items()):
-                if guest.origin == node and not (guest.parked or guest.ha_state or guest.jobs or self._waits(vmid)):
+                if guest.origin == node and (guest.parked or guest.ha_state or self._waits(vmid)):
+                    waiting.append(node)
+                elif not (guest.outdated or guest.jobs) and (
+                    guest.origin == node or guest.origin not in state.rejoining
+                ):
                     del state.guests[vmid]
-            if node in [*(guest.origin for guest in state.guests.values()), *(pin.node for pin in state.pins)]:
+            if node in waiting:
                 state.rejoining[node] = False
             else:
                 del state.rejoining[node]

@@ -26,7 +26,7 @@ class Rescue:
     """C(node): where the guest will be. C(sources): by slot, the copy that it goes on with. C(lost): the slots without one.
 
     C(remarks): why it stays, or what else the user has to know. C(is_hopeless): nothing of it has survived.
-    C(edits): settings that cannot be taken along.
+    C(backup_slots): where the backup has the data of each slot. C(edits): settings that cannot be taken along.
     """
 
     guest: Guest
@@ -38,6 +38,7 @@ class Rescue:
     remarks: list[str] = field(default_factory=list)
     is_hopeless: bool = False
     job: Job | None = None
+    backup_slots: Mapping[str, str] = field(default_factory=dict)
     edits: dict[str, str | None] = field(default_factory=dict)
 
     @property

@@ -115,6 +115,17 @@ class Scene:
         state = str(resource.get("state") or "started") if resource else ""
         return "started" if state == "enabled" else state
 
+    @cached_property
+    def ha_status(self) -> Mapping[str, Any]:
+        return self.ha.status()
+
+    def will_ha_recover(self, guest: Guest) -> bool:
+        """The manager leaves a guest alone that has failed before, or that was frozen for a reboot of its node."""
+        if self.requested_state(guest) not in ("started", "stopped"):
+            return False
+        service = (self.ha_status.get("service_status") or {}).get(sid_of(guest), {})
+        return bool(self.ha_status.get("disarm")) or service.get("state") not in ("freeze", "error")
+
     def will_be_online(self, node: str) -> bool:
         return self.view.is_online(node) or (self.request.is_rejoining and node in self.request.nodes)
 

@@ -16,12 +16,14 @@ from ..cluster import inventory_edits
 from ..cluster.members import has_joined
 from ..validation.raw import plain
 from . import gate, hints, members, power, survivors
-from .context import Data, Host
+from .context import READ, Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
 PHASE = Phase("recover", run_by="playbooks/recover.yml")
 # What has happened to a node
 OFF, REINSTALLED, BACK = "is off", "was installed anew", "is online"
+# The exit code of a shell that has not found a program
+_NO_PYTHON = 127
 _REASON = "return of a node with a new boot disk"
 
 
@@ -104,6 +106,11 @@ def _judge(lost: Host, survivor: Host) -> str | Problem:
         if "Permission denied" in answer.get("error", ""):
             return Problem(f"{lost.name} is on, but refuses the login: {answer['error']} Give it your SSH key first.")
         return OFF
+    if not lost.node and lost.result(READ).get("rc") != _NO_PYTHON:
+        reason = " ".join(str(lost.result(READ).get("msg", "no answer")).split()).rstrip(".")
+        return Problem(
+            f"{lost.name} is not off: it accepts logins, but cannot be read ({reason}). Repair it, or turn it off."
+        )
     if has_joined(lost.node, members.cluster_name(survivor)) and not lost.node["cluster"]["unfinished"]:
         return Problem(
             f"{lost.name} is not off: it accepts logins, and is only cut off from the cluster. Its guests may still run."

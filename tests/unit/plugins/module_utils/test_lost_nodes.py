@@ -113,12 +113,12 @@ def test_restored_volumes_take_the_slots_of_the_lost_ones():
         "parent: old\nrootfs: tank:subvol-105-disk-0,acl=1,size=8G\nunused0: tank:subvol-105-disk-5\n\n[old]\nsnaptime: 1\n"
     )
     restored = "mp0: nas:105/vm-105-disk-1.raw,mp=/a,size=1G\nrootfs: thin:vm-105-disk-0,size=4G\n"
-    merged = config_text.with_restored_volumes(own, GuestConfig.from_file(restored).current, ["mp0"])
+    merged = config_text.with_restored_volumes(own, GuestConfig.from_file(restored).current, ["mp0"], {})
     assert merged == (
         "#notes\nmp0: nas:105/vm-105-disk-0.raw,mp=/a,size=9G\nmp1: /mnt/x,mp=/x,shared=1\n"
         "rootfs: thin:vm-105-disk-0,acl=1,size=4G\nunused0: nas:105/vm-105-disk-1.raw\n"
     )
-    assert config_text.with_restored_volumes(own, GuestConfig.from_file(merged).current, ["mp0"]) == merged
+    assert config_text.with_restored_volumes(own, GuestConfig.from_file(merged).current, ["mp0"], {}) == merged
 
 
 @pytest.mark.parametrize(("text", "problem"), [("{", "is damaged"), ('{"format": 2}', "has format 2")])

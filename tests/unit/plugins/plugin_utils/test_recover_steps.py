@@ -69,7 +69,7 @@ def test_a_wrong_request(given, problem):
     [
         ({}, "is off", False),
         ({"lost": {LOGIN: {"up": True}, READ: ALONE}}, "was installed anew", True),
-        ({"lost": {LOGIN: {"up": True}, READ: {"msg": "no Python"}}}, "was installed anew", True),
+        ({"lost": {LOGIN: {"up": True}, READ: {"rc": 127}}}, "was installed anew", True),
         ({"lost": {LOGIN: NEW_KEY}}, "was installed anew", True),
         ({"survivor": member()}, "is online", False),
         ({"survivor": member(rejoining=["pve3"])}, "is online", True),
@@ -97,6 +97,7 @@ def test_the_situation(given, situation, is_rejoining):
             {"lost": {LOGIN: NEW_KEY}, "pve_recover_node": "pve2,pve3", "survivor": member("pve2", "pve3")},
             "pve2 does not",
         ),
+        ({"lost": {LOGIN: {"up": True}, READ: {"msg": "/etc/pve hangs"}}}, "cannot be read (/etc/pve hangs)"),
         ({"survivor": ALONE}, "no member of the cluster answers besides pve3"),
     ],
 )
