@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from ...guests.guest import KINDS, VM, Guest
 from ...guests.values import get_switch
 from ..rows.guests import HALTS, Failing, Lack, Locked, Paused, Stop, Stopped
+from . import refused_moves
 from .survey import Survey
 from .tasks import Task
 
@@ -31,7 +32,7 @@ def read(survey: Survey, lacks: Sequence[Lack]) -> Iterator[object]:
     yield from _locked(survey)
     yield from _paused(survey, statuses)
     yield from _stopped(survey, [guest for guest in survey.own if statuses.get(guest.vmid) == "stopped"], lacks)
-    yield from _failing(survey)
+    yield from _failing(survey, lacks)
 
 
 def last_power_task(tasks: Iterable[Task]) -> Task | None:
@@ -91,12 +92,16 @@ def _paused(survey: Survey, statuses: dict[str, str]) -> Iterator[Paused]:
         yield Paused(guests, status, list(names))
 
 
+def _first_needs(lacks: Sequence[Lack]) -> dict[str, str]:
+    return {vmid: lack.need for lack in reversed(lacks) for vmid in lack.guests}
+
+
 def _stopped(survey: Survey, stopped: Sequence[Guest], lacks: Sequence[Lack]) -> Iterator[Stopped]:
     # HA restarts its own guests
     stopped = [guest for guest in stopped if not (survey.settings(guest).is_template or survey.ha_state(guest))]
     if not stopped or survey.machine.services([_BOOT_UNIT])[_BOOT_UNIT] == "activating":
         return
-    needs = {vmid: lack.need for lack in reversed(lacks) for vmid in lack.guests}
+    needs = _first_needs(lacks)
     groups: dict[tuple[str, bool, Stop, str, str], dict[str, str]] = defaultdict(dict)
     for guest in stopped:
         if survey.may_be_busy(guest):
@@ -131,8 +136,15 @@ def _was_there_at_boot(survey: Survey, guest: Guest) -> bool:
     return boot is not None and file is not None and file.st_mtime < boot.began
 
 
-def _failing(survey: Survey) -> Iterator[Failing]:
+def _failing(survey: Survey, lacks: Sequence[Lack]) -> Iterator[Failing]:
+    needs = _first_needs(lacks)
+    refused = refused_moves.find_guests(survey)
+    errors = refused_moves.list_repeated_errors(survey, _FAILED_ATTEMPTS, _RETRY_SECONDS) if refused else []
     for guest in survey.own:
+        sid = f"{guest.kind.ha_prefix}:{guest.vmid}"
+        if errors and guest in refused:
+            yield Failing(sid, guest.vmid, survey.title(guest), "migrate", "; ".join(errors), has_tasks=False)
+            continue
         # in the state error, HA has given up, which has its own check
         if survey.ha_state(guest) in ("", "error", "stopped", "disabled"):
             continue
@@ -142,6 +154,6 @@ def _failing(survey: Survey) -> Iterator[Failing]:
             if len(finished) < _FAILED_ATTEMPTS or not all(task.has_failed for task in finished):
                 continue
             if attempts[-1].ended is None or time.time() - attempts[-1].ended < _RETRY_SECONDS:
-                sid = f"{guest.kind.ha_prefix}:{guest.vmid}"
-                yield Failing(sid, guest.vmid, survey.title(guest), action, finished[-1].status)
+                need = needs.get(guest.vmid, "") if action == "start" else ""
+                yield Failing(sid, guest.vmid, survey.title(guest), action, finished[-1].status, need)
                 break

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from collections import defaultdict
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ...core.errors import ProxmoxError
@@ -82,8 +82,11 @@ class Contents:
 
 @dataclass(frozen=True)
 class _Use:
+    """C(has_own_volume): a linked clone only lacks its base."""
+
     guest: Guest
     disk: Disk
+    has_own_volume: bool = False
 
 
 def read(survey: Survey, contents: Contents) -> Iterator[object]:
@@ -104,8 +107,11 @@ def read(survey: Survey, contents: Contents) -> Iterator[object]:
         names = contents.find(storage, {name for use in own for name in split_volume(use.disk.location)})
         if names is None:
             yield from _unjudged(survey, own)
-        else:
-            missing += [use for use in own if not names.issuperset(split_volume(use.disk.location))]
+            continue
+        for use in own:
+            needed = split_volume(use.disk.location)
+            if not names.issuperset(needed):
+                missing.append(replace(use, has_own_volume=needed[-1] in names))
     yield from _losses(survey, [*missing, *_missing_paths(survey, paths)])
 
 
@@ -145,20 +151,30 @@ def _missing_paths(survey: Survey, uses: list[_Use]) -> Iterator[_Use]:
 
 
 def _losses(survey: Survey, missing: list[_Use]) -> Iterator[object]:
-    volumes: dict[Guest, dict[str, str]] = defaultdict(dict)
+    volumes: dict[Guest, list[_Use]] = defaultdict(list)
     media: dict[str, dict[str, str]] = defaultdict(dict)
     for use in missing:
         guest = use.guest
         if _is_being_changed(survey, guest):
             yield from _unjudged(survey, [use])
         elif use.disk.volume:
-            volumes[guest][use.disk.slot] = use.disk.volume
+            volumes[guest].append(use)
         else:
             media[use.disk.location][guest.vmid] = survey.title(guest)
     for guest, lost in volumes.items():
-        yield Lost(guest.vmid, survey.title(guest), lost)
+        yield _describe_loss(survey, guest, lost)
     for location, guests in media.items():
         yield LostMedium(guests, location)
+
+
+def _describe_loss(survey: Survey, guest: Guest, uses: list[_Use]) -> Lost:
+    is_running = survey.rows[guest.vmid].get("status") == "running"
+    volume = VolumeId.parse(uses[0].disk.location)
+    if volume and volume.template and all(use.has_own_volume for use in uses):
+        bases = {use.disk.slot: f"{use.disk.needed_storage}:{split_volume(use.disk.location)[0]}" for use in uses}
+        return Lost(guest.vmid, survey.title(guest), bases, volume.template, is_running)
+    volumes = {use.disk.slot: use.disk.location for use in uses}
+    return Lost(guest.vmid, survey.title(guest), volumes, is_running=is_running)
 
 
 def _is_being_changed(survey: Survey, guest: Guest) -> bool:

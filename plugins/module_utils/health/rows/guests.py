@@ -92,13 +92,15 @@ class Stopped:
 
 @dataclass
 class Failing:
-    """C(action): V(start) or V(migrate)."""
+    """C(action): V(start) or V(migrate). C(need): what the node lacks for the start, if anything."""
 
     sid: str
     vmid: str
     title: str
     action: str
     error: str
+    need: str = ""
+    has_tasks: bool = True
 
 
 @dataclass(frozen=True)
@@ -256,10 +258,13 @@ def stopped(reading: Stopped, context: Context) -> Faults:
     advice="Read the log of its last task. Check the storages of the node that its rule prefers",
     severity=Severity.WARNING,
     rounds=OFTEN,
-    explained_by=["volume/{vmid}", "lock/{vmid}"],
+    explained_by=["volume/{vmid}", "lock/{vmid}", "guest-needs/{node}/{need}"],
     names_guests=True,
 )
 def failing(reading: Failing, context: Context) -> Faults:
     hint = f"Read the log of its last task: 'pvenode task list --vmid {reading.vmid} --errors' on {context.node}"
-    text = f"HA keeps failing to {reading.action} {reading.title}: {reading.error}"
-    yield Fault(text, {"sid": reading.sid, "vmid": reading.vmid}, hint)
+    if not reading.has_tasks:
+        hint = f"Correct its HA rule or the target node. See 'journalctl -u pve-ha-lrm' on {context.node}"
+    names = {"sid": reading.sid, "vmid": reading.vmid, **({"need": reading.need} if reading.need else {})}
+    brief = f"HA keeps failing to {reading.action} {reading.title}"
+    yield Fault(f"{brief}: {reading.error}", names, hint, brief=brief)

@@ -18,11 +18,16 @@ ROWS = Rows()
 
 @dataclass
 class Lost:
-    """C(volumes): by slot. None if those of the guest cannot be judged now."""
+    """C(volumes): by slot. None if those of the guest cannot be judged now.
+
+    C(template): its VMID, if the guest is a linked clone that still has its own volumes, and only lacks their bases.
+    """
 
     vmid: str
     title: str = ""
     volumes: Mapping[str, str] | None = None
+    template: str = ""
+    is_running: bool = False
 
 
 @dataclass
@@ -54,12 +59,19 @@ def lost(reading: Lost, _context: Context) -> Faults:
         yield Unknown({"vmid": reading.vmid})
         return
     volumes = ", ".join(f"{volume} ({slot})" for slot, volume in reading.volumes.items())
+    # a running guest keeps a deleted file open
+    caution = "Do not stop it before you have copied its data from inside. " if reading.is_running else ""
+    if reading.template:
+        hint = f"{caution}Its own volumes still exist. Bring back the same base, or restore the guest"
+        text = f"{reading.title} is a linked clone of {reading.template}, and lacks its base {volumes}"
+        yield Fault(text, {"vmid": reading.vmid}, hint)
+        return
     storage = next(iter(reading.volumes.values())).partition(":")[0]
     hint = (
         f"Look for a copy with 'pvesm list {storage} --vmid {reading.vmid}' on the other nodes. Without one, run restore.yml"
         f" with '-e pve_restore_guests={reading.vmid}', which says how to confirm the replacement"
     )
-    yield Fault(f"{reading.title} has lost {volumes}", {"vmid": reading.vmid}, hint)
+    yield Fault(f"{reading.title} has lost {volumes}", {"vmid": reading.vmid}, caution + hint)
 
 
 @ROWS.add(

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import subprocess
 import sys
@@ -205,6 +206,28 @@ def test_which_volumes_a_guest_needs(rack, config, volumes, lost):
     assert [f"({lost})" in line for line in verdict(rack.host())["findings"]] == [True] * bool(lost)
 
 
+@pytest.mark.parametrize(
+    ("volumes", "words"),
+    [
+        (["vm-200-disk-0"], "is a linked clone of 9000, and lacks its base tank:base-9000-disk-0 (scsi0)"),
+        (["base-9000-disk-0"], "has lost tank:base-9000-disk-0/vm-200-disk-0 (scsi0)"),
+        ([], "has lost tank:base-9000-disk-0/vm-200-disk-0 (scsi0)"),
+    ],
+)
+def test_a_linked_clone_is_told_which_part_it_lacks(rack, volumes, words):
+    rack.add_guest(200, "scsi0: tank:base-9000-disk-0/vm-200-disk-0", kind="qemu")
+    has_volumes(rack.pve2, *volumes)
+    (line,) = verdict(rack.host())["findings"]
+    assert words in line
+
+
+@pytest.mark.parametrize("status", ["running", "stopped"])
+def test_a_running_guest_may_still_have_its_lost_volume_open(rack, status):
+    rack.add_guest(200, DISK, kind="qemu", status=status)
+    (line,) = verdict(rack.host())["findings"]
+    assert ("Do not stop it" in line) is (status == "running")
+
+
 def test_a_storage_does_not_list_the_content_that_it_does_not_allow(rack):
     rack.storages[0]["content"] = "rootdir"
     rack.add_guest(200, DISK, kind="qemu")
@@ -380,6 +403,47 @@ def test_ha_keeps_failing_only_while_it_tries(rack, statuses, age, faults):
     for status in statuses:
         rack.add_task("vzstart", 200, status, age=age)
     assert len(said(rack)) == faults
+
+
+NO_STORAGE = "storage 'fast' is not available on node 'pve1'"
+
+
+def refused_move(rack, exit_code=255, times=3):
+    """What the LRM of Proxmox VE 9.2 leaves, while it also fails to move a container."""
+    rack.add_guest(200, kind="qemu", hastate="migrate")
+    result = {"sid": "vm:200", "exit_code": exit_code, "state": "migrate"}
+    rack.files["/etc/pve/nodes/pve2/lrm_status"] = json.dumps({"results": {"VwLcx1B67zYlfA4jMQEwMg": result}})
+    rack.add_task("vzmigrate", 201, "migration aborted")
+    others = "migration aborted\nservice ct:201 not moved (migration error)\n"
+    rack.pve2.programs["journalctl"] = f"{NO_STORAGE}\n" * times + others * 3
+
+
+def test_ha_keeps_failing_to_move_a_vm_without_a_task(rack):
+    refused_move(rack)
+    (line,) = said(rack)
+    assert f"HA keeps failing to migrate VM 200 g200: {NO_STORAGE}. " in line
+    assert "journalctl -u pve-ha-lrm" in line
+
+
+@pytest.mark.parametrize("given", [{"times": 2}, {"exit_code": 0}])
+def test_a_move_that_was_not_refused_three_times_is_no_fault(rack, given):
+    refused_move(rack, **given)
+    assert said(rack) == []
+
+
+def test_a_refused_move_is_over_once_its_task_runs(rack):
+    refused_move(rack)
+    rack.add_task("qmigrate", 200, None, age=0)
+    assert said(rack) == []
+    assert "journalctl" not in rack.pve2.calls
+
+
+def test_a_missing_bridge_explains_the_failed_starts_of_ha(rack):
+    rack.add_guest(200, "net0: virtio,bridge=vmbr9", kind="qemu", status="stopped", hastate="started")
+    for age in (30, 20, 10):
+        rack.add_task("qmstart", 200, "bridge 'vmbr9' does not exist", age=age)
+    (line,) = said(rack)
+    assert "need it: VM 200 g200. As a result: HA keeps failing to start VM 200 g200. " in line
 
 
 def test_the_calls_do_not_grow_with_the_guests(rack):
