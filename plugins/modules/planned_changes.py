@@ -67,6 +67,11 @@ options:
     type: list
     elements: str
     default: []
+  joining:
+    description: Names of the nodes that the run adds to the cluster. Guests, storages and rules may already name them.
+    type: list
+    elements: str
+    default: []
   return_warnings:
     description: Return warnings as RV(warned) instead of showing them, so that those of many hosts can be shown together.
     type: bool
@@ -195,6 +200,7 @@ from ..module_utils.core.masking import HIDDEN, Module, masked, secrets
 from ..module_utils.core.wording import changes_in
 from ..module_utils.operations import planned as operations
 from ..module_utils.resources import batch
+from ..module_utils.resources.cluster import Node
 
 TEXTS = {"type": "list", "elements": "str", "default": []}
 STEP: dict[str, Any] = {
@@ -259,6 +265,7 @@ def compare(module: _Module) -> dict[str, Any]:
     planned = []
     with batch.Connections(View(module, {})) as connections:
         _recall(module, connections)
+        connections.planned += [(Node, name) for name in module.params["joining"]]
         for step, given in zip(module.params["steps"], module.given, strict=True):
             found = [*map(_work, step["work"]), *_changes(module, step, given, connections)]
             lines = [Line(Change("", text), "problem") for text in step["problems"]]
@@ -364,6 +371,7 @@ def main() -> None:
             "steps": {"type": "list", "elements": "dict", "required": True, "options": STEP},
             "host": {"type": "str"},
             "stopped": TEXTS,
+            "joining": TEXTS,
             "tracking": {**TEXTS, "elements": "dict"},
             "wait": {"type": "bool", "default": False},
             "return_warnings": {"type": "bool", "default": False},

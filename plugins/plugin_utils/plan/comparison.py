@@ -215,6 +215,15 @@ def describe(host: Host, *, only_hooks: bool = False) -> tuple[list[Line], list[
     return lines, entries
 
 
+def _joining(run: Run) -> list[str]:
+    """Return the names of the nodes that are in no cluster yet, if this run adds them to one."""
+    if "cluster" not in _selected(run):
+        return []
+    hosts = [run.host(name) for name in taking_part(run) if name in run.nodes]
+    outside = [host for host in hosts if not host.seen.get("cluster", {}).get("member")]
+    return [str(host.values["pve_host_name"]) for host in outside if "pve_cluster_name" in host.values]
+
+
 @PHASE.step("planned_changes", reads=True)
 def check(host: Host) -> Work:
     node, kinds = host.seen, _kinds(host)
@@ -226,6 +235,8 @@ def check(host: Host) -> Work:
         if node:
             requests = tracking.of_comparison(host, entries, _selected(host.run), first=_first(host.run) is host)
             arguments["tracking"] = [{**one, "unapproved": approval.required(host)} for one in requests]
+        if "nodes" in kinds and (joining := _joining(host.run)):
+            arguments["joining"] = joining
         if "nodes" in kinds and host is _first(host.run) and not host.run.variables.get("__pve_planning"):
             arguments["wait"] = True
         yield Call({**arguments, "return_warnings": True}, returns={"declared": lines})

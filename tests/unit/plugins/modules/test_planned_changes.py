@@ -41,7 +41,7 @@ def api(tmp_path: Path, monkeypatch: Any) -> StandIn:
     return StandIn(tmp_path / "node", monkeypatch, "9.2")
 
 
-def planned(api: StandIn, monkeypatch: Any, *steps: dict[str, Any], **arguments: Any) -> list[tuple[str, str, str]]:
+def compared(api: StandIn, monkeypatch: Any, *steps: dict[str, Any], **arguments: Any) -> dict[str, Any]:
     real = batch.runners
 
     def start(connect: Any) -> None:
@@ -54,7 +54,11 @@ def planned(api: StandIn, monkeypatch: Any, *steps: dict[str, Any], **arguments:
         monkeypatch.setattr(batch, "runners", connected)
         planned_changes.main()
 
-    result = api.run(start, steps=list(steps), host="pve1", **arguments)
+    return api.run(start, steps=list(steps), host="pve1", **arguments)
+
+
+def planned(api: StandIn, monkeypatch: Any, *steps: dict[str, Any], **arguments: Any) -> list[tuple[str, str, str]]:
+    result = compared(api, monkeypatch, *steps, **arguments)
     assert api.writes == []
     assert result["changed"] is False
     assert {one["host"] for one in result["planned"]} <= {"pve1"}
@@ -157,6 +161,13 @@ def test_a_missing_storage_is_a_problem_before_the_installation(api, monkeypatch
         "problem",
         "container[120].rootfs.storage: no storage `thin`. Storages that take containers: local",
     ) in lines
+
+
+def test_a_node_that_joins_in_this_run_is_not_missing(api, monkeypatch):
+    storage = {"storage": "fast", "type": "dir", "path": "/srv/fast", "nodes": ["pve8", "pve9"]}
+    step = {"step": "storage", "modules": {"storage": {"config": [storage]}}}
+    warnings = compared(api, monkeypatch, step, joining=["pve8"])["warnings"]
+    assert ["no node `pve9`" in text and "no node `pve8`" not in text for text in warnings] == [True]
 
 
 def test_a_missing_group_is_a_problem(api, monkeypatch):

@@ -152,6 +152,22 @@ def test_plan_compares_the_cluster_on_a_member():
     assert [name for name in NODES if "resources.cluster" in compared_steps(name)[1]] == ["pve2"]
 
 
+@pytest.mark.parametrize(
+    ("answers", "play", "tags", "joining"),
+    [
+        (NEW, NODES, ["all"], NODES),
+        (NEW, ["pve1", "pve2"], ["all"], ["pve1", "pve2"]),
+        (NEW, NODES, ["guest"], None),
+        (WELL | {"pve3": alone(3)}, NODES, ["all"], ["pve3"]),
+        (WELL, NODES, ["all"], None),
+    ],
+)
+def test_plan_knows_the_nodes_that_the_run_joins(monkeypatch, answers, play, tags, joining):
+    monkeypatch.setattr(comparison, "describe", lambda _host: ([], []))
+    (call,) = comparison.check(run(answers, play=play, variable=SEEN, ansible_run_tags=tags).own)
+    assert call.arguments.get("joining") == joining
+
+
 def test_plan_that_is_limited_to_a_new_host_does_not_compare_the_cluster():
     lines, steps = compared_steps("pve1", ["pve1"])
     assert "resources.cluster" not in steps
