@@ -25,16 +25,6 @@
         name: baremetal.proxmox.pve_preflight
         rolespec_validate: false
 
-    - name: Find the members of the cluster
-      ansible.builtin.include_role:
-        name: baremetal.proxmox.pve_validate
-        tasks_from: membership
-      when: lookup('baremetal.proxmox.due', 'preflight.members_unknown')
-
-    - name: Look for a node that was installed anew
-      baremetal.proxmox.step: {name: preflight.reinstalled}
-      run_once: true
-
 - name: Check the backup servers before changing them
   # Avoids a warning if the inventory has no backup server
   hosts: "{{ pbs_hosts | default('pbs' if 'pbs' in groups else 'all:!all') }}"

@@ -64,7 +64,7 @@ class ActionModule(ActionBase):
         if self._task.check_mode or not is_listed:
             return {**result, **refused}
         new_host_key.accept(connection, key)
-        return {**result, **self._login()}
+        return {**result, **self._login(), "done": [f"accept the SSH host key {key.fingerprint}"]}
 
     def _login(self) -> dict[str, Any]:
         try:

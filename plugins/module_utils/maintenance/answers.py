@@ -19,7 +19,10 @@ from ..node.machine import Machine
 SECONDS = 1.5
 _PINGS = 3
 _PORTS = (22, 8006)
-_NEIGHBORS = Command(("ip", "-json", "neighbor", "show", "nud", "reachable"))
+_NEIGHBORS = Command(
+    ("ip", "-json", "neighbor", "show", "nud", "reachable", "nud", "stale", "nud", "delay", "nud", "probe")
+)
+_FORGET = Command(("ip", "neighbor", "flush", "to"), ("address",))
 
 
 def resolve(names: Iterable[str]) -> set[str]:
@@ -38,6 +41,9 @@ def probe(machine: Machine, addresses: Collection[str]) -> dict[str, str]:
     foreign = sorted(set(addresses) - resolve(machine.addresses()))
     if not foreign:
         return {}
+    # the kernel remembers an answer for minutes, and would not ask again
+    for address in _list_neighbors(machine, foreign):
+        machine.cli.run(_FORGET, address=address)
     found = {}
     with contextlib.ExitStack() as stack:
         connections = {}
@@ -55,10 +61,13 @@ def probe(machine: Machine, addresses: Collection[str]) -> dict[str, str]:
             with contextlib.suppress(OSError):
                 connection.getpeername()
                 found.setdefault(address, f"accepts connections on port {port}")
-    for row in json.loads(machine.cli.run(_NEIGHBORS).stdout or "[]"):
-        if row.get("dst") in foreign:
-            found.setdefault(row["dst"], f"has just answered on {row.get('dev')} as {row.get('lladdr')}")
-    return found
+    return _list_neighbors(machine, foreign) | found
+
+
+def _list_neighbors(machine: Machine, addresses: Collection[str]) -> dict[str, str]:
+    rows = json.loads(machine.cli.run(_NEIGHBORS).stdout or "[]")
+    known = (row for row in rows if row.get("dst") in addresses and row.get("lladdr"))
+    return {row["dst"]: f"answers on {row.get('dev')} as {row['lladdr']}" for row in known}
 
 
 def _connect(address: str, port: int) -> socket.socket:

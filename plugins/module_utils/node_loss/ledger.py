@@ -20,7 +20,8 @@ from ..lease import losses
 from ..node.machine import Machine
 
 _Result = TypeVar("_Result")
-_ATTEMPTS = 3
+# With Debian's own libcrypt-openssl-rsa-perl, pveproxy drops three of four writes
+_ATTEMPTS = 30
 
 
 def despite_lost_answers(work: Callable[[], _Result]) -> _Result:

@@ -58,19 +58,19 @@ class Silence:
     def check(self) -> Iterator[Finding]:
         if not self._nodes:
             return
-        hint = (
-            f"{signs_of_life.TURN_IT_OFF}. If another machine has that address, list it in the option ignore_addresses"
-        )
-        yield from (Finding("", f"{listed(self._nodes)} is not off: {sign}", hint) for sign in self._of_addresses())
+        hint = f"{signs_of_life.TURN_IT_OFF}. If another machine has such an address, list it in the option ignore_addresses"
+        yield from self._refuse(self._of_addresses(), hint)
         try:
             signs = [sign for node in self._nodes if self._ceph for sign in signs_of_life.of_ceph(self._ceph, node)]
         except ProxmoxError as error:
             signs, self.is_ceph_silent = [], True
             yield Finding("", f"Ceph does not answer: {reason(error)}", warning=True)
         hint = f"{signs_of_life.TURN_IT_OFF}. Ceph takes up to a minute to notice that"
-        yield from (
-            Finding("", f"{listed(self._nodes)} is not off: {sign}", hint) for sign in signs + self._of_images()
-        )
+        yield from self._refuse(signs + self._of_images(), hint)
+
+    def _refuse(self, signs: list[str], hint: str) -> Iterator[Finding]:
+        if signs:
+            yield Finding("", f"{listed(self._nodes)} is not off: {'; '.join(signs)}", hint)
 
     def _of_addresses(self) -> list[str]:
         """A node with a new boot disk answers, but its old guests must not."""

@@ -2,6 +2,16 @@
 - name: Check the hosts
   ansible.builtin.import_tasks: checks.yml
 
+- name: Find the members of the cluster
+  ansible.builtin.include_role:
+    name: baremetal.proxmox.pve_validate
+    tasks_from: membership
+  when: lookup('baremetal.proxmox.due', 'preflight.members_unknown')
+
+- name: Look for a node that was installed anew
+  baremetal.proxmox.step: {name: preflight.reinstalled}
+  run_once: true
+
 - name: Show the preflight results
   ansible.builtin.debug:
     msg: "{{ __pve_preflight_verdict.lines }}"
