@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from ..cluster.membership import corosync_status, read_membership
 from ..cluster.running import CMAP, parse_cmap
 from ..core.wait import Deadline
+from ..node import cfs
 from ..node.commands import Command
 from ..node.machine import Machine
 
@@ -51,3 +52,6 @@ def kept(machine: Machine, present: int | None) -> Iterator[None]:
 
     Deadline(_SECONDS).until(f"corosync to load version {conf.version} of its configuration", is_loaded)
     lower(machine)
+    # Proxmox has lost the quorum before it could release its lock, which would block the next change for two minutes
+    with contextlib.suppress(FileNotFoundError):
+        machine.path(f"{cfs.LOCKS}/file-corosync_conf").rmdir()

@@ -31,7 +31,7 @@ from .moving import Mover
 from .parking import Parking
 from .planning import Planner
 from .release import Release
-from .rescue import LEAVE_TO_HA, STAY, Rescue
+from .rescue import LEAVE_TO_HA, MOVE, RESTORE, STAY, Rescue
 from .scene import Request, Scene, sid_of
 
 _NAMES: dict[str, Any] = {"type": "list", "elements": "str", "default": []}
@@ -87,6 +87,7 @@ class Recovery:
         self.parking = Parking(ledger, session)
         self.rescues: dict[str, Rescue] = {}
         self.failures: dict[str, str] = {}
+        self.locations: list[dict[str, object]] = []
 
     def look(self) -> Scene:
         return Scene(self._api, self._machine, self._request)
@@ -224,7 +225,7 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
         finally:
             judge(module, ledger.findings)
         rescues = [recovery.rescues[vmid] for vmid in sorted(recovery.rescues, key=int)]
-        result = {"guests": [rescue.as_dict() for rescue in rescues], "kept": ledger.kept}
+        result: dict[str, Any] = {"guests": [rescue.as_dict() for rescue in rescues], "kept": ledger.kept}
         if recovery.failures:
             hint = "Correct that and run again, or leave the guest out with the option exclude."
             raise ProxmoxError("; ".join(recovery.failures.values()) + ".", hint=hint, **result)
@@ -233,8 +234,11 @@ def converge(module: AnsibleModule, api: Api, machine: Machine, ceph: Ceph | Non
         "before": {rescue.guest.title: rescue.guest.node for rescue in moved},
         "after": {rescue.guest.title: rescue.node for rescue in moved},
     }
-    others = [str(change) for entry in ledger.changes if "vmid" not in entry for change in wording.changes_in(entry)]
-    return {"changed": bool(ledger.changes), "changes": ledger.changes, "other_changes": others, "diff": diff, **result}
+    entries = (entry for entry in ledger.changes if entry["action"] not in (MOVE, RESTORE, "start"))
+    result |= {"other_changes": [str(change) for entry in entries for change in wording.changes_in(entry)]}
+    if request.remove:
+        result["locations"] = recovery.locations
+    return {"changed": bool(ledger.changes), "changes": ledger.changes, "diff": diff, **result}
 
 
 def _recover(recovery: Recovery, scene: Scene, ledger: Ledger, silence: proof.Silence, ceph: Ceph | None) -> None:
@@ -249,5 +253,7 @@ def _recover(recovery: Recovery, scene: Scene, ledger: Ledger, silence: proof.Si
         return
     recovery.bring_back(scene, silence.unproven)
     if scene.request.remove and not recovery.failures:
-        Farewell(recovery.look(), ledger, ceph, list(recovery.rescues.values())).run(recovery.parking)
+        farewell = Farewell(recovery.look(), ledger, ceph, list(recovery.rescues.values()))
+        recovery.locations = farewell.list_locations()
+        farewell.run(recovery.parking)
     Release(recovery.look(), ledger).run()

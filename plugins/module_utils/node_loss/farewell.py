@@ -19,8 +19,9 @@ from ..core.findings import Finding, listed
 from ..core.history import recording
 from ..guests.guest import Guest
 from ..maintenance.removal import Removal
+from . import ha_guests
 from .ha_guests import RESOURCES
-from .ledger import Ledger
+from .ledger import Ledger, despite_lost_answers
 from .parking import FOLDER, Parking
 from .rescue import LEAVE_TO_HA, STAY, Rescue
 from .scene import Scene, sid_of
@@ -32,7 +33,24 @@ class Farewell:
     def __init__(self, scene: Scene, ledger: Ledger, ceph: Ceph | None, rescues: Sequence[Rescue]) -> None:
         self._scene, self._ledger, self._ceph, self._rescues = scene, ledger, ceph, rescues
         self._nodes = list(scene.request.remove)
-        self._hopeless = [one.guest for one in rescues if one.is_hopeless and one.guest.node in self._nodes]
+        self._hopeless = [one.guest for one in rescues if one.is_hopeless and self._has_left_behind(one.guest)]
+
+    def _has_left_behind(self, guest: Guest) -> bool:
+        """HA may have moved the configuration to another node."""
+        affected = self._ledger.state.guests.get(guest.vmid)
+        return (affected.origin if affected else guest.node) in self._nodes
+
+    def list_locations(self) -> list[dict[str, object]]:
+        """Return the guests that outlast the removal. In a preview, those that HA has yet to move have no node."""
+        planned = {rescue.guest.vmid: rescue.node for rescue in self._rescues}
+        found: list[dict[str, object]] = []
+        for guest in self._scene.guests.values():
+            node = planned.get(guest.vmid, guest.node)
+            if guest.vmid not in {one.vmid for one in self._hopeless}:
+                found.append(
+                    {"vmid": int(guest.vmid), "name": guest.name, "node": None if node in self._nodes else node}
+                )
+        return found
 
     def _prepare(self, node: str) -> Removal:
         options = {"name": node, "recover": [], "ceph": True}
@@ -60,13 +78,16 @@ class Farewell:
         self._give_up_guests(parking)
         for removal in removals:
             if not ledger.is_preview:
-                # the removal of the last node has changed what names this one
-                removal = self._prepare(removal.node)
-                refuse([one for one in removal.dependents() if not one.warning])
                 recording.announce(f"remove node {removal.node}")
-                removal.apply()
+                despite_lost_answers(partial(self._remove, removal.node))
             ledger.changes += [change for change in removal.summary() if change not in ledger.changes]
         self._remove_qdevice()
+
+    def _remove(self, node: str) -> None:
+        """Read again, because the removal of another node has changed what names this one."""
+        removal = self._prepare(node)
+        refuse([one for one in removal.dependents() if not one.warning])
+        removal.apply()
 
     def _give_up_guests(self, parking: Parking) -> None:
         for guest in self._hopeless:
@@ -76,6 +97,7 @@ class Farewell:
 
     def _give_up(self, guest: Guest, parking: Parking) -> None:
         if any(row["sid"] == sid_of(guest) for row in self._scene.api.get(RESOURCES)):
+            ha_guests.take(self._scene.api, self._scene.ha, sid_of(guest))
             self._scene.api.delete(f"{RESOURCES}/{sid_of(guest)}")
         parking.archive(guest.vmid, guest.config_file)
 

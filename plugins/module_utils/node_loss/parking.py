@@ -23,7 +23,7 @@ from ..restores.session import Session
 from .ledger import Ledger
 from .rescue import Rescue
 
-FOLDER = "/etc/pve/priv/baremetal-proxmox-guests"
+FOLDER = "/etc/pve/priv/baremetal-proxmox-lost-guests"
 
 
 class Parking:

@@ -66,7 +66,7 @@ options:
     description:
       - Those of O(nodes) that never return. They are removed afterwards with their Ceph daemons, as by
         M(baremetal.proxmox.node_remove). Local storages that only they had are removed from the configuration.
-      - The configuration of a guest without any copy is moved to C(/etc/pve/priv/baremetal-proxmox-guests).
+      - The configuration of a guest without any copy is moved to C(/etc/pve/priv/baremetal-proxmox-lost-guests).
       - If all nodes that are offline are listed, the others go on even without quorum.
   workers:
     description: Number of restores, and of starts, that run on each node at once.
@@ -108,6 +108,11 @@ kept:
   returned: success
   type: dict
   sample: {pve3: ["tank:subvol-106-kept-20261122-0815-disk-0"]}
+locations:
+  description: The C(vmid), C(name) and C(node) of each guest that outlasts the removal.
+  returned: with O(remove)
+  type: list
+  elements: dict
 other_changes:
   description: In words, the changes that RV(guests) does not describe.
   returned: success

@@ -96,9 +96,12 @@ def test_the_expected_votes_are_set_again_after_a_reload(tmp_path, monkeypatch, 
     monkeypatch.setattr(
         expected_votes, "corosync_status", lambda _machine: ([], {"quorate": len(calls) > 1, "total": present})
     )
+    lock = tmp_path / "etc/pve/priv/lock/file-corosync_conf"
+    lock.mkdir(parents=True)
     with expected_votes.kept(machine, present):
         assert calls == []
     assert calls == ["corosync-cmapctl totem.config_version", f"pvecm expected {present}"] * is_lowered
+    assert lock.exists() is not is_lowered
 
 
 def test_a_file_only_loses_its_current_lock():

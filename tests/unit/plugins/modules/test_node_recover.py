@@ -304,4 +304,4 @@ def test_a_killed_run_is_completed(site, monkeypatch, fuse):
     assert [volume for node in ("pve1", "pve2") for volume in site.volumes(node) if "-103-" in volume] == [
         "tank:vm-103-disk-0"
     ]
-    assert site.job("102-0")["disable"] == 1 and not list(site.pve.glob("priv/*-guests/*"))
+    assert site.job("102-0")["disable"] == 1 and not list(site.pve.glob("priv/*-lost-guests/*"))

@@ -169,7 +169,7 @@ def test_a_node_that_never_returns_is_removed(site):
     site.write("storage.cfg", site.read("storage.cfg") + "\nzfspool: own\n\tpool own\n\tnodes pve3\n")
     site.preview(remove=["pve3"])
     assert site.recover(remove=["pve3"]).get("msg") is None
-    (kept,) = site.pve.glob("priv/baremetal-proxmox-guests/104-*.conf")
+    (kept,) = site.pve.glob("priv/baremetal-proxmox-lost-guests/104-*.conf")
     assert "name: notes" in kept.read_text() and not (site.pve / "nodes/pve3").exists()
     assert "pve3" not in "".join(map(site.read, ("corosync.conf", "storage.cfg", "replication.cfg", "ha/rules.cfg")))
     assert resource(site, 101).get("failback", 1) and site.record() == State()

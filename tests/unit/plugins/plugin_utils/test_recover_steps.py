@@ -153,14 +153,21 @@ def test_the_edits_after_a_removal():
         "pve_ha_placement": [{"name": "web", "nodes": ["pve3:2", "pve1:1"]}],
     }
     result = {
-        "guests": [{"vmid": 106, "name": "files", "node": "pve2"}, {"vmid": 109, "name": "notes", "node": "pve3"}],
-        "changes": [{"action": "delete", "item": "replication job 106-0"}],
+        "locations": [{"vmid": 106, "name": "files", "node": "pve2"}, {"vmid": 107, "name": "db", "node": "pve1"}],
+        "changes": [
+            {"action": "delete", "item": "replication job 106-0"},
+            {"action": "give up", "vmid": 109, "name": "notes"},
+        ],
     }
+    variables["pve_ha_guests"] = [{"sid": "ct:106"}, {"sid": "ct:109"}]
+    variables["pve_guests"].append({"name": "earlier", "node": "pve3"})
     assert list_edits(variables, ["pve3"], ["pve3"], result) == [
-        "Remove the host pve3 from all groups",
+        "remove the host pve3 from all groups",
         "pve_ceph_mons: remove the node",
-        "pve_datacenter_replication_jobs[106-0]: the job is deleted. Remove it, or give it a target other than the guest's node",
+        "pve_datacenter_replication_jobs[106-0]: the job is deleted. Remove it, or give it another target",
         "pve_guests[files].node: set it to pve2",
         "pve_guests[notes]: restore its data or remove it. Otherwise, site.yml creates it empty",
+        "pve_guests[earlier]: restore its data or remove it. Otherwise, site.yml creates it empty",
+        "pve_ha_guests[ct:109]: remove it, because its guest is lost",
         "pve_ha_placement[web].nodes: remove the node",
     ]
