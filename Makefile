@@ -389,6 +389,7 @@ bench: setup ## how long things take, on one rack
 	python3 tests/bench_guests.py
 	python3 tests/bench_health.py
 	python3 tests/bench_restore.py
+	python3 tests/bench_recovery.py
 	python3 tests/bench_rehearsal.py
 
 .PHONY: clean

@@ -29,7 +29,7 @@ def note_guests(scene: Scene, ledger: Ledger) -> None:
     """Remember what ran on the lost nodes, while the cluster still knows it."""
     request = scene.request
     with ledger.editing() as state:
-        for node in (node for node in request.nodes if not scene.view.is_online(node)):
+        for node in scene.list_lost_nodes():
             state.rejoining[node] = request.is_rejoining
             for guest in (guest for guest in scene.guests.values() if guest.node == node):
                 known = state.guests.get(guest.vmid)
@@ -43,7 +43,7 @@ def note_guests(scene: Scene, ledger: Ledger) -> None:
 
 def hold_failed_over(scene: Scene, ledger: Ledger) -> None:
     """For the guests that HA has taken from a lost node already. Their jobs have never run from where they are now."""
-    away = [node for node in scene.request.nodes if node in ledger.state.rejoining and not scene.view.is_online(node)]
+    away = scene.list_lost_nodes()
     for row in scene.api.get(runs.PATH) if away else ():
         guest = scene.guests.get(str(row["guest"]))
         if guest is None or not scene.view.is_online(guest.node):

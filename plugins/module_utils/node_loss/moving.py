@@ -116,7 +116,7 @@ class Mover:
     def _bring(self, rescue: Rescue) -> None:
         guest = rescue.guest
         if rescue.action == KEEP:
-            if self._ledger.state.rejoining.get(guest.node):
+            if self._ledger.state.rejoining.get(guest.node) and not self._scene.is_being_changed(guest):
                 self._rewrite(rescue)
             return
         with self._ledger.making(rescue.change(rescue.action)):

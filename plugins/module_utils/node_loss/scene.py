@@ -94,6 +94,9 @@ class Scene:
     def settings(self, guest: Guest) -> Section:
         return self._survey.settings(guest)
 
+    def has_local_volumes(self, guest: Guest) -> bool:
+        return any(self.view.get_storage(name).is_local for name in self.settings(guest).list_data_storages())
+
     def status(self, guest: Guest) -> str:
         """Return what its node has reported last: V(running), V(stopped), or V(unknown) after five minutes."""
         return str(self._survey.rows[guest.vmid].get("status", "unknown"))
@@ -131,6 +134,10 @@ class Scene:
 
     def list_hosts(self) -> list[str]:
         return sorted(filter(self.will_be_online, self.view.nodes))
+
+    def list_lost_nodes(self) -> list[str]:
+        """Return those of the user's nodes that are not online."""
+        return [node for node in self.request.nodes if not self.view.is_online(node)]
 
     def list_absent_nodes(self) -> list[str]:
         """Return the nodes that are offline, although the user has not named them."""

@@ -70,14 +70,6 @@ class LossSite(Cluster):
         self._play_the_world(monkeypatch)
 
     def _play_the_world(self, monkeypatch):
-        clock = [0.0]
-
-        def sleep(seconds):
-            clock[0] += max(seconds, 10)
-            self.rounds()
-
-        monkeypatch.setitem(Deadline.__init__.__kwdefaults__, "clock", lambda: clock[0])
-        monkeypatch.setitem(Deadline.__init__.__kwdefaults__, "sleep", sleep)
         # the stand-in's tasks run in the module's threads here, which cannot have signal handlers
         monkeypatch.setattr(signal, "signal", lambda *_arguments: None)
         monkeypatch.setattr(os, "geteuid", lambda: 0)
@@ -88,6 +80,17 @@ class LossSite(Cluster):
         )
         for module in (on_cluster, recovery_holds):
             monkeypatch.setattr(module, "Machine", lambda: self.machine)
+
+    def skip_waits(self, monkeypatch):
+        """Each wait is a round of HA instead."""
+        clock = [0.0]
+
+        def sleep(seconds):
+            clock[0] += max(seconds, 10)
+            self.rounds()
+
+        monkeypatch.setitem(Deadline.__init__.__kwdefaults__, "clock", lambda: clock[0])
+        monkeypatch.setitem(Deadline.__init__.__kwdefaults__, "sleep", sleep)
 
     def _run_zfs(self, node, program, verb, *words):
         if not self.has_zfs or node in self.offline:
@@ -170,4 +173,6 @@ class LossSite(Cluster):
 
 @pytest.fixture(name="site")
 def fixture_site(tmp_path, monkeypatch):
-    return LossSite(tmp_path, monkeypatch)
+    site = LossSite(tmp_path, monkeypatch)
+    site.skip_waits(monkeypatch)
+    return site

@@ -1,0 +1,108 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The stages of one run of a recovery."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from functools import partial
+
+from ..api.connection import Api
+from ..ceph.connection import Ceph
+from ..core import wording
+from ..guests.guest import Guest
+from ..node.machine import Machine
+from ..restores.session import Session
+from . import ha_guests, holds
+from .farewell import Farewell
+from .ledger import Ledger
+from .moving import Mover
+from .parking import Parking
+from .release import Release
+from .rescue import LEAVE_TO_HA, Rescue
+from .scene import Request, Scene, sid_of
+from .triage import Triage
+
+
+class Recovery:
+    """C(rescues): by VMID, what has become of each guest. C(locations): the guests that outlast a removal."""
+
+    def __init__(self, api: Api, machine: Machine, request: Request, ledger: Ledger, session: Session) -> None:
+        self._api, self._machine, self._request = api, machine, request
+        self._ledger, self._session = ledger, session
+        self._parking = Parking(ledger, session)
+        self.rescues: dict[str, Rescue] = {}
+        self.failures: dict[str, str] = {}
+        self.locations: list[dict[str, object]] = []
+
+    def _look(self) -> Scene:
+        return Scene(self._api, self._machine, self._request)
+
+    def run(self, scene: Scene, unproven: Mapping[str, str], ceph: Ceph | None) -> None:
+        """C(unproven): by VMID, why a guest's images may still be in use."""
+        ledger = self._ledger
+        if ledger.is_preview:
+            for vmid in (vmid for vmid, guest in ledger.state.guests.items() if guest.parked):
+                ledger.changes.append(wording.guest({"action": "resume", "vmid": int(vmid)}, "resume the restore of"))
+        else:
+            self._parking.settle(scene.list_lost_nodes())
+            scene = self._look()
+        holds.note_guests(scene, ledger)
+        holds.hold_failed_over(scene, ledger)
+        if self._request.is_rejoining:
+            self._prepare_rejoin(scene)
+            return
+        self._rescue(scene, unproven, scene.guests)
+        if not ledger.is_preview:
+            self._follow_ha(scene, unproven)
+        if self._request.remove and not self.failures:
+            farewell = Farewell(self._look(), ledger, ceph, list(self.rescues.values()))
+            self.locations = farewell.list_locations()
+            farewell.run(self._parking)
+        Release(self._look(), ledger).run()
+
+    def _rescue(self, scene: Scene, unproven: Mapping[str, str], vmids: Collection[str]) -> None:
+        rescues = list(Triage(scene, self._ledger, unproven).plan(vmids))
+        self.rescues |= {rescue.guest.vmid: rescue for rescue in rescues}
+        for guest in (rescue.guest for rescue in rescues if rescue.action == LEAVE_TO_HA):
+            if scene.has_local_volumes(guest):
+                holds.hold(scene, self._ledger, guest, guest.node)
+        mover = Mover(scene, self._ledger, self._session)
+        mover.run(rescues)
+        self.failures |= mover.failures
+
+    def _follow_ha(self, scene: Scene, unproven: Mapping[str, str]) -> None:
+        """Wait for HA, and rescue the guests that it has put on a node without their disks."""
+        awaited = {vmid: rescue for vmid, rescue in self.rescues.items() if rescue.action == LEAVE_TO_HA}
+        if not awaited:
+            return
+        sids = [sid_of(rescue.guest) for rescue in awaited.values()]
+        ha_guests.await_failover(scene.ha, self._request.nodes, sids, self._request.timeout)
+        scene = self._look()
+        for guest in (scene.guests[vmid] for vmid in awaited if vmid in scene.guests):
+            if guest.node in self._request.nodes:
+                self._ledger.warn(f"HA has not recovered {guest.title} yet", "See 'ha-manager status', and run again")
+            else:
+                awaited[guest.vmid].node, awaited[guest.vmid].remarks = guest.node, [f"It is on {guest.node} now"]
+        self._rescue(scene, unproven, awaited)
+
+    def _prepare_rejoin(self, scene: Scene) -> None:
+        """From the moment that the node is a member, HA would move guests to it and start those that are still there."""
+        with self._ledger.editing() as state:
+            state.rejoining |= dict.fromkeys(self._request.nodes, True)
+        for guest in scene.guests.values():
+            for node in scene.list_lost_nodes():
+                holds.pin(scene, self._ledger, guest, node)
+            if guest.node in scene.list_lost_nodes() and scene.requested_state(guest) not in ("", "ignored"):
+                self._suspend_ha(scene, guest)
+        self.rescues |= {rescue.guest.vmid: rescue for rescue in Triage(scene, self._ledger, {}).plan(scene.guests)}
+
+    def _suspend_ha(self, scene: Scene, guest: Guest) -> None:
+        with self._ledger.editing() as state:
+            affected = state.guests[guest.vmid]
+            affected.ha_state = affected.ha_state or scene.requested_state(guest)
+            affected.start = affected.ha_state == "started"
+        sid = sid_of(guest)
+        self._ledger.make(wording.item("suspend", f"HA for {sid}"), partial(ha_guests.take, self._api, scene.ha, sid))
