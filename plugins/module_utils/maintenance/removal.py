@@ -49,6 +49,22 @@ ARGUMENTS: dict[str, Any] = {
 _KEYS, _HOSTS = "/etc/pve/priv/authorized_keys", "/etc/pve/priv/known_hosts"
 
 
+def _remove_lines(machine: Machine, path: str, pattern: str) -> None:
+    text = machine.read(path) or ""
+    kept = "".join(line for line in text.splitlines(keepends=True) if not re.search(pattern, line.rstrip("\n")))
+    if kept != text:
+        write(machine.path(path), kept)
+
+
+def has_key(machine: Machine, node: str) -> bool:
+    return any(line.endswith(f" root@{node}") for line in (machine.read(_KEYS) or "").splitlines())
+
+
+def revoke_key(machine: Machine, node: str) -> None:
+    """Root's SSH key of a node opens all others, and a join only adds the new one (PVE/Cluster/Setup.pm)."""
+    _remove_lines(machine, _KEYS, rf" root@{re.escape(node)}$")
+
+
 class Removal:
     """C(others): all nodes that a recovery removes. With them, a local storage that no other node has is removed too."""
 
@@ -139,7 +155,7 @@ class Removal:
         for row in self.guests:
             title = located.title(row)
             if int(row["vmid"]) not in self.recover:
-                hint = "Migrate it before the node is shut down. If the node is dead, list the guest in recover"
+                hint = f"Migrate it before the node is shut down, or list it in recover. If the node is dead: {advice(self.node)}"
                 yield Finding("", f"{title} is still on {self.node}", hint)
                 continue
             yield from self.recovery.place(row)
@@ -156,7 +172,7 @@ class Removal:
         names = [f"osd.{number}" for number in self.daemons.osds]
         names += [f"the monitor {self.node}"] if self.daemons.monitor else []
         if not self.with_ceph:
-            hint = "Remove them first, see docs/ceph.md. If the node is dead, set ceph: true"
+            hint = f"Remove them first (docs/ceph.md), or set ceph: true. If the node is dead: {advice(self.node)}"
             yield Finding("ceph", f"Ceph has {listed(names)} on {self.node}", hint)
             return
         up = {int(one["osd"]) for one in self.ceph.command("osd dump")["osds"] if one["up"]}
@@ -191,11 +207,8 @@ class Removal:
         if self.member:
             with expected_votes.kept(self.machine, (corosync_status(self.machine)[1] or {}).get("total")):
                 self.api.client.delete(f"/cluster/config/nodes/{self.node}")
-        for path, name in (
-            (_KEYS, rf" root@{re.escape(self.node)}$"),
-            (_HOSTS, rf"^(?:\S+,)?{re.escape(self.node)}[, ]"),
-        ):
-            self._strike(path, name)
+        revoke_key(self.machine, self.node)
+        self._strike(_HOSTS, rf"^(?:\S+,)?{re.escape(self.node)}[, ]")
         if left := self._configs():
             raise ProxmoxError(f"{self.folder} was kept, because it now has {listed(left)}.", changed=True)
         if self.machine.lstat(self.folder):
@@ -223,10 +236,7 @@ class Removal:
         ceph_conf.edit(self.machine.root, change)
 
     def _strike(self, path: str, pattern: str) -> None:
-        text = self.machine.read(path) or ""
-        kept = "".join(line for line in text.splitlines(keepends=True) if not re.search(pattern, line.rstrip("\n")))
-        if kept != text:
-            write(self.machine.path(path), kept)
+        _remove_lines(self.machine, path, pattern)
 
     def summary(self) -> list[dict[str, Any]]:
         found = [self._recovered(row) for row in self.guests]

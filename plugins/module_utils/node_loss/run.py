@@ -13,6 +13,7 @@ from ..api.connection import Api
 from ..ceph.connection import Ceph
 from ..core import wording
 from ..guests.guest import Guest
+from ..maintenance.removal import has_key, revoke_key
 from ..node.machine import Machine
 from ..restores.session import Session
 from . import ha_guests, holds
@@ -92,6 +93,9 @@ class Recovery:
         """From the moment that the node is a member, HA would move guests to it and start those that are still there."""
         with self._ledger.editing() as state:
             state.rejoining |= dict.fromkeys(self._request.nodes, True)
+        for node in (node for node in scene.list_lost_nodes() if has_key(self._machine, node)):
+            change = wording.item("revoke", f"the SSH key on the old boot disk of {node}")
+            self._ledger.make(change, partial(revoke_key, self._machine, node))
         for guest in scene.guests.values():
             for node in scene.list_lost_nodes():
                 holds.pin(scene, self._ledger, guest, node)

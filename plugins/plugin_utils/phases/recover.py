@@ -231,6 +231,7 @@ def _describe(host: Host, result: Data) -> Iterator[Note]:
         hosts = [name for name in names if name in host.run.nodes]
         edits = inventory_edits.list_edits(written, hosts, node_names(host, "pve_recover_remove"), result)
         yield from (Note(f"Edit the inventory: {edit}.") for edit in edits)
+        yield Note("After these edits, run site.yml. It also adapts a QDevice to the new number of nodes.")
 
 
 def _is_site_variable(name: str) -> bool:

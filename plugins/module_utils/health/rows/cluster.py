@@ -10,6 +10,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ...core.lost_node import advice
 from ...node import shutdown_record
 from ..check import NEEDS_INVENTORY, Consumer, Context, Fault, Faults, Quiet, Rows, Severity
 
@@ -163,7 +164,7 @@ def pmxcfs(reading: Quorum, _context: Context) -> Faults:
     "node/{node}",
     Members,
     title="A node is offline",
-    advice="Check its power and network",
+    advice=f"Check its power and network. If it is lost: {advice('NODE')}",
     severity=Severity.CRITICAL,
     quiet=Quiet.NODE,
     explained_by=["member/{node}"],

@@ -9,6 +9,7 @@ import json
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import expected_votes
+from ansible_collections.baremetal.proxmox.plugins.module_utils.node_loss import farewell
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.ha.objects import HaResource
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.jobs import ReplicationJob
@@ -153,7 +154,10 @@ def test_a_node_with_a_new_boot_disk_keeps_what_has_survived(site):
         (103, "restore", "pve3"),
         (104, "keep", "pve3"),
     ]
+    site.write("priv/authorized_keys", "ssh-rsa A root@pve1\nssh-rsa B root@pve3\n")
     site.recover(**options)
+    assert site.read("priv/authorized_keys") == "ssh-rsa A root@pve1\n"
+    assert not site.recover(**options)["changed"]
     site.set_offline()
     site.rounds(6)
     assert site.node_of(101) != "pve3" and not site.runs(104) and site.record().rejoining == {"pve3": True}
@@ -213,3 +217,13 @@ def test_a_new_job_of_a_guest_that_has_moved_to_its_target_leads_back(site, monk
         assert "pve3 already has tank:vm-101-disk-0" in result["msg"] and site.writes == []
     else:
         assert site.job("101-0")["target"] == "pve3" and not site.run(start, config=config)["changed"]
+
+
+@pytest.mark.parametrize(("lost", "is_removed"), [(["pve3"], False), (["pve2", "pve3"], True)])
+def test_the_last_node_does_not_depend_on_a_qdevice(site, monkeypatch, lost, is_removed):
+    removals = []
+    monkeypatch.setattr(farewell, "corosync_status", lambda _machine: ([], {"qdevice": {"state": "A,V,NMW"}}))
+    monkeypatch.setattr(farewell.qdevice, "remove", lambda *_arguments: removals.append(site.read("corosync.conf")))
+    site.set_offline(*lost)
+    site.recover(nodes=lost, remove=lost)
+    assert ["pve3" in conf for conf in removals] == [False] * is_removed

@@ -97,7 +97,8 @@ def test_what_depends_on_it_is_told_first(api: StandIn) -> None:
     result = run(api)
     assert api.writes == []
     assert sorted(result["problems"]) == [
-        "VM 130 shop is still on pve3. Migrate it before the node is shut down. If the node is dead, list the guest in recover",
+        "VM 130 shop is still on pve3. Migrate it before the node is shut down, or list it in recover."
+        " If the node is dead: Run 'ansible-playbook playbooks/recover.yml -e pve_recover_node=pve3 --check'",
         "name: pve3 is online. Shut it down, and make sure that it never starts again as it is",
         "the backup job night only runs on pve3. Change or remove it first",
         "the storage nas only names pve3. Change or remove it first",
