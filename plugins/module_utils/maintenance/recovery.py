@@ -10,11 +10,13 @@ Moving the configuration is all that it takes (pve-docs, pvesr.adoc).
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from functools import cached_property
 from typing import Any
 
 from ..api.connection import Api
 from ..core.findings import Finding, listed
 from ..core.lost_node import advice
+from ..guests.cluster_view import ClusterView
 from ..guests.config import GuestConfig, Section
 from ..guests.devices import Disk
 from ..node.files import write
@@ -38,7 +40,10 @@ class Recovery:
     def __init__(self, api: Api, machine: Machine) -> None:
         self.api, self.machine = api, machine
         self.homes: dict[int, str] = {}
-        self._view = read_cluster(api, machine)
+
+    @cached_property
+    def _view(self) -> ClusterView:
+        return read_cluster(self.api, self.machine)
 
     def _read(self, guest: Guest) -> Section:
         return GuestConfig.from_file(self.machine.read(config_path(guest, guest["node"])) or "").current

@@ -358,7 +358,9 @@ class ReplicationJob(Resource):
         return last_copy.find_reason_to_keep(api, change.key, str(change.present.raw["target"]))
 
     def create(self, api: Any, change: Any, form: dict[str, Any]) -> None:
-        super().create(api, change, {**form, "target": choose_new_target(api, change.key, str(form["target"]))})
+        if "target" in form:
+            form = {**form, "target": choose_new_target(api, change.key, str(form["target"]))}
+        super().create(api, change, form)
 
     def delete(self, api: Any, change: Any, form: dict[str, Any]) -> None:
         api.delete(self.address(change.key), keep=bool(self._reason_to_keep(api, change)) or None)
