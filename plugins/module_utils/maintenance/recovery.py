@@ -16,13 +16,12 @@ from typing import Any
 from ..api.connection import Api
 from ..core.findings import Finding, listed
 from ..core.lost_node import advice
-from ..guests.cluster_view import ClusterView
 from ..guests.config import GuestConfig, Section
 from ..guests.devices import Disk
+from ..guests.storages import Storage, read_storages
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.guests import located
-from ..resources.guests.reading.cluster import read_cluster
 from . import config_text, homes, signs_of_life
 
 # A row of GET /cluster/resources
@@ -42,8 +41,8 @@ class Recovery:
         self.homes: dict[int, str] = {}
 
     @cached_property
-    def _view(self) -> ClusterView:
-        return read_cluster(self.api, self.machine)
+    def _storages(self) -> dict[str, Storage]:
+        return read_storages(self.api)
 
     def _read(self, guest: Guest) -> Section:
         return GuestConfig.from_file(self.machine.read(config_path(guest, guest["node"])) or "").current
@@ -56,17 +55,20 @@ class Recovery:
             title, config = located.title(guest), self._read(guest)
             owners |= dict.fromkeys(signs_of_life.list_guest_addresses(config), title)
             if not config.is_template:
-                signs += signs_of_life.of_images(self.machine, title, config, self._view.storages)
+                signs += signs_of_life.of_images(self.machine, title, config, self._storages)
         return signs + signs_of_life.of_addresses(self.machine, owners)
 
     def _list_missing_storages(self, node: str, config: Section) -> list[str]:
-        shared = homes.list_shared_storages(self._view, config)
-        return sorted(name for name in shared if not self._view.get_storage(name).is_defined_for(node))
+        used = (self._storages.get(disk.storage) for disk in config.disks_with_memory_state.values())
+        return sorted({one.name for one in used if one and one.is_shared and not one.is_defined_for(node)})
+
+    def _list_hosts(self) -> Iterator[str]:
+        yield self.machine.hostname
+        yield from sorted(str(row["node"]) for row in self.api.get("/nodes") if row["status"] == "online")
 
     def _place_shared(self, guest: Guest, config: Section) -> Iterator[Finding]:
         """This node, unless only others have the guest's storages."""
-        others = sorted(filter(self._view.is_online, set(self._view.nodes) - {guest["node"]}))
-        for node in (self.machine.hostname, *others):
+        for node in self._list_hosts():
             if not self._list_missing_storages(node, config):
                 self.homes[int(guest["vmid"])] = node
                 return
