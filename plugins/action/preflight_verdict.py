@@ -50,7 +50,7 @@ class ActionModule(ActionBase):
                 "declared": {key: plain(own.get(variable, {})) for key, variable in FALLBACK.items()},
             }
         ceph_hosts = [name for name in arguments["rack"] if hostvars[name].get("pve_ceph_osds")]
-        machines = verdict.machines(results, ceph_hosts, arguments["ceph_fsids"], arguments["ceph_osds"])
+        machines = verdict.machines(results, ceph_hosts, arguments["ceph_fsids"], arguments.get("ceph_osds"))
         outcome = verdict.judge(machines, arguments["in_service"])
         summaries = {machine.name: report.summary(machine) for machine in machines}
         answer = {**outcome.as_dict(), "machines": summaries}

@@ -140,7 +140,7 @@ def _volume_group(one: FileSystem, disk: Disk, exists: bool) -> Iterator[Activat
 
 
 def _file_system(disks: Disks, one: FileSystem, held: Sequence[Disk], node: str) -> Iterator[Mount | Finding]:
-    entry = next(entry for entry in held[0].contents if entry.get("type") == one.kind)
+    entry, *_others = (entry for entry in held[0].contents if entry.get("type") == one.kind)
     uuid, place = entry.get("uuid"), disks.machine.path(one.path)
     twins = [disk.name for disk in disks.all.values() if any(part.get("uuid") == uuid for part in disk.contents)]
     # by an interrupted run, or by the user

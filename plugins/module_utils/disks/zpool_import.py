@@ -10,7 +10,7 @@ The pool is named by its GUID, because other disks may hold a pool of the same n
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from ..ceph.osd.disks import Disk, Disks
@@ -87,7 +87,7 @@ def plan(disks: Disks, pool: FileSystem) -> Iterator[Import | Finding]:
             yield replace(pool.finding("devices", problem, "The next run compares its disks"), warning=True)
 
 
-def _refusal(machine: Machine, pool: FileSystem, guid: str, held: list[Disk]) -> Finding | None:
+def _refusal(machine: Machine, pool: FileSystem, guid: str, held: Sequence[Disk] = ()) -> Finding | None:
     """What ZFS has against the import (show_import in cmd/zpool/zpool_main.c)."""
     try:
         text = machine.cli.run(SCAN, timeout=300).stdout

@@ -66,7 +66,7 @@ def lost(reading: Lost, _context: Context) -> Faults:
         text = f"{reading.title} is a linked clone of {reading.template}, and lacks its base {volumes}"
         yield Fault(text, {"vmid": reading.vmid}, hint)
         return
-    storage = next(iter(reading.volumes.values())).partition(":")[0]
+    storage = min(reading.volumes.values()).partition(":")[0]
     hint = (
         f"Look for a copy with 'pvesm list {storage} --vmid {reading.vmid}' on the other nodes. Without one, run restore.yml"
         f" with '-e pve_restore_guests={reading.vmid}', which says how to confirm the replacement"
