@@ -10,8 +10,8 @@ from ansible_collections.baremetal.proxmox.tests.infra.test_pair import ADDRESSE
 # The most that a run without changes may cost. On each host, one execution reads it and one compares it. In a guest with packages
 # or a shared address, one looks for Python and one does the rest.
 EXECUTIONS = 2
-# Guests cost a call each, and two for their node
-API_CALLS = 72
+# Guests cost a call each. Their health checks ask each node for its containers, its tasks and the volumes of some storages.
+API_CALLS = 89
 
 
 def api_calls() -> int:
