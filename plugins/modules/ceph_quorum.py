@@ -14,6 +14,7 @@ short_description: Restore the quorum of Ceph's monitors after most of them are 
 description:
   - Removes the monitors of dead nodes from the map of this node's monitor, restarts it, and waits until it is in quorum.
     A copy of its store is kept in C(/var/lib/ceph/set-aside).
+  - Then marks the OSDs of the dead nodes down, which Ceph would take 15 minutes to notice with only one host left.
   - Run it on all surviving nodes at the same time, in one task. Each monitor has to wait for the others.
   - Does nothing on a node without a monitor, if the monitors have quorum, or if they get it once all survivors run.
   - Refuses if the address of a monitor in O(without) still answers.

@@ -43,6 +43,7 @@ MONMAP = commands.Command(
 )
 REMOVE = commands.Command(("monmaptool",), ("path",), {"name": commands.value("--rm")})
 COPY = commands.Command(("cp", "--archive", "--no-target-directory"), ("source", "target"))
+OSD = commands.Command(("ceph", "--connect-timeout", "60", "--format", "json", "osd"), ("verb",), rest="numbers")
 _ANSWER_SECONDS = 30
 
 
@@ -76,7 +77,7 @@ def local_monitors(machine: Machine) -> list[str]:
 
 
 class Survivor:
-    """A monitor of this node. Its mark names the copy of its store, from before it is stopped until it has quorum."""
+    """A monitor of this node. Its mark names the copy of its store, from before it is stopped until all is done."""
 
     def __init__(self, machine: Machine, ident: str, deadline: Callable[[float], Deadline] = Deadline) -> None:
         self.machine = machine
@@ -144,6 +145,14 @@ class Survivor:
         except Timeout as error:
             error.hint = "Most of these monitors have to run with the new map. Run this on all of their nodes at once."
             raise
+
+    def mark_osds_down(self, dead: Collection[str]) -> None:
+        """Ceph needs the reports of two hosts, or else waits for 15 minutes. An OSD that runs marks itself up again."""
+        rows = json.loads(self.machine.cli.run(OSD, verb="metadata", timeout=120).stdout)
+        if numbers := [row["id"] for row in rows if row.get("hostname", "").partition(".")[0] in dead]:
+            self.machine.cli.run(OSD, verb="down", numbers=numbers, timeout=120)
+
+    def finish(self) -> None:
         self.machine.path(self._mark).unlink(missing_ok=True)
 
     def _status(self) -> MonitorMap | None:

@@ -54,12 +54,15 @@ class CephQuorum(Operation):
         removed = sorted({name for names in maps.values() for name in names if name in without})
         changes = [Change("remove", f"monitor {name} from Ceph's monitor map") for name in removed]
         changes += [Change("restart", f"monitor {ident}") for ident in maps]
+        changes += [Change("mark down", f"the OSDs of {listed(without)}")] if maps else []
         copies = []
         if survivors and not module.check_mode:
             recording.announce("restore the quorum of Ceph's monitors")
             copies = [survivor.remove(without) for survivor in survivors]
             for survivor in survivors:
                 survivor.wait_for_quorum(module.params["timeout"])
+                survivor.mark_osds_down(without)
+                survivor.finish()
         after = {ident: [name for name in names if name not in without] for ident, names in maps.items()}
         result = {"changed": bool(maps), "removed": removed, "copies": copies, "diff": {"before": maps, "after": after}}
         return Declared(result, *changes)
@@ -89,6 +92,7 @@ short_description: Restore the quorum of Ceph's monitors after most of them are 
 description:
   - Removes the monitors of dead nodes from the map of this node's monitor, restarts it, and waits until it is in quorum. A copy
     of its store is kept in C(/var/lib/ceph/set-aside).
+  - Then marks the OSDs of the dead nodes down, which Ceph would take 15 minutes to notice with only one host left.
   - Run it on all surviving nodes at the same time, in one task. Each monitor has to wait for the others.
   - Does nothing on a node without a monitor, if the monitors have quorum, or if they get it once all survivors run.
   - Refuses if the address of a monitor in O(without) still answers.

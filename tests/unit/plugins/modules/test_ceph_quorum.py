@@ -44,7 +44,9 @@ class Monitors(Cli):
         argv = command.argv(given)
         if argv[:2] == ["systemctl", "show"]:
             return super().run(command, **given)
-        if argv[0] == "ceph":
+        if argv[-2:] == ["osd", "metadata"]:
+            return Output(argv, 0, json.dumps([{"id": one, "hostname": f"pve{one}"} for one in (1, 2, 3)]))
+        if argv[:2] == ["ceph", "--admin-daemon"]:
             return Output(argv, 0, self._status(argv))
         if argv[:2] == ["monmaptool", "--print"]:
             names = enumerate(self._file(argv[2]).read_text().split())
@@ -119,13 +121,14 @@ def test_dead_monitors_are_removed_once(world):
         f"{MONMAP} --inject-monmap SCRATCH/monmap",
         f"systemctl reset-failed {UNIT}.service",
         f"systemctl start {UNIT}.service",
+        "ceph --connect-timeout 60 --format json osd down 2 3",
     ]
     assert result["diff"] == predicted["diff"] == {"before": {"pve1": ["pve1", *DEAD]}, "after": {"pve1": ["pve1"]}}
     assert (result["removed"], copies(world)) == (DEAD, ["pve1 pve2 pve3"])
-    assert (run(world)["changed"], len(world.cli.done)) == (False, 9)
+    assert (run(world)["changed"], len(world.cli.done)) == (False, 10)
 
 
-@pytest.mark.parametrize("call", range(1, 10))
+@pytest.mark.parametrize("call", range(1, 11))
 def test_killed_run_is_completed(world, call):
     world.cli.kill_at = call
     with pytest.raises(Killed):
