@@ -14,6 +14,9 @@ from . import paths, pvefiles
 _FRESH = 5.0
 _known: dict[tuple[str, str], tuple[float, Any]] = {}
 _lock = threading.Lock()
+# Seconds until a question counts as unanswered
+_PATIENCE = 10.0
+_open: dict[str, tuple[float, threading.Thread, dict[str, Any]]] = {}
 
 
 def online() -> list[str]:
@@ -28,6 +31,19 @@ def ask(path: str) -> dict[str, Any]:
     with ThreadPoolExecutor(max_workers=max(1, len(nodes))) as pool:
         answers = dict(zip(nodes, pool.map(lambda node: _remembered(node, path), nodes), strict=True))
     return {node: data for node, data in answers.items() if data is not None}
+
+
+def ask_briefly(path: str) -> dict[str, Any]:
+    """The same, but empty while the question hangs, as one about a dead CephFS does. Proxmox never waits for pvestatd."""
+    with _lock:
+        if path not in _open or not _open[path][1].is_alive():
+            found: dict[str, Any] = {}
+            thread = threading.Thread(target=lambda: found.update(ask(path)), daemon=True)
+            thread.start()
+            _open[path] = (time.monotonic() + _PATIENCE, thread, found)
+        end, thread, answers = _open[path]
+    thread.join(max(0.0, end - time.monotonic()))
+    return dict(answers)
 
 
 def _remembered(node: str, path: str) -> Any:

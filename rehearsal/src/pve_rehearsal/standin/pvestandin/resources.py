@@ -47,7 +47,7 @@ def storage(name: str, section: Section, on: str) -> dict[str, Any]:
     }
     if report := last_reports.recent(on):
         return {**entry, "status": "available", "disk": report["used"], "maxdisk": report["size"]["maxdisk"]}
-    for known in peers.ask("/storage").get(on, []):
+    for known in peers.ask_briefly("/storage").get(on, []):
         if known["storage"] == name and known["active"]:
             entry |= {"status": "available", "disk": known["used"], "maxdisk": known["total"]}
     return entry
