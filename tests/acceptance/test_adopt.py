@@ -19,6 +19,8 @@ PAGE = ROOT / "docs/adopt.md"
 BY_HAND = r"""
 printf 'name: nas\nbios: ovmf\nargs: -cpu host,kvm=off\nscsi1: /dev/sdz,size=976762584K\nboot: c\nbootdisk: scsi1\n' \
   > /etc/pve/qemu-server/300.conf
+mkdir -p /srv/guests/images/301
+truncate -s 1G /srv/guests/images/301/vm-301-disk-0.raw
 printf 'arch: amd64\nhostname: vpn\nostype: debian\nrootfs: guests:301/vm-301-disk-0.raw,size=1G\nlxc.cap.drop:\n' \
   > /etc/pve/lxc/301.conf
 pveceph pool create plain --add_storages 1

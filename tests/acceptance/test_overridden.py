@@ -32,8 +32,8 @@ pvesh create /cluster/sdn/zones --zone lab --type simple
 for id in lab1 unused; do pvesh create /cluster/sdn/vnets --vnet $id --zone lab; done
 pvesh set /cluster/sdn
 for id in web unused; do pvesh create /cluster/firewall/groups --group $id; done
+pvesh set /nodes/pve1/qemu/110/config --scsi3 archive2:1,format=qcow2
 cat >> /etc/pve/nodes/pve1/qemu-server/110.conf <<END
-scsi3: archive2:110/vm-110-disk-3.qcow2,size=1G
 usb0: mapping=gpu
 net3: virtio=BC:24:11:00:00:03,bridge=lab1
 END
