@@ -1,0 +1,159 @@
+"""playbooks/recover.yml with real corosync and Ceph. Each test continues the one before."""
+
+from __future__ import annotations
+
+import json
+
+import builds
+import pytest
+from ceph_under_test import Ceph, wait_for
+from site_under_test import Site
+
+pytestmark = pytest.mark.usefixtures("impatient_ssh")
+
+BUILD = builds.DEMO
+NODES = ["pve1", "pve2", "pve3"]
+# Outside of the inventory, on pve3: VMs on Ceph and on its data disk
+ON_CEPH, ON_DATA_DISK = 140, 141
+IMAGE = f"/mnt/pve/scratch/images/{ON_DATA_DISK}/vm-{ON_DATA_DISK}-disk-0.raw"
+MARKER = "written before the loss"
+OBJECTS, OBJECT_BYTES = range(16), 4 << 20
+
+
+@pytest.fixture(name="ceph", scope="module")
+def fixture_ceph(rack):
+    return Ceph(Site(rack))
+
+
+@pytest.fixture(name="containers", scope="module")
+def fixture_containers(ceph):
+    """Those that run on pve3. Each has a marker, and all guests have a backup except the VM on the data disk."""
+    found = [vmid for vmid, one in guests(ceph).items() if (one["node"], one["status"]) == ("pve3", "running")]
+    assert found
+    for vmid in found:
+        ceph.run("pve3", f"pct exec {vmid} -- sh -c 'echo {MARKER} > /root/marker'")
+    for node in NODES[1:]:
+        vmids = [str(vmid) for vmid, one in guests(ceph).items() if one["node"] == node]
+        ceph.run(node, f"vzdump {' '.join(vmids)} --storage pbs")
+    ceph.run("pve3", f"qm create {ON_CEPH} --name shared --memory 64 --scsi0 vms:0.01 && qm start {ON_CEPH}")
+    ceph.run("pve3", f"qm create {ON_DATA_DISK} --name local --memory 64 --scsi0 scratch:0.01")
+    ceph.run("pve3", f"echo {MARKER} | dd of={IMAGE} conv=notrunc,fsync && qm start {ON_DATA_DISK}")
+    ceph.run("pve1", f"head -c {OBJECT_BYTES} /dev/urandom > /root/object")
+    for number in OBJECTS:
+        ceph.run("pve1", f"rados -p vms put object-{number} /root/object")
+    return found
+
+
+def guests(ceph):
+    rows = json.loads(ceph.run("pve1", "pvesh get /cluster/resources --type vm --output-format json"))
+    return {int(row["vmid"]): row for row in rows}
+
+
+def online(ceph):
+    members = json.loads(ceph.run("pve1", "cat /etc/pve/.members"))["nodelist"]
+    return {name: member["id"] for name, member in members.items() if member["online"]}
+
+
+def osds(ceph):
+    return {row["osd"]: row for row in ceph.json("osd", "dump")["osds"]}
+
+
+def recover(ceph, *arguments, nodes="pve3", confirm=True, **variables):
+    variables |= {"node": nodes, **({"confirm": nodes} if confirm else {})}
+    words = [word for name, value in variables.items() for word in ("-e", f"pve_recover_{name}={value}")]
+    run = ceph.site.play(*words, *arguments, playbook="recover.yml")
+    print(run.output)
+    return run
+
+
+def assert_markers(ceph, containers):
+    for vmid in containers:
+        node = guests(ceph)[vmid]["node"]
+        assert ceph.site.run(node, ["pct", "exec", str(vmid), "--", "cat", "/root/marker"]).strip() == MARKER
+
+
+def assert_converged(ceph, tmp_path):
+    ceph.site.converge()
+    file = tmp_path / "plan.json"
+    ceph.site.converge("-e", f"pve_plan_file={file}", playbook="plan.yml")
+    assert [line for line in json.loads(file.read_text()) if line["action"] != "note"] == []
+
+
+def test_a_node_that_is_only_cut_off_is_refused(ceph, containers):
+    ceph.run("pve3", "systemctl stop corosync")
+    wait_for(lambda: "pve3" not in online(ceph), "the loss of pve3", 60)
+    recover(ceph).assert_refused("pve3", role="pve_recover")
+    assert {guests(ceph)[vmid]["node"] for vmid in (*containers, ON_CEPH)} == {"pve3"}
+    ceph.run("pve3", "systemctl start corosync")
+    wait_for(lambda: "pve3" in online(ceph) and guests(ceph)[ON_CEPH]["status"] == "running", "its return", 120)
+
+
+def test_the_guests_of_a_dead_node_come_back(ceph, containers):
+    own = ceph.json("osd", "ls-tree", "pve3")
+    ceph.run("pve1", "ceph config set mon mon_osd_down_out_interval 10")
+    ceph.site.rack.cut("pve3")
+    wait_for(lambda: not any(osds(ceph)[number]["in"] for number in own), "the end of its OSDs", 180)
+    ceph.run("pve1", "ceph config rm mon mon_osd_down_out_interval")
+    assert recover(ceph).code == 0
+    wait_for(lambda: {guests(ceph)[vmid]["status"] for vmid in (*containers, ON_CEPH)} == {"running"}, "the guests", 60)
+    assert [vmid for vmid, one in guests(ceph).items() if one["node"] == "pve3"] == [ON_DATA_DISK]
+    assert_markers(ceph, containers)
+
+
+def test_a_node_with_a_new_boot_disk_is_taken_back(ceph, containers, tmp_path):
+    before, own = osds(ceph), ceph.json("osd", "ls-tree", "pve3")
+    number = json.loads(ceph.run("pve1", "cat /etc/pve/.members"))["nodelist"]["pve3"]["id"]
+    fingerprint = ceph.site.rack.reinstall("pve3")
+    recover(ceph).assert_refused("pve3", "pve_recover_host_key", fingerprint)
+    assert recover(ceph, host_key=fingerprint).code == 0
+
+    assert online(ceph)["pve3"] == number
+    assert {one: (row["uuid"], row["up"], row["in"]) for one, row in osds(ceph).items()} == {
+        one: (row["uuid"], 1, 1) for one, row in before.items()
+    }
+    assert sorted(ceph.json("quorum_status")["quorum_names"]) == NODES
+    # With three copies on three hosts, a refill would have sent all objects to pve3
+    counters = [ceph.json("tell", f"osd.{one}", "perf", "dump")["osd"] for one in own]
+    assert sum(one["subop_push_in_bytes"] for one in counters) < len(OBJECTS) * OBJECT_BYTES / 4
+    stored = sum(row["kb_used_data"] << 10 for row in ceph.json("osd", "df")["nodes"] if row["id"] in own)
+    assert stored >= len(OBJECTS) * OBJECT_BYTES
+    ceph.run("pve3", "rados -p vms get object-0 /root/object")
+
+    assert ceph.run("pve3", f"head -n 1 {IMAGE}").strip() == MARKER
+    assert "running" in ceph.run("pve3", f"qm status {ON_DATA_DISK}")
+    assert_markers(ceph, containers)
+    assert_converged(ceph, tmp_path)
+
+
+def test_a_damaged_monitor_is_created_anew(ceph):
+    store = "/var/lib/ceph/mon/ceph-pve2/store.db"
+    ceph.run("pve2", f"systemctl stop ceph-mon@pve2 && shred --exact -n 1 {store}/*.sst {store}/MANIFEST-*")
+    ceph.site.play(playbook="ceph.yml").assert_refused(
+        "ceph-mon@pve2", "playbooks/recover.yml", "pve_recover_node=pve2"
+    )
+    assert recover(ceph, "--check", nodes="pve2", confirm=False).code == 0
+    assert "pve2" not in ceph.json("quorum_status")["quorum_names"]
+    assert recover(ceph, nodes="pve2").code == 0
+    assert sorted(ceph.json("quorum_status")["quorum_names"]) == NODES
+    ceph.run("pve2", "ls /var/lib/ceph/set-aside/mon-pve2-*/store.db")
+
+
+def test_two_of_three_nodes_never_return(ceph, containers):
+    """The erasure-coded pool has lost two of its three parts, so the nodes are not removed."""
+    lost = ",".join(NODES[1:])
+    for node in NODES[1:]:
+        ceph.site.rack.cut(node)
+    wait_for(lambda: list(online(ceph)) == ["pve1"], "the loss of both", 60)
+    # A restore asks for the status of all storages, which hangs on these
+    ceph.run("pve1", "pvecm expected 1 && sleep 2")
+    for storage in ("cephfs", "vms", "archive"):
+        ceph.run("pve1", f"pvesm set {storage} --disable 1")
+    recover(ceph, nodes=lost, remove=lost).assert_refused("ceph", "min_size")
+
+    status = ceph.json("quorum_status")
+    assert status["quorum_names"] == [one["name"] for one in status["monmap"]["mons"]] == ["pve1"]
+    ceph.run("pve1", "ls /var/lib/ceph/set-aside/mon-pve1-copy-*/store.db")
+    running = [number for number, row in osds(ceph).items() if row["up"]]
+    assert (sorted(running), len(osds(ceph))) == (sorted(ceph.json("osd", "ls-tree", "pve1")), 6)
+    assert {guests(ceph)[vmid]["node"] for vmid in containers} == {"pve1"}
+    assert_markers(ceph, containers)
