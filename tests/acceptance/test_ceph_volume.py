@@ -101,6 +101,22 @@ def test_an_osd_without_its_directory_is_activated(ceph):
     assert running(ceph) == [0, 1]
 
 
+def test_the_osds_of_a_reinstalled_node_are_taken_back(ceph):
+    """The monitor has to stay, so the test removes what a new installation lacks."""
+    before = {number: row["uuid"] for number, row in rows(ceph).items()}
+    units = "/etc/systemd/system/multi-user.target.wants/ceph-volume@lvm-*"
+    ceph.run(NODE, "systemctl disable --runtime --now ceph-osd@0 ceph-osd@1")
+    ceph.run(NODE, f"umount /var/lib/ceph/osd/ceph-? && rmdir /var/lib/ceph/osd/ceph-? && rm {units}")
+    ceph.run(NODE, "lsblk --list --noheadings -o TYPE,NAME | sed -n 's/^crypt *//p' | xargs -n 1 cryptsetup close")
+    ceph.run(NODE, "vgchange --activate n")
+    wait_for(lambda: running(ceph) == [], "the end of both OSDs", SECONDS)
+    ceph.run(NODE, "rm /etc/ceph/ceph.conf")
+    assert converged(ceph, config=both(ceph), take_back_from=NODE) == ["start", "start"]
+    assert {number: row["uuid"] for number, row in rows(ceph).items()} == before
+    assert (running(ceph), decrypted(ceph), len(ceph.run(NODE, f"ls {units}").split())) == ([0, 1], 2, 2)
+    assert_data_is_whole(ceph)
+
+
 def test_a_kill_between_two_osds_of_a_disk_is_continued(ceph):
     config = [{"device": device(ceph, DOUBLE), "osds_per_device": 2}]
     second = "until pgrep -f -- '[-]-mkfs.* -i 3 '; do sleep 0.5; done"

@@ -180,6 +180,39 @@ def test_gathered_storage_changes_nothing(site: Site) -> None:
     assert storage(site, *items.values()).get("changes") == []
 
 
+def test_a_reinstalled_node_takes_its_disks_back(site: Site) -> None:
+    config = [
+        {"name": "thin", "type": "lvmthin", "devices": [disk(site, 0)]},
+        {"name": "fast", "type": "btrfs", "raidlevel": "mirror", "devices": [disk(site, 1), disk(site, 2)]},
+        {"name": "plain", "type": "ext4", "devices": [disk(site, 3)]},
+        pool(site, "grow", 8, 9, 10, 11, raidlevel="raid10"),
+    ]
+    files = ["/dev/thin/volume", "/mnt/pve/fast/images/file", "/mnt/pve/plain/images/file", "/grow/file"]
+    write = "lvcreate -qV 8M -n volume thin/thin; mkdir -p /mnt/pve/fast/images /mnt/pve/plain/images"
+    site.run(
+        NODE, ["sh", "-ec", f'{write}; for file; do echo survivor > "$file"; done; sync; zpool sync', "sh", *files]
+    )
+    site.rack.reinstall(NODE)
+    site.rack.exec(NODE, ["tar", "-xzC", "/root"], check=True, input=archive())
+    # as if LVM was installed after the boot
+    site.run(NODE, ["vgchange", "--activate", "n", "thin"])
+
+    assert_refused(storage(site, *config), "grow", "plain")
+    assert_refused(storage(site, *config, take_back_from="pve2"), "thin", "grow", "last used by pve1")
+    assert_refused(storage(site, {**config[2], "name": "other"}, take_back_from=NODE), "/mnt/pve/plain")
+    predicted = storage(site, *config, check=True, take_back_from=NODE)
+    done = storage(site, *config, take_back_from=NODE)
+    assert done.get("changes") == predicted["changes"], done
+    # Without the cluster's configuration, the storages are added too
+    actions = [one["action"] for one in done["changes"] if one["action"] != "add"]
+    assert actions == ["activate", "mount", "mount", "import"]
+    assert storage(site, *config, take_back_from=NODE).get("changes") == []
+    site.rack.reboot(NODE)
+    assert storage(site, *config[:3]).get("changes") == []
+    site.run(NODE, ["sh", "-c", "lvchange --activate y thin/volume; zpool list grow || zpool import grow"])
+    assert site.run(NODE, ["head", "-qn1", *files]).split() == ["survivor"] * 4
+
+
 def test_the_fakes_of_lvm_and_zfs_agree_with_the_programs(site: Site) -> None:
     """It comes last, because it needs the last two disks."""
     wipe = 'zpool destroy grow; for disk; do wipefs -aq "$disk-part1"; wipefs -aq "$disk"; done; udevadm settle'
