@@ -193,6 +193,7 @@ def test_a_reinstalled_node_takes_its_disks_back(site: Site) -> None:
         NODE, ["sh", "-ec", f'{write}; for file; do echo survivor > "$file"; done; sync; zpool sync', "sh", *files]
     )
     site.rack.reinstall(NODE)
+    site.rack.trust()
     site.rack.exec(NODE, ["tar", "-xzC", "/root"], check=True, input=archive())
     # as if LVM was installed after the boot
     site.run(NODE, ["vgchange", "--activate", "n", "thin"])
