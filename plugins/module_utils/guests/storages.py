@@ -189,6 +189,12 @@ def read_node_storages(api: Api, node: str) -> dict[str, NodeStorage]:
     return {row["storage"]: NodeStorage.from_status(node, row) for row in rows}
 
 
+def read_guest_storages(api: Api, node: str) -> dict[str, NodeStorage]:
+    """Return those that can hold volumes. Proxmox then leaves out a CephFS, which hangs while its Ceph is down."""
+    rows = api.get(f"/nodes/{node}/storage", enabled=True, content="images,rootdir")
+    return {row["storage"]: NodeStorage.from_status(node, row) for row in rows}
+
+
 def is_inactive(api: Api, node: str, storage: str) -> bool:
     """Ask the node. Without an answer, the storage counts as active, and its use shows the error."""
     try:

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -14,7 +14,7 @@ from ..ceph.connection import Ceph
 from ..cluster import qdevice
 from ..cluster.membership import corosync_status
 from ..core import wording
-from ..core.changes import refuse
+from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed
 from ..core.history import recording
 from ..guests.guest import Guest
@@ -25,6 +25,12 @@ from .ledger import Ledger, despite_lost_answers
 from .parking import FOLDER, Parking
 from .rescue import LEAVE_TO_HA, STAY, Rescue
 from .scene import Scene, sid_of
+
+
+def _refuse(findings: Iterable[Finding]) -> None:
+    """The guests may have been recovered by now."""
+    if problems := [str(one).rstrip(".") for one in findings if not one.warning]:
+        raise ProxmoxError(f"The removal is refused: {'. '.join(problems)}.", problems=problems)
 
 
 class Farewell:
@@ -73,7 +79,7 @@ class Farewell:
             obstacles = (one for one in findings if not one.warning)
             ledger.findings += [replace(one, path="the removal will be refused", warning=True) for one in obstacles]
         else:
-            refuse([one for one in findings if not one.warning])
+            _refuse(findings)
         ledger.findings += [one for one in findings if one.warning]
         self._give_up_guests(parking)
         for removal in removals:
@@ -86,7 +92,7 @@ class Farewell:
     def _remove(self, node: str) -> None:
         """Read again, because the removal of another node has changed what names this one."""
         removal = self._prepare(node)
-        refuse([one for one in removal.dependents() if not one.warning])
+        _refuse(removal.dependents())
         removal.apply()
 
     def _give_up_guests(self, parking: Parking) -> None:

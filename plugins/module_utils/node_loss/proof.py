@@ -13,6 +13,7 @@ from ..cluster.membership import Membership
 from ..core.errors import ProxmoxError
 from ..core.findings import Finding, listed, missing
 from ..maintenance import answers, signs_of_life
+from ..node.machine import MARKS
 from ..resources.backups.catalog import reason
 from .scene import Scene
 
@@ -65,7 +66,10 @@ class Silence:
         except ProxmoxError as error:
             signs, self.is_ceph_silent = [], True
             yield Finding("", f"Ceph does not answer: {reason(error)}", warning=True)
-        hint = f"{signs_of_life.TURN_IT_OFF}. Ceph takes up to a minute to notice that"
+        if any(name.startswith("ceph-quorum-") for name in self._scene.machine.listdir(MARKS)):
+            # ceph_quorum was interrupted before it could tell Ceph what it has missed
+            signs, self.is_ceph_silent = [], True
+        hint = f"{signs_of_life.TURN_IT_OFF}. Ceph takes a minute to notice that, or 15 with only one other host"
         yield from self._refuse(signs + self._of_images(), hint)
 
     def _refuse(self, signs: list[str], hint: str) -> Iterator[Finding]:

@@ -8,13 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cache, cached_property, partial
 from typing import Any
 
 from ..api.connection import Api
 from ..cluster.membership import read_membership
+from ..guests.cluster_view import ClusterView
 from ..guests.config import Section
 from ..guests.guest import Guest
+from ..guests.lazy import LazyLookup
+from ..guests.storages import read_guest_storages
 from ..health.guests import down
 from ..health.guests.survey import Survey
 from ..health.sources.probe import Probe
@@ -51,12 +54,26 @@ class Request:
         return not is_excluded and (self.names(guest) or not self.guests)
 
 
+def _read_view(api: Api, machine: Machine) -> ClusterView:
+    """A storage that hangs stops pvestatd. The cluster then knows neither the status of that node nor that of its storages."""
+    view, members = read_cluster(api, machine), read_membership(machine).members
+    online = {name for name, member in members.items() if member.online}
+    nodes = {name: replace(node, status="online") if name in online else node for name, node in view.nodes.items()}
+    storages = cache(partial(read_guest_storages, api))
+
+    def is_inactive(place: tuple[str, str]) -> bool:
+        storage = storages(place[0]).get(place[1])
+        return storage is not None and not storage.is_active
+
+    return replace(view, nodes=nodes, inactive_storages=LazyLookup(is_inactive))
+
+
 class Scene:
     """Each answer is read once. C(reviving_storages): those that only work after a repair that a preview does not make."""
 
     def __init__(self, api: Api, machine: Machine, request: Request) -> None:
         self.api, self.machine, self.request = api, machine, request
-        self.view = read_cluster(api, machine)
+        self.view = _read_view(api, machine)
         self.reviving_storages: set[str] = set()
         self._jobs: dict[str, list[Job]] = {}
         self._survey = Survey(Probe(machine, client=api.client))

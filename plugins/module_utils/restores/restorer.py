@@ -267,7 +267,7 @@ class Restorer:
     def _volumes(self, entry: Entry) -> list[str]:
         """With the VMID of the entry, on the storages of its node that answer."""
         found = []
-        for row in self.api.get(f"/nodes/{entry.node}/storage", enabled=True):
+        for row in self.api.get(f"/nodes/{entry.node}/storage", enabled=True, content="images,rootdir"):
             if is_on(row.get("active")) and {"images", "rootdir"} & generic(row.get("content")):
                 rows = self.api.get(f"/nodes/{entry.node}/storage/{row['storage']}/content", vmid=entry.vmid)
                 own = (one for one in rows if str(one.get("vmid")) == str(entry.vmid))

@@ -17,7 +17,7 @@ from ..core.findings import Finding, Invalid, expected, missing
 from ..guests import storage_types
 from ..guests.guest import KINDS
 from ..guests.lazy import LazyLookup
-from ..guests.storages import FreeSpace, read_node_storages
+from ..guests.storages import FreeSpace, read_guest_storages, read_node_storages
 from ..guests.volume_id import VolumeId
 from ..resources.backups.catalog import Backup, Catalog
 from ..resources.backups.saved import Saved, Volume
@@ -71,7 +71,8 @@ class Space:
 
     def __init__(self, api: Api, catalog: Catalog, *, checked: bool = True, strict: bool = False) -> None:
         self.api, self.catalog, self.checked, self.strict = api, catalog, checked, strict
-        self._enabled = LazyLookup(partial(read_node_storages, api))
+        self._enabled = LazyLookup(partial(read_guest_storages, api))
+        self._all_enabled = LazyLookup(partial(read_node_storages, api))
         self._space = FreeSpace()
 
     def findings(self, node: str, backup: Backup, saved: Saved, layout: Layout) -> Iterator[Finding]:
@@ -80,6 +81,8 @@ class Space:
         if saved.type == "lxc":
             yield from self._unfit_for_container(saved, layout)
         kind, enabled = KINDS[saved.type], self._enabled.get(node)
+        if not enabled.keys() >= set(layout.storages):
+            enabled = self._all_enabled.get(node)
         for storage in layout.storages:
             status = enabled.get(storage)
             if status is None:

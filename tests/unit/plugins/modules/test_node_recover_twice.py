@@ -152,3 +152,21 @@ def test_the_node_of_a_restore_dies_too(site, monkeypatch):
     assert "has to wait for pve2" in " ".join(site.recover()["warnings"])
     site.recover(nodes=["pve2", "pve3"])
     assert (site.node_of(103), site.runs(103), site.config(103)["name"]) == ("pve1", True, "wiki")
+
+
+def test_a_storage_that_hangs_holds_up_no_other(site, monkeypatch):
+    def send(method, path, params, timeout):
+        asks_all = path.endswith("/status") or (path.endswith("/storage") and "content" not in params)
+        assert not (asks_all and path.startswith("/nodes/") and "/storage" in path), f"{path} would hang"
+        answer = real_send(method, path, params, timeout)
+        for row in answer if path == "/cluster/resources" else ():
+            if row["node"] != "pve3":
+                row["status"] = "unknown"
+        return answer
+
+    site.add_vm(103, "wiki", "tank")
+    site.back_up(103)
+    site.kill("pve3")
+    real_send = site.send
+    monkeypatch.setattr(site, "send", send)
+    assert site.recover().get("msg") is None and site.runs(103)
