@@ -3,7 +3,7 @@
 - name: Validate
   ansible.builtin.import_playbook: validate.yml
 
-- name: Look at the lost nodes
+- name: Recover from the loss of a node
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true
   gather_facts: false
@@ -16,6 +16,14 @@
         name: baremetal.proxmox.pve_recover
         tasks_from: situation
         rolespec_validate: false
+
+    # Here, so that they need not wait for Ansible to skip the following plays
+    - name: Bring the guests back
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_recover
+        tasks_from: guests
+        rolespec_validate: false
+      when: lookup('baremetal.proxmox.due', 'recover.acts') and not lookup('baremetal.proxmox.due', 'recover.rejoins')
 
     - name: Decide whether a node is set up anew
       ansible.builtin.set_fact:
@@ -48,7 +56,7 @@
         name: baremetal.proxmox.pve_recover
         tasks_from: guests
         rolespec_validate: false
-      when: lookup('baremetal.proxmox.due', 'recover.acts')
+      when: lookup('baremetal.proxmox.due', 'recover.rejoins')
 
 - name: Guests, access, replication, backup jobs and all later phases
   ansible.builtin.import_playbook: restore_phases/from_resources.yml

@@ -33,7 +33,8 @@ def note_guests(scene: Scene, ledger: Ledger) -> None:
             state.rejoining[node] = request.is_rejoining
             for guest in (guest for guest in scene.guests.values() if guest.node == node):
                 known = state.guests.get(guest.vmid)
-                if known and known.origin == node and scene.status(guest) == "unknown":
+                # the node of a restore that has failed reports the guest as stopped
+                if known and known.origin == node and scene.status(guest) != "running":
                     continue
                 affected, start = state.guests.setdefault(guest.vmid, Affected(node)), scene.was_running(guest)
                 affected.origin = node

@@ -8,6 +8,7 @@ import json
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ApiError
+from ansible_collections.baremetal.proxmox.plugins.module_utils.health.guests.survey import Survey
 from ansible_collections.baremetal.proxmox.plugins.module_utils.lease.losses import State
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_cluster import Killed
 from pvestandin import faults
@@ -170,3 +171,18 @@ def test_a_storage_that_hangs_holds_up_no_other(site, monkeypatch):
     real_send = site.send
     monkeypatch.setattr(site, "send", send)
     assert site.recover().get("msg") is None and site.runs(103)
+
+
+def test_a_failed_restore_does_not_make_a_guest_count_as_stopped(site, monkeypatch):
+    site.add_vm(103, "wiki", "tank")
+    site.back_up(103)
+    site.kill("pve3")
+    site.recover(exclude=["103"])
+    monkeypatch.setattr(Survey, "__init__", lambda *given, init=Survey.__init__: stopped(init, *given))
+    site.recover()
+    assert site.runs(103)
+
+
+def stopped(init, survey, probe):
+    init(survey, probe)
+    survey.rows["103"] = {**survey.rows["103"], "status": "stopped"}
