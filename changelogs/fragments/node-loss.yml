@@ -12,3 +12,4 @@ bugfixes:
   - restore.yml - Single guests can be restored while a node is off. A guest that is down with its node is no longer reported as
     existing.
   - site.yml - A new replication job whose guest has failed over to its target is created in the reverse direction.
+  - All modules repeat a call that Proxmox answers with ``got no worker upid``, which can happen while several tasks run at once.

@@ -61,6 +61,8 @@ _LOCK_TIMEOUT = re.compile(
 # after it. A proxy in front of the API answers 502 to 504.
 _NEVER_SENT = frozenset({595})
 _PERHAPS_SENT = frozenset({502, 503, 504, 596, 597, 598, 599})
+# The end of another task has interrupted the start of this one, which never runs (fork_worker in PVE/RESTEnvironment.pm)
+_NO_WORKER = "got no worker upid"
 
 # The characters of Latin-1 that UTF-8 writes differently, as they are or percent-encoded
 _BEYOND_ASCII = re.compile(r"[\x80-\xff]|%C[23]%[89AB][0-9A-F]")
@@ -343,7 +345,7 @@ def _classify(method: str, path: str, error: ProxmoxError, *, local: bool) -> Pr
     if isinstance(error, ConnectionLost):
         return error if error.maybe_done else None
     if isinstance(error, ApiError):
-        if error.status in _NEVER_SENT or _LOCK_TIMEOUT.search(error.reason):
+        if error.status in _NEVER_SENT or _LOCK_TIMEOUT.search(error.reason) or _NO_WORKER in error.reason:
             return None
         if error.status in _PERHAPS_SENT:
             return None if method == "GET" else ConnectionLost(method, path, str(error), maybe_done=True)

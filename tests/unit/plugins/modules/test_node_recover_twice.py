@@ -186,3 +186,16 @@ def test_a_failed_restore_does_not_make_a_guest_count_as_stopped(site, monkeypat
 def stopped(init, survey, probe):
     init(survey, probe)
     survey.rows["103"] = {**survey.rows["103"], "status": "stopped"}
+
+
+def test_a_task_that_proxmox_fails_to_begin_is_requested_again(site, monkeypatch):
+    def send(method, path, params, timeout):
+        if method == "POST" and next(first, False):
+            raise ApiError(500, method, path, "got no worker upid - start worker failed")
+        return real_send(method, path, params, timeout)
+
+    site.add_vm(101, "cloud", "nas")
+    site.kill("pve3")
+    first, real_send = iter([True]), site.send
+    monkeypatch.setattr(site, "send", send)
+    assert site.recover().get("msg") is None and site.runs(101)
