@@ -191,7 +191,10 @@ def read_node_storages(api: Api, node: str) -> dict[str, NodeStorage]:
 
 def read_guest_storages(api: Api, node: str) -> dict[str, NodeStorage]:
     """Return those that can hold volumes. Proxmox then leaves out a CephFS, which hangs while its Ceph is down."""
-    rows = api.get(f"/nodes/{node}/storage", enabled=True, content="images,rootdir")
+    # newer releases have further types, which older ones would refuse
+    in_use = {name for row in api.get("/storage") for name in split_list(row.get("content") or "")}
+    kinds = {name for name in in_use if {"images", "rootdir"} & content_types.generic(name)}
+    rows = api.get(f"/nodes/{node}/storage", enabled=True, content=",".join(sorted(kinds)) or "images")
     return {row["storage"]: NodeStorage.from_status(node, row) for row in rows}
 
 

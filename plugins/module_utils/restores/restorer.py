@@ -23,11 +23,12 @@ from ..core.kinds import TAGS
 from ..core.wait import Deadline
 from ..guests.content_types import generic
 from ..guests.startup import Startup
+from ..guests.storages import read_guest_storages
 from ..lease.identity import Run
 from ..node.files import write
 from ..node.machine import Machine
 from ..resources.backups.catalog import Backup, reason
-from ..resources.backups.saved import COPY_NOTE, Saved, is_on
+from ..resources.backups.saved import COPY_NOTE, Saved
 from ..resources.guests import located, settling
 from ..resources.guests.options.tags import select_own_tags
 from ..resources.new_vmids import NewVmids
@@ -267,9 +268,9 @@ class Restorer:
     def _volumes(self, entry: Entry) -> list[str]:
         """With the VMID of the entry, on the storages of its node that answer."""
         found = []
-        for row in self.api.get(f"/nodes/{entry.node}/storage", enabled=True, content="images,rootdir"):
-            if is_on(row.get("active")) and {"images", "rootdir"} & generic(row.get("content")):
-                rows = self.api.get(f"/nodes/{entry.node}/storage/{row['storage']}/content", vmid=entry.vmid)
+        for storage in read_guest_storages(self.api, entry.node).values():
+            if storage.is_active:
+                rows = self.api.get(f"/nodes/{entry.node}/storage/{storage.name}/content", vmid=entry.vmid)
                 own = (one for one in rows if str(one.get("vmid")) == str(entry.vmid))
                 found += [str(one["volid"]) for one in own if {"images", "rootdir"} & generic(one.get("content"))]
         return found
