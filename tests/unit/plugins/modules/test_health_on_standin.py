@@ -6,10 +6,13 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from .standin_cluster import Cluster
 from .standin_health import problems
+from .test_no_drift import INVENTORIES, Site
 
 STORAGES = """\
 dir: nas
@@ -57,3 +60,16 @@ def test_the_guests_of_a_dead_node_are_named(cluster):
     cluster.task("POST", "/nodes/pve3/qemu", vmid=100, name="web", scsi0="tank:1", start=1, onboot=1)
     cluster.set_offline("pve3")
     assert "these guests are down: VM 100 web" in problems(cluster)["guests-down/pve3"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("inventory", INVENTORIES, ids=lambda path: path.stem)
+def test_the_guests_of_the_examples_raise_no_alarm(tmp_path, monkeypatch, inventory):
+    site = Site(tmp_path, monkeypatch, inventory, 0)
+    # the network phase has not run here
+    for node in site.nodes:
+        for file in site.pve.glob("nodes/*/*/*.conf"):
+            for bridge in re.findall(r"bridge=([\w.-]+)", file.read_text()):
+                (tmp_path / node / "sys/class/net" / bridge).mkdir(parents=True, exist_ok=True)
+    site.rounds(3)
+    assert problems(site) == {}
