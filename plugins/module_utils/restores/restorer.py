@@ -87,7 +87,7 @@ class Restorer:
             raise
 
     def _loss(self, entry: Entry) -> str:
-        places = "; ".join(replicas.survivors(self.api, entry, self._volumes(entry)))
+        places = "; ".join(replicas.survivors(self.api, entry, self._volumes(entry, everywhere=True)))
         left = f"These volumes are left: {places}" if places else "None of its volumes was found"
         return f"The guest has lost its configuration. {left}. Remove the cause, and run the restore again."
 
@@ -265,11 +265,11 @@ class Restorer:
             if storage in entry.storages and storage not in entry.unlisted:
                 self.api.delete(f"/nodes/{entry.node}/storage/{storage}/content/{volume}")
 
-    def _volumes(self, entry: Entry) -> list[str]:
-        """With the VMID of the entry, on the storages of its node that answer."""
+    def _volumes(self, entry: Entry, *, everywhere: bool = False) -> list[str]:
+        """With the VMID of the entry. Others than its own storages only matter to a copy, and a damaged pool may hang."""
         found = []
         for storage in read_guest_storages(self.api, entry.node).values():
-            if storage.is_active:
+            if storage.is_active and (everywhere or entry.mark or storage.name in entry.storages):
                 rows = self.api.get(f"/nodes/{entry.node}/storage/{storage.name}/content", vmid=entry.vmid)
                 own = (one for one in rows if str(one.get("vmid")) == str(entry.vmid))
                 found += [str(one["volid"]) for one in own if {"images", "rootdir"} & generic(one.get("content"))]

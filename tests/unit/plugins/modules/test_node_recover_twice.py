@@ -159,6 +159,7 @@ def test_a_storage_that_hangs_holds_up_no_other(site, monkeypatch):
     def send(method, path, params, timeout):
         asks_all = path.endswith("/status") or (path.endswith("/storage") and "content" not in params)
         assert not (asks_all and path.startswith("/nodes/") and "/storage" in path), f"{path} would hang"
+        assert not path.endswith("/storage/nas/content"), f"{path} would hang"
         answer = real_send(method, path, params, timeout)
         for row in answer if path == "/cluster/resources" else ():
             if row["node"] != "pve3":
