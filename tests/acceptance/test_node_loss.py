@@ -144,10 +144,6 @@ def test_two_of_three_nodes_never_return(ceph, containers):
     for node in NODES[1:]:
         ceph.site.rack.cut(node)
     wait_for(lambda: list(online(ceph)) == ["pve1"], "the loss of both", 60)
-    # The stand-in's restore lists the images of all pools, which hangs on these
-    ceph.run("pve1", "pvecm expected 1 && sleep 2")
-    for storage in ("cephfs", "vms", "archive"):
-        ceph.run("pve1", f"pvesm set {storage} --disable 1")
     recover(ceph, nodes=lost, remove=lost).assert_refused("ceph", "min_size")
 
     status = ceph.json("quorum_status")

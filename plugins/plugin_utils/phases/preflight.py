@@ -50,6 +50,14 @@ def disks(host: Host) -> Work:
         yield from storage.survey(host)
 
 
+def disk_results(host: Host) -> dict[str, object]:
+    """The task hides a failure, but only a reading that has succeeded says whether something C(differs)."""
+    answer = host.answer("preflight.disks")
+    problems = answer.get("problems", [])
+    failure = "" if problems or "differs" in answer else answer.get("msg", "")
+    return {"storage_problems": problems, "storage_failure": failure}
+
+
 @PHASE.step("node_storage", reads=True)
 def pools(host: Host) -> Work:
     """In check mode, just before a node rejoins. Only ZFS can tell whether a pool has enough disks, and Debian lacks it."""
@@ -79,7 +87,7 @@ def probe(host: Host) -> Work:
         "disks": {name: values[name] for name in ("pve_storage_local", "pbs_server_disks")},
         "ceph_allow_wipe": values.get("ceph_allow_wipe", False),
         "rejoining": rejoining.is_rejoining(host),
-        "storage_problems": host.answer("preflight.disks").get("problems", []),
+        **disk_results(host),
     }
     probes = {"targets": wanted.targets, "names": wanted.names, "addresses": wanted.addresses}
     yield Call({**plain(probes), "declared": declared})

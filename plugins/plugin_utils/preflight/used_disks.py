@@ -19,6 +19,9 @@ def local_storage(machine: Machine) -> Iterator[Finding]:
     for problem in machine.declared.get("storage_problems", ()):
         text = f"pve_storage_local{str(problem).removeprefix('config')}"
         yield machine.finding("storage_device_usable", text, warning=bool(machine.declared.get("hooks")))
+    if failure := machine.declared.get("storage_failure"):
+        problem = f"pve_storage_local: the disks could not be checked: {failure}"
+        yield machine.finding("storage_device_usable", problem, "They are checked again after the join", warning=True)
 
 
 def old_osds(machine: Machine) -> Iterator[Finding]:

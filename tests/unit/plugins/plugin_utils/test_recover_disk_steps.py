@@ -47,6 +47,20 @@ def test_disks_are_checked_before_the_join(cluster, more, checked):
     assert bool(calls(preflight.disks, pve_cluster_name="prod", pve_storage_local=[POOL], **facts, **more)) is checked
 
 
+@pytest.mark.parametrize(
+    "answer, failure",
+    [
+        ({"msg": "lsblk timed out"}, "lsblk timed out"),
+        ({"msg": "refused", "problems": ["config[tank]: in use"]}, ""),
+        ({"msg": "would create tank", "differs": True}, ""),
+        ({"skipped": True}, ""),
+    ],
+)
+def test_a_failed_check_of_the_disks_reaches_the_verdict(answer, failure):
+    (found,) = calls(lambda host: [preflight.disk_results(host)], __pve_preflight_disks=answer)
+    assert found == {"storage_problems": answer.get("problems", []), "storage_failure": failure}
+
+
 def test_pools_are_checked_again_once_zfs_is_installed():
     assert arguments(preflight.pools, pve_storage_local=[POOL], **REJOINING) == [
         {"config": [POOL], "take_back_from": "pve3"}

@@ -76,3 +76,8 @@ def test_refusal_of_node_storage_names_the_variable(rack):
     assert str(failure) == "pve3: storage_device_usable: pve_storage_local[tank].devices: not imported"
     rack.declared["pve3"]["hooks"] = True
     assert rack.found() == [("warn", "pve3", "storage_device_usable")]
+
+
+def test_disks_that_could_not_be_checked_are_a_warning(rack):
+    rack.declared["pve3"]["storage_failure"] = "lsblk timed out"
+    assert rack.found() == [("warn", "pve3", "storage_device_usable")]

@@ -101,7 +101,7 @@ def _mounts(saved: Config, storage: str, user: str) -> Config:
 
 def _allocate(vmid: str, mounts: Config, old: guests.Guest, made: set[str]) -> Config:
     """While the old volumes are still there, so the new ones get other names. They are added to C(made)."""
-    named = devices.written("lxc", vmid, mounts, old.volumes | volumes.of_guest(vmid, "rootdir"))
+    named = devices.written("lxc", vmid, mounts, old.volumes)
     for slot, value in named.items():
         volid = devices.parse(value)[0]
         if volid not in str(mounts[slot]):
