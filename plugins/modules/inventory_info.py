@@ -29,6 +29,24 @@ options:
     elements: str
     choices: [host, cluster, backup_server]
     default: [host, cluster, backup_server]
+  excluded_guests:
+    description:
+      - The guests that another tool manages. V(cluster) leaves them out, together with their firewalls, HA resources,
+        replication jobs and ACL entries, and their membership in pools, backup jobs and HA rules.
+      - RV(inventory.cluster) then has the variables that make the roles leave these guests alone.
+    type: dict
+    version_added: 0.6.0
+    suboptions:
+      tags:
+        description: Exclude the guests that have one of these tags, in upper or lower case.
+        type: list
+        elements: str
+        default: []
+      pools:
+        description: Exclude the guests in these pools and in their nested pools.
+        type: list
+        elements: str
+        default: []
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """
@@ -101,6 +119,7 @@ from ..module_utils.gather.resources import Found
 from ..module_utils.network.node import INTERFACES, NodeNetwork
 from ..module_utils.node.hardware.devices import Devices
 from ..module_utils.node.machine import Machine, require_root
+from ..module_utils.resources import exclusion
 
 
 def connect(module: AnsibleModule, product: Product) -> Client:
@@ -153,6 +172,17 @@ def own(machine: Machine, ceph: Ceph | None, found: Found) -> dict[str, Any]:
     return gather_host.who(about, found)
 
 
+def _exclude_guests(module: AnsibleModule, api: Api, found: Found) -> None:
+    options = module.params["excluded_guests"]
+    if not (options and any(options.values())):
+        return
+    api.exclusion = exclusion.Exclusion.read(api, options)
+    found.add(exclusion.TAGS, api.exclusion.tags)
+    found.add(exclusion.POOLS, api.exclusion.pools)
+    for text in api.exclusion.describe_unmatched():
+        module.warn(text)
+
+
 def gather(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
     asked, here = set(module.params["gather"]), not module.params["api_host"]
     machine, host, cluster = Machine(), Found(), Found()
@@ -168,6 +198,7 @@ def gather(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
                 if here:
                     gather_storage.local(api, Disks(machine), host)
             if "cluster" in asked:
+                _exclude_guests(module, api, cluster)
                 resources.cluster(api, cluster)
                 if here:
                     gather_storage.shared(api, machine, Devices(machine), cluster)
@@ -216,6 +247,7 @@ def main() -> None:
     module = Module(
         argument_spec={
             "gather": {"type": "list", "elements": "str", "choices": choices, "default": choices},
+            "excluded_guests": {"type": "dict", "options": exclusion.OPTIONS},
             **CONNECTION_SPEC,
         },
         supports_check_mode=True,

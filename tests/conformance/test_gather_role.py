@@ -148,6 +148,20 @@ def test_files_that_say_something_else_stay(node: tuple[rig.Rig, str], tmp_path:
     assert "containsotherinventoryfiles:group_vars/pve/old.yml" in "".join(output.split())
 
 
+def test_guests_are_left_out_by_tag(node: tuple[rig.Rig, str], tmp_path: Path) -> None:
+    made, release = node
+    config = made.pve / "nodes/pve1/qemu-server/100.conf"
+    config.write_text(config.read_text() + "tags: terraform\n")
+    out = tmp_path / "out"
+    parts = {"__pve_gather_parts": ["host", "cluster"], "pve_gather_directory": str(out)}
+    output = run(made, release, tmp_path / "a", GATHER, "-e", "pve_guest_exclude_tags=Terraform,tofu", **parts)
+    assert "no guest has the tag `tofu`" in " ".join(output.split())
+    guests = yaml.safe_load(files(out)["group_vars/pve/guest.yml"])
+    assert (guests["pve_guest_exclude_tags"], "pve_guest_vms" in guests) == (["Terraform", "tofu"], False)
+    states = {f"pve_{name}_state": "overridden" for name in (*STATES, "backup_jobs")}
+    assert changed(run(made, release, tmp_path / "b", CONVERGE, inventory=out, **states)) == []
+
+
 def changed(output: str) -> list[str]:
     """The tasks that changed something."""
     blocks = output.split("\nTASK [")[1:]

@@ -57,6 +57,8 @@ class Api:
         self.forecast: Any = None
         # what the inventory has declared before, see resources/tracking/memory.py
         self.memory: Any = None
+        # the guests that another tool manages, see resources/exclusion.py
+        self.exclusion: Any = None
         self.on_ceph = on_ceph
         # whether the run changes nothing
         self.only_compares = False

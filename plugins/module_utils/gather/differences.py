@@ -59,7 +59,7 @@ def at(value: Any, path: Sequence[str]) -> Any:
 def of_batch(batch: Batch) -> Iterator[Difference]:
     for part in batch.parts:
         api = part.runner.api(part, batch.connections.client(part.runner), part.ceph)
-        api.skipped = part.skipped
+        api.skipped, api.exclusion = part.skipped, part.exclusion
         for resource, items in part.listings:
             if not api.installed:
                 yield Difference(_variable(resource), "", "other", found=f"{api.product} is not set up")
@@ -74,10 +74,15 @@ def _variable(resource: Resource) -> str:
 def _of_list(part: Part, api: Api, resource: Resource, items: Sequence[Wanted]) -> Iterator[Difference]:
     variable = _variable(resource)
     later = postponing.reasons(resource, api, items)
+    if api.exclusion and isinstance(resource, ManagedGuest):
+        for vmid in api.exclusion.reasons.keys() & {item.key for item in items}:
+            later[vmid] = f"it is excluded by {api.exclusion.reasons[vmid]}. Delete its entry"
     for key, reason in later.items():
         yield Difference(variable, key, "other", found=f"not compared: {reason}")
     readable = [item for item in items if item.key not in later]
     present = read_present(resource, resource.named(api, [item.key for item in readable]))
+    if api.exclusion:
+        present = api.exclusion.hide_members(resource, present, readable)
     staying = []
     for item in readable:
         if item.absent or resource.gone(item.values):

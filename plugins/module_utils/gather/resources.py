@@ -17,6 +17,7 @@ from ..resources.all import RESOURCES
 from ..resources.cluster import Node
 from ..resources.ha.objects import HaGroup, HaResource, HaRule
 from . import confidential, conflicts, firewall, ha
+from .excluded import read_included
 from .screening import Screen, unsupported
 
 # Guests and firewalls have rules of their own for what Proxmox has accepted
@@ -49,7 +50,7 @@ def read(api: Any, part: str, found: Found) -> Found:
     screen = Screen(api, found.notes)
     for resource in of(part):
         if resource.known_in(api.client.version):
-            present = read_present(resource, resource.rows(api))
+            present = read_included(api, resource, found.notes)
             items = _items(resource, present, found, screen)
             found.add(resource.variable, resource.inventory_value(items))
             notes = [*resource.unreadable(api), *resource.describe_omissions(items, present)]
@@ -61,7 +62,7 @@ def adoptable(api: Any, resource: Resource, listed: Container[str]) -> Iterator[
     """Yield the key of each item that is not listed, what a gathered inventory would have of it, and the notes on the rest."""
     found = Found()
     screen = Screen(api, found.notes)
-    for key, one in sorted(read_present(resource, resource.rows(api)).items()):
+    for key, one in sorted(read_included(api, resource, []).items()):
         if key in listed or resource.not_adopted(one.raw):
             continue
         found.notes.clear()
@@ -177,7 +178,7 @@ def _of_ha(api: Any, resource: Resource, found: Found) -> tuple[list[Item], bool
     """The items that are understood, and whether these are all."""
     if not resource.known_in(api.client.version):
         return [], True
-    present = read_present(resource, resource.rows(api))
+    present = read_included(api, resource, found.notes)
     items = []
     for one in (present[key] for key in sorted(present)):
         found.notes += unsupported(resource.variable or "pve_ha_placement", resource, one)

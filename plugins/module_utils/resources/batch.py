@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 _ALL = frozenset(DEFINITIONS)
 # Like DEFINITIONS, so that only a host that configures HA gets this code
 HA_EXPANSION = "resources.ha.expansion.Expansion"
+EXCLUDED = "excluded_guests"
 HA = {
     "guests": {"type": "list", "elements": "dict"},
     "placement": {"type": "list", "elements": "dict"},
@@ -127,6 +128,8 @@ class Part:
         self.skipped = connections.skipped
         self.forecast = connections.forecast
         self.memory = connections.memory
+        # see Api.exclusion
+        self.exclusion: Any = None
         self.given = given
         # see judge
         self.pending: list[Finding] | None = None
@@ -146,7 +149,7 @@ class Part:
     def run(self, client: Client, planned: list[tuple[type, str]], **limits: Any) -> dict[str, Any]:
         api = self.runner.api(self, client, self.ceph)
         api.planned, api.skipped, api.forecast = planned, self.skipped, self.forecast
-        api.memory = self.memory
+        api.memory, api.exclusion = self.memory, self.exclusion
         return self.runner.result(self, api, self.wanted, **limits)
 
 
@@ -197,14 +200,42 @@ class Batch:
         self.notes: list[str] = []
         self.planned = connections.planned
         modules = dict(config)
+        excluded = modules.pop(EXCLUDED, None)
         ha = modules.pop("ha", None) or {}
         if not isinstance(ha, Mapping):
             raise InputError("config.ha: expected guests, placement and state.")
         of_ha = self._ha(ha) if {"guests", "placement"} & set(ha) else {}
         given_ha = {name: runner.written(of_ha[name]) for name, runner in runners(of_ha).items()}
         self.parts = connections.forecast.parts = _parts(connections, modules | of_ha, {**given, **given_ha})
+        if excluded:
+            self._exclude(excluded)
+
+    def _exclude(self, options: Any) -> None:
+        # only a call with the option gets this file (shipping/subjects.py)
+        from .exclusion import OPTIONS, Exclusion
+
+        if not isinstance(options, Mapping):
+            raise InputError(f"config.{EXCLUDED}: expected tags and pools.")
+        given = checked(EXCLUDED, options, OPTIONS)
+        parts = [part for part in self.parts if not part.name.startswith("pbs_")]
+        if not parts:
+            return
+        exclusion = Exclusion.read(Api(self.connections.client(parts[0].runner)), given)
+        for text in exclusion.describe_unmatched():
+            self.connections.module.warn(text)
+        for part in parts:
+            part.exclusion = exclusion
+
+    def _refuse_excluded(self) -> None:
+        findings: list[Finding] = []
+        for part in self.parts:
+            if part.exclusion and part.name in ("vm", "container", "pool") and part.params["state"] != "gathered":
+                findings += part.exclusion.find_conflicts(part.runner.resource, part.wanted, removes=part.removes)
+                findings += part.exclusion.find_kept(part.runner.resource, part.params.get("keep") or ())
+        refuse(findings)
 
     def result(self) -> dict[str, Any]:
+        self._refuse_excluded()
         for part in self.parts:
             if part.name == "pool" and (early := cast("Any", part.runner).make_early_part(part, self.parts)):
                 self._run(early)
@@ -229,6 +260,7 @@ class Batch:
 
         C(pending): what would stop the run unless it is solved before, each with whether another part changes anything.
         """
+        self._refuse_excluded()
         parts = [one for one in self.parts if not one.removes] + [one for one in reversed(self.parts) if one.removes]
         for part in parts:
             part.pending = []

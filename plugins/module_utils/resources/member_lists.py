@@ -10,6 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..core.changes import Wanted
+
 NOTE = (
     "With O(state=merged), O(config[].{}) keeps the members that somebody else has added. It only loses those that an earlier"
     " run has listed. With O(api_host), there is no record of earlier runs, and the option lists all members."
@@ -40,3 +42,11 @@ class MemberList:
 
     def read_names(self, values: Mapping[str, Any]) -> set[str]:
         return set(map(self.name_member, self.read_entries(values)))
+
+    def is_managed(self, item: Wanted, state: str) -> bool:
+        """Return whether the plan would remove unlisted members from this list, and keep the list."""
+        if item.absent:
+            return False
+        if item.values.get(self.option):
+            return True
+        return self.may_be_empty and (self.option in item.values or state != "merged")

@@ -272,12 +272,23 @@ class Run:
         present = self._read()
         if self.api.installed and state != "deleted":
             wanted = self._settled(wanted)
-        if self.api.memory and state not in ("gathered", "deleted"):
-            wanted = self.api.memory.keep_members(self.resource, state, wanted, present, self.module.warn)
+        if state not in ("gathered", "deleted"):
+            wanted = self._with_kept_members(state, wanted, present)
         self._hide(wanted, present)
         if state in ("gathered", "overridden"):
             self.warn_of_unknown(present)
         return wanted, present
+
+    def _with_kept_members(
+        self, state: str, wanted: Sequence[Wanted], present: Mapping[str, Present]
+    ) -> Sequence[Wanted]:
+        memory, exclusion = self.api.memory, self.api.exclusion
+        if memory:
+            visible = exclusion.hide_members(self.resource, present) if exclusion else present
+            wanted = memory.keep_members(self.resource, state, wanted, visible, self.module.warn)
+        if exclusion:
+            wanted = exclusion.keep_members(self.resource, state, wanted, present)
+        return wanted
 
     def _gathered_result(self, wanted: Sequence[Wanted], present: Mapping[str, Present]) -> dict[str, Any]:
         keys = {item.key for item in wanted} or {one.key for one in self._own(present)}
@@ -287,9 +298,12 @@ class Run:
     def _plan_changes(self, state: str, wanted: Sequence[Wanted], present: Mapping[str, Present]) -> list[Change]:
         params = self.module.params
         keep = [*(params.get("keep") or ()), *self.later]
+        unlisted = present.keys() - {item.key for item in wanted}
         if self.api.memory and state == "overridden":
-            unlisted = present.keys() - {item.key for item in wanted}
             keep += self.api.memory.keep_objects(self.resource, unlisted, self.module.warn)
+        if self.api.exclusion and state == "overridden":
+            others = [present[key] for key in sorted(unlisted)]
+            keep += self.api.exclusion.keep_objects(self.resource, self.api, others, self.module.warn)
         self.planner = self.make_planner(state, params.get("allow_remove") or (), keep)
         changes = self.planner.plan(wanted, present)
         judge(self.module, self.planner.warnings)

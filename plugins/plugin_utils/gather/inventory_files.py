@@ -46,7 +46,7 @@ _REPORTED = {
     ),
     "cluster": re.compile(
         rf"pve_ceph_(?:mons|mgrs|mds|rgw|mgr_modules|(?:cluster_)?network)|pve_ha_[a-z_]+|{_ANY}|pve_storage_shared"
-        r"|pve_firewall_local_network_suffices"
+        r"|pve_firewall_local_network_suffices|pve_guest_exclude_(?:tags|pools)"
     ),
 }
 _TABLES = {

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.core.parsers import tidied
-from . import members
+from . import exclusion, members
 from .context import Data, Host
 from .model import Call, Phase, Work
 
@@ -19,6 +19,11 @@ def options(host: Host) -> Data:
     names = ("directory", "keep", "overwrite", "project", "collection_url", "collection_version")
     found = host.values.pick(**{name: f"pve_gather_{name}" for name in names})
     return {**found, "groups": tidied({"each": {"type": "list"}}, host.values["pve_gather_groups"])}
+
+
+@PHASE.decision
+def excluded(host: Host) -> Data:
+    return exclusion.options(host)
 
 
 @PHASE.step("ansible.builtin.ping", reads=True)

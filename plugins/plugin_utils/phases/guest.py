@@ -20,7 +20,7 @@ from ..guests.limit import VARIABLE as LIMIT
 from ..guests.limit import Limit
 from ..guests.site import Site, image_volume, used_files
 from ..guests.stages import Stages, Wanted, stages
-from . import selection
+from . import exclusion, selection
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -326,4 +326,4 @@ def finish(host: Host) -> Work:
             | ignored_volumes(host)
         )
         guests = {kind: {"config": late[kind], **_written_as(items(host), kind), **how} for kind in KINDS}
-        yield Call({"config": {**guests, **_firewalls(host, late)}})
+        yield Call({"config": exclusion.added(host, {**guests, **_firewalls(host, late)})})

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ..cluster.fencing import watchdog_finding
-from . import guest
+from . import exclusion, guest
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
@@ -64,4 +64,5 @@ def resources(host: Host) -> Work:
             lists[option] = [*lists[option], *absent[option]]
         if host.run.postponed:
             lists["missing"] = "skip"
-        yield Call({"config": {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}})
+        config = {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}
+        yield Call({"config": exclusion.added(host, config)})

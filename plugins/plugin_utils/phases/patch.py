@@ -20,7 +20,7 @@ from ..patch import unified
 from ..patch.document import Kept
 from ..patch.draft import Draft
 from ..patch.sources import Sources
-from . import alerts, guest, members, removals, resources, selection, storage
+from . import alerts, exclusion, guest, members, removals, resources, selection, storage
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -30,6 +30,7 @@ _LISTS = {one.module for one in RESOURCES if one.part == "cluster" and one.varia
 _SERVER_LISTS = {one.module for one in RESOURCES if one.part == "backup_server" and one.variable and not one.single}
 _SERVER_LISTS -= {"pbs_acl", "pbs_namespace", "pbs_prune_job", "pbs_token", "pbs_user"}
 _OF_CEPH = ("ceph_crush_rule", "ceph_pool", "ceph_fs")
+_EXCLUDED = "To adopt an excluded guest, first remove its tag, or take it out of its pool."
 # Other roles and variables set these, so they are no additions by hand
 _ELSEWHERE = {
     "pve_datacenter_options": ("ha",),
@@ -62,7 +63,7 @@ def _of_cluster(host: Host) -> dict[str, Any]:
         for option in ("guests", "placement")
     }
     config["ha"]["state"] = values["pve_ha_state"] if config["ha"]["guests"] else "replaced"
-    return config
+    return dict(exclusion.added(host, config))
 
 
 def _add_empty_lists(config: dict[str, Any], modules: Iterable[str]) -> None:
@@ -155,7 +156,8 @@ def write(host: Host) -> Work:
         return
     draft, file = _draft(host), _file(host)
     if draft.unmatched:
-        yield Problem(f"pve_patch_adopt: no undeclared object is called {', '.join(sorted(draft.unmatched))}.")
+        problem = f"pve_patch_adopt: no undeclared object is called {', '.join(sorted(draft.unmatched))}."
+        yield Problem(f"{problem} {_EXCLUDED}" if exclusion.options(host) else problem)
     sections = {
         "In the patch:": draft.taken,
         "Not in the patch:": draft.kept,

@@ -14,7 +14,20 @@ from ansible.release import __version__
 
 from ...module_utils.resources.all import RESOURCES
 from ...module_utils.resources.sdn.objects import TABLES as SDN_LISTS
-from . import alerts, backup, certificate, firewall, guest, ha, members, removals, removed_guests, selection, storage
+from . import (
+    alerts,
+    backup,
+    certificate,
+    exclusion,
+    firewall,
+    guest,
+    ha,
+    members,
+    removals,
+    removed_guests,
+    selection,
+    storage,
+)
 from .context import Data, Host
 from .guest_pools import pick_guest_pools
 from .joining_nodes import list_unknown_files
@@ -163,7 +176,7 @@ def cluster(host: Host) -> Work:
         del config["token"]
         yield Unknown(f"the API tokens, whose files are on {keeper(host)}")
     if config:
-        yield Call({"config": config})
+        yield Call({"config": exclusion.added(host, config)})
 
 
 @NODE.step("resources", leaf=True)

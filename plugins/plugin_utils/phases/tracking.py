@@ -25,7 +25,7 @@ from ...module_utils.resources.tracking.run import CLUSTER, Request
 from ..common.checkout import read_checkout
 from ..common.runs import login
 from ..validation.values import SPECS
-from . import declarations, selection
+from . import declarations, exclusion, selection
 from .context import Data, Host, cached
 from .declarations import KINDS
 from .model import Call, Step
@@ -110,6 +110,9 @@ def survey(host: Host, scope: str, tags: Collection[str] | None = None) -> Data:
     request.accounted, request.kinds = accounted, list(accounted)
     if not host.node.get("ceph", {}).get("answers"):
         request.kinds = [kind for kind in request.kinds if KINDS[kind].part != "ceph"]
+    if scope == CLUSTER:
+        with suppress(*_UNREADABLE):
+            request.excluded = exclusion.options(host)
     request.counted = [kind for kind in request.kinds if kind not in _UNCOUNTED]
     return vars(request)
 

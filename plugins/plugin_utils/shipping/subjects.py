@@ -53,7 +53,10 @@ def _unused(module: str, arguments: Mapping[str, Any]) -> list[str]:
     by_option = {"wait": "module_utils.lease.turn", "tracking": "module_utils.resources.tracking.run"}
     calls = [options or {} for step in arguments["steps"] for options in step["modules"].values()]
     takes_back = any("take_back_from" in options for options in calls)
+    excludes = any(batch.EXCLUDED in step["modules"] for step in arguments["steps"])
+    excludes |= any(request.get("excluded") for request in arguments.get("tracking", ()))
     return [
+        *(() if excludes else ("module_utils.resources.exclusion",)),
         *(() if takes_back else ("module_utils.disks.take_back", "module_utils.ceph.osd.take_back")),
         "module_utils.ceph.osd.apply",
         "module_utils.core.history.recorder",

@@ -13,6 +13,7 @@
 - name: Gather the configuration
   baremetal.proxmox.inventory_info:
     gather: "{{ __pve_gather_parts }}"
+    excluded_guests: "{{ lookup('baremetal.proxmox.decided', 'gather.excluded') }}"
   register: __pve_gather_found
 
 - name: Write the inventory

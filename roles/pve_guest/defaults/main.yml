@@ -14,4 +14,6 @@ pve_guest_state: merged
 pve_guest_remove: []
 pve_guest_rebuild: []
 pve_guest_ignore_volumes: []
+pve_guest_exclude_tags: []
+pve_guest_exclude_pools: []
 pve_guest_protect_backups: true

@@ -131,6 +131,20 @@ argument_specs:
         description: >-
           New guests that may be created although their storage already has volumes with their VMID. List each guest by VMID and
           name, such as V(120 dns).
+      pve_guest_exclude_tags:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.6.0
+        description: >-
+          Tags of the guests that another tool manages, such as Terraform. C(gather.yml) and C(patch.yml) leave these guests out,
+          and C(site.yml) neither changes nor removes them.
+      pve_guest_exclude_pools:
+        type: list
+        elements: str
+        default: []
+        version_added: 0.6.0
+        description: Pools whose guests are excluded in the same way, including the guests of their nested pools.
       pve_guest_remove_backup_max_age:
         type: str
         description: >-

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ...api.connection import Api
@@ -38,8 +38,10 @@ def module_of(kind: str) -> str:
     return "sdn" if kind.startswith("sdn_") else kind
 
 
-def read(connections: batch.Connections, kind: str, identities: Sequence[str] | None) -> list[Existing]:
-    """Return at least the objects with these identities, or all of them."""
+def read(
+    connections: batch.Connections, kind: str, identities: Sequence[str] | None, excluded: Mapping[str, Sequence[str]]
+) -> list[Existing]:
+    """Return at least the objects with these identities, or all of them. Those of the C(excluded) guests are left out."""
     module = module_of(kind)
     runner = batch.runners([module])[module]
     options = {"state": "gathered"}
@@ -47,6 +49,11 @@ def read(connections: batch.Connections, kind: str, identities: Sequence[str] | 
     api = runner.api(part, connections.client(runner), part.ceph)
     if not api.installed:
         return []
+    if excluded:
+        # only a call with the option gets this file (shipping/subjects.py)
+        from ..exclusion import Exclusion
+
+        api.exclusion = Exclusion.read(api, excluded)
     if kind in GUESTS:
         return list(_guests(api, kind))
     (resource,) = (one for one in runner.resources() if kind_of(one) == kind)
@@ -57,13 +64,15 @@ def read(connections: batch.Connections, kind: str, identities: Sequence[str] | 
     fresh = read_present(resource, resource.fresh)
     found: list[Existing] = []
     for present in read_present(resource, rows).values():
-        found += _described(resource, present, fresh=present.key in fresh)
+        if not (api.exclusion and api.exclusion.owns(resource, api, present)):
+            found += _described(resource, present, fresh=present.key in fresh)
     return found
 
 
 def _guests(api: Api, kind: str) -> Iterator[Existing]:
+    excluded = api.exclusion.reasons if api.exclusion else ()
     for row in api.get("/cluster/resources", type="vm"):
-        if row["type"] == GUESTS[kind]:
+        if row["type"] == GUESTS[kind] and str(row["vmid"]) not in excluded:
             yield Existing(str(row["vmid"]), {"vmid": int(row["vmid"])}, str(row.get("name") or ""))
 
 

@@ -53,7 +53,7 @@ class Memory:
                 values = dict(item.values)
                 for members in resource.member_lists:
                     unlisted = self._observe(resource.module, item, members, current)
-                    if not (unlisted and _is_managed(members, item, state)):
+                    if not (unlisted and members.is_managed(item, state)):
                         continue
                     staying, reason = self._choose_staying(resource.module, item, members, unlisted, state)
                     kept = [entry for entry in members.read_entries(current) if members.name_member(entry) in staying]
@@ -128,12 +128,3 @@ class Memory:
         for member_kind in members.kinds:
             own.update(self._own.declared.get(member_kind, ()), self._own.former.get(member_kind, ()))
         return own
-
-
-def _is_managed(members: MemberList, item: Wanted, state: str) -> bool:
-    """Return whether the plan would remove unlisted members from this list, and keep the list."""
-    if item.absent:
-        return False
-    if item.values.get(members.option):
-        return True
-    return members.may_be_empty and (members.option in item.values or state != "merged")

@@ -28,6 +28,7 @@ class Request:
     C(kinds) may be read on this host. For those in C(counted), the objects of others are wanted, too.
     C(accounted): by kind, what the inventory removes or derives from other variables. C(untracked): each as C(KIND IDENTITY).
     C(checkout): the fields of a C(Checkout). C(members): those of an earlier C(Outcome), which had to wait for the approval.
+    C(excluded): the tags and pools of the guests that are not reported.
     """
 
     scope: str
@@ -40,6 +41,7 @@ class Request:
     untracked: Sequence[str] = ()
     checkout: Mapping[str, Any] = field(default_factory=dict)
     members: Members = field(default_factory=dict)
+    excluded: Mapping[str, Sequence[str]] = field(default_factory=dict)
     write: bool = False
     # The run may still be refused, so only tell whether there is anything to write
     unapproved: bool = False
@@ -182,13 +184,14 @@ class _Tracker:
 
     def _existing(self) -> Iterator[tuple[str, list[existing.Existing]]]:
         """Yield the kinds that matter and can be read. Without former objects, a real run makes no API call."""
+        excluded = self._request.excluded
         for kind in self._request.kinds:
             former = sorted(self._former[kind])
             try:
                 if kind in self._request.counted:
-                    yield kind, existing.read(self._connections, kind, None)
+                    yield kind, existing.read(self._connections, kind, None, excluded)
                 elif former:
-                    yield kind, existing.read(self._connections, kind, former)
+                    yield kind, existing.read(self._connections, kind, former, excluded)
             except ProxmoxError as error:
                 if former:
                     self._connections.module.warn(f"Cannot tell whether {kind} {former[0]} still exists: {error}")

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ....module_utils.core.findings import Finding
+from ....module_utils.resources.exclusion import POOLS, TAGS
 from ....module_utils.resources.firewall.guest import GuestFirewall
 from ...guests.all_entries import Described
 from ...guests.firewalls import vmid_of
@@ -19,7 +20,7 @@ from ..resources import judge
 
 LIST = GuestFirewall.variable
 # Further variables that decide the findings
-USED = ("pve_guest_state", GuestFirewall.state_variable)
+USED = ("pve_guest_state", GuestFirewall.state_variable, TAGS, POOLS)
 
 
 def judged(inventory: Inventory, host: Host, described: Described) -> Iterator[Finding]:
@@ -32,10 +33,12 @@ def judged(inventory: Inventory, host: Host, described: Described) -> Iterator[F
             yield replace(finding, path=f"{VARIABLE}[{described.names.get(vmid, vmid)}].firewall{option}")
     lists = (host.get(one.variable, ()) for one in KINDS.values())
     guests = {*described.names, *(vmid_of(one) for some in lists for one in some if isinstance(one, Mapping))}
+    # only the cluster knows which guests are excluded
+    removes_unlisted = host.get("pve_guest_state") == "overridden" and not (host.get(TAGS) or host.get(POOLS))
     for vmid in (vmid_of(one) for one in host.get(LIST, ()) if isinstance(one, Mapping)):
         if vmid in own:
             hint = "Remove one of them. firewall: null cancels that of pve_guest_defaults"
             yield Finding(f"{VARIABLE}[{described.names[vmid]}].firewall", f"{vmid} is also in {LIST}", hint)
-        elif host.get("pve_guest_state") == "overridden" and vmid not in guests and not described.findings:
+        elif removes_unlisted and vmid not in guests and not described.findings:
             problem = "this guest is not listed, so pve_guest_state: overridden removes it"
             yield Finding(f"{LIST}[{vmid}]", problem, "List the guest, or remove its firewall from the inventory")
