@@ -122,6 +122,45 @@
           ansible.builtin.debug:
             msg: "{{ inventory_hostname }} cannot be compared, so no step is skipped."
 
+- name: Preview the hooks
+  hosts: *rack
+  become: true
+  gather_facts: false
+  strategy: ansible.builtin.linear
+  check_mode: true
+  tags: [always, compare]
+  tasks:
+    - name: Skip the preview unless a hook takes part in the plan
+      ansible.builtin.meta: end_play
+      when: not lookup('baremetal.proxmox.due', 'hook_preview.wanted')
+
+    - name: Preview
+      block:
+        - name: Run the hooks in check mode
+          diff: "{{ lookup('baremetal.proxmox.due', 'hook_preview.shows_diff') }}"
+          # A task may need what an earlier one has only simulated. Each failure becomes a line of the plan.
+          ignore_errors: "{{ __pve_hook is defined }}"
+          ignore_unreachable: true
+          block:
+            - name: Include the tasks of the hooks
+              ansible.builtin.include_tasks: "{{ __pve_hook.tasks }}"
+              loop: "{{ query('baremetal.proxmox.decided', 'hook_preview.ready') }}"
+              loop_control:
+                loop_var: __pve_hook
+                label: "{{ __pve_hook.name }}"
+
+        - name: Run their handlers in check mode
+          ansible.builtin.meta: flush_handlers
+
+        - name: Collect their results
+          baremetal.proxmox.step: {name: hook_preview.outcomes}
+          register: __pve_hook_preview_outcomes
+      rescue:
+        - name: Continue without the preview
+          ansible.builtin.debug:
+            msg: "The hooks of {{ inventory_hostname }} cannot be previewed, so the plan only lists them."
+          register: __pve_hook_preview_outcomes
+
 - name: Compute the plan
   hosts: *rack
   become: true

@@ -194,6 +194,26 @@ def against_ping(bench: Site, what: str, drift: str = "") -> None:
     row(f"ratio run {what} / ping ({seconds:.1f} s / {ping:.2f} s)", f"{seconds / ping:.1f}")
 
 
+def planned_hook(bench: Site) -> None:
+    """What ten unchanged tasks add to a run, compared with the same tasks in a playbook of their own."""
+    copies = [{"content": "text", "dest": f"/root/bench{number}", "mode": "0644"} for number in range(10)]
+    with tempfile.TemporaryDirectory() as directory:
+        hook, playbook = Path(directory, "hook.yml"), Path(directory, "bare.yml")
+        hook.write_text(json.dumps([{"ansible.builtin.copy": options} for options in copies]))
+        play = {"hosts": "pve", "become": True, "gather_facts": False, "tasks": json.loads(hook.read_text())}
+        playbook.write_text(json.dumps([play]))
+        hooks = json.dumps({"pve_task_hooks": [{"after": "host", "tasks": str(hook), "plan": True}]})
+        bench.converge("-e", hooks)
+        rounds = []
+        for _time in range(ROUNDS):
+            ping = timed(lambda: ansible(bench, "all", "-m", "ping"))
+            bare = timed(lambda: ansible(bench, str(playbook), program="ansible-playbook"))
+            added = timed(lambda: bench.converge("-e", hooks)) - timed(bench.converge)
+            rounds.append((added, bare, ping))
+    added, bare, ping = map(statistics.median, zip(*rounds, strict=True))
+    row(f"ratio planned hook / (playbook + ping) ({added:.1f} s / {bare + ping:.1f} s)", f"{added / (bare + ping):.2f}")
+
+
 def against_release(bench: Site) -> None:
     """Each release runs twice in its turn, because it first installs its own version of the watch."""
     with tempfile.TemporaryDirectory() as directory:
@@ -269,6 +289,7 @@ def main() -> None:
             row(f"{phase}.yml alone, no change (best of three)", f"{seconds:.1f} s")
         against_ping(bench, "without changes")
         against_release(bench)
+        planned_hook(bench)
         for what, drift in DRIFT.items():
             against_ping(bench, f"with one changed {what}", drift)
         for what, value in bench_watch.rows(bench):

@@ -86,7 +86,9 @@ def _included(file: Path, task: Mapping[str, Any]) -> Path | None:
     action = next(key for key in task if "." in key)
     options = task[action]
     if action.endswith(("_playbook", "_tasks")):
-        return file.parent / str(options if isinstance(options, str) else options["file"])
+        name = str(options if isinstance(options, str) else options["file"])
+        # the files of hooks are the user's
+        return None if "{{" in name else file.parent / name
     # not the early start of what a later phase does
     if action.endswith("_role") and "__pve_background" not in task.get("vars", ()):
         return ROOT / f"roles/{options['name'].rpartition('.')[2]}/tasks/{options.get('tasks_from', 'main')}.yml"

@@ -9,10 +9,12 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.core.history.events import RUN_SUCCEEDED, Event
+from ..module_utils.core.history.events import RUN_FAILED, RUN_SUCCEEDED, Event
 from ..plugin_utils.common import ledger
 from ..plugin_utils.common.untrusted_results import WithoutFacts
+from ..plugin_utils.history import hooks
 from ..plugin_utils.history.actions import Delivers, event, target
+from ..plugin_utils.hooks import definitions, journal, masking
 
 
 class ActionModule(WithoutFacts, Delivers):
@@ -23,6 +25,8 @@ class ActionModule(WithoutFacts, Delivers):
     def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         self.validate_argument_spec({})
         variables = task_vars or {}
+        if definitions.hook_of(self._task):
+            return {"changed": False, "recorded": self._record_hook(variables)}
         ends = boolean(self._templar.template(variables.get("pve_history_end", True)))
         if self._task.check_mode or not ends or not ledger.get(ledger.CHANGED):
             return {"changed": False, "recorded": False}
@@ -31,3 +35,18 @@ class ActionModule(WithoutFacts, Delivers):
             end = replace(Event.parse(failure), call=end.call)
         self.deliver([end], variables, with_kept=True)
         return {"changed": False, "recorded": True}
+
+    def _record_hook(self, variables: dict[str, Any]) -> bool:
+        """After a failure, no later task runs, so the end of the run is recorded, too."""
+        host = variables["inventory_hostname"]
+        outcomes = masking.without_secrets(journal.get_outcomes(host) or [], variables, self._loader)
+        if not outcomes:
+            return False
+        ledger.put(ledger.STARTED)
+        ledger.put(ledger.CHANGED)
+        events = hooks.events_of(outcomes)
+        failures = [event(RUN_FAILED, host, outcome.task) for outcome in outcomes if outcome.fatal]
+        if failures:
+            ledger.put(ledger.FAILURE, failures[0].line())
+        self.deliver([*events, *failures[:1]], variables, with_kept=bool(failures))
+        return True

@@ -45,6 +45,7 @@ from ..plugin_utils.common.task_output import (
     Failures,
     TaskOutput,
     ends_loop,
+    is_preview,
     names,
     only_asked,
     outcome,
@@ -253,7 +254,7 @@ class CallbackModule(Default):
                 self.running.task = running
 
     def _ok(self, result: Any) -> None:
-        if values_of(result).get("changed"):
+        if values_of(result).get("changed") and not is_preview(result):
             self.state = "changed" if self.state == "ok" else self.state
         self.output.add(self.host_label(result), result)
 
@@ -286,7 +287,7 @@ class CallbackModule(Default):
     def v2_runner_item_on_failed(self, result: Any) -> None:
         if self.verbose:
             super().v2_runner_item_on_failed(result)
-        elif not only_asked(result):
+        elif not (only_asked(result) or is_preview(result)):
             self._failed(result, "failed")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
@@ -300,6 +301,8 @@ class CallbackModule(Default):
             super().v2_runner_retry(result)
 
     def _failed(self, result: Any, state: str) -> None:
+        if state != "failed" and is_preview(result):
+            return
         told = values_of(result)
         if "censored" in told and hasattr(self, "_handle_exception"):
             # since ansible-core 2.19, this has the message without the secrets
@@ -311,6 +314,8 @@ class CallbackModule(Default):
         self._show_all(self.failures.add(self.host_label(result), result, state), C.COLOR_ERROR)
 
     def v2_on_file_diff(self, result: Any) -> None:
+        if is_preview(result):
+            return
         told = values_of(result)
         rows = told["results"] if task_of(result).loop and "results" in told else [told]
         if not self.verbose and any(one.get("changed") and one.get("diff") for one in rows):

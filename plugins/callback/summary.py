@@ -88,7 +88,7 @@ class CallbackModule(CallbackBase):
 
     def _failed(self, result: Any, state: str) -> None:
         self.output.take_warnings(self.host_label(result), result)
-        if task_output.ends_loop(result) or task_output.only_asked(result):
+        if task_output.ends_loop(result) or task_output.only_asked(result) or task_output.is_preview(result):
             return
         if task_output.task_of(result).action == task_output.VALIDATION:
             self.errors += task_output.values_of(result).get("errors", ())

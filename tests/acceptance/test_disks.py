@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,6 +12,7 @@ from typing import Any
 import ansible
 import pytest
 from contracts_on_rack import assert_contracts
+from hook_example import example
 from pve_rehearsal.rack.metal import qemu
 from pve_rehearsal.rack.rack import Rack
 from pve_rehearsal.rack.spec import load_spec
@@ -215,7 +217,22 @@ def test_a_reinstalled_node_takes_its_disks_back(site: Site) -> None:
 
 
 def test_the_fakes_of_lvm_and_zfs_agree_with_the_programs(site: Site) -> None:
-    """It comes last, because it needs the last two disks."""
+    """It comes after the tests of disks, because it needs the last two disks."""
     wipe = 'zpool destroy grow; for disk; do wipefs -aq "$disk-part1"; wipefs -aq "$disk"; done; udevadm settle'
     site.run(NODE, ["sh", "-c", wipe, "sh", disk(site, 10), disk(site, 11)])
     assert_contracts(site.rack, "disk_listing", "lvm", "zfs")
+
+
+def test_the_hook_of_the_manual_mounts_a_real_export(site: Site, tmp_path: Path) -> None:
+    """The other tests of this hook are in test_hook_example.py, whose containers have no NFS."""
+    serve = """
+    apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends nfs-kernel-server
+    mkdir -p /export/media && echo film > /export/media/file && exportfs -o ro 127.0.0.0/8:/export/media
+    """
+    site.run(NODE, ["sh", "-ec", serve])
+    (tmp_path / "hook.yml").write_text(example("127.0.0.40"))
+    play = {"hosts": NODE, "gather_facts": False, "tasks": [{"ansible.builtin.include_tasks": "hook.yml"}]}
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    site.converge(playbook=os.path.relpath(tmp_path / "play.yml", ROOT / "playbooks"))
+    assert site.run(NODE, ["findmnt", "-no", "FSTYPE", "/mnt/media"]).startswith("nfs")
+    assert site.run(NODE, ["cat", "/mnt/media/file"]) == "film\n"

@@ -18,6 +18,7 @@ from ansible.plugins.action import ActionBase
 from ansible.plugins.callback.default import CallbackModule
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.vault import decrypted
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.history.steps import has_rescue
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.vaults import vaulted_variables
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints
 
 MODULE = """
@@ -51,6 +52,27 @@ def test_decrypted_keeps_every_byte(tmp_path, content, encrypt):
     loader.set_vault_secrets(secrets)
     (tmp_path / "file").write_bytes(VaultLib(secrets).encrypt(content) if encrypt else content)
     assert decrypted(str(tmp_path / "file"), loader) == content
+
+
+def test_loader_remembers_the_files_that_it_has_decrypted(tmp_path):
+    secrets = [("default", VaultSecret(b"password"))]
+    loader = DataLoader()
+    loader.set_vault_secrets(secrets)
+    (tmp_path / "sealed.yml").write_bytes(VaultLib(secrets).encrypt(b"sealed: 1"))
+    (tmp_path / "plain.yml").write_text("plain: 2")
+    for name in ("sealed.yml", "plain.yml"):
+        loader.load_from_file(str(tmp_path / name))
+    assert vaulted_variables({}, loader) == {"sealed": [1]}
+
+
+def test_playbooks_load_the_callback_of_hooks(tmp_path):
+    """Ansible does not promise to look for plugins beside the playbooks of a collection."""
+    imported = {"ansible.builtin.import_playbook": "baremetal.proxmox.record"}
+    (tmp_path / "play.yml").write_text(json.dumps([imported]))
+    for playbook in ("baremetal.proxmox.record", str(tmp_path / "play.yml")):
+        command = ["ansible-playbook", "-vvvv", playbook]
+        done = subprocess.run(command, input="", capture_output=True, text=True, timeout=120, check=False)
+        assert "Loading callback plugin baremetal.proxmox.hooks" in done.stdout + done.stderr
 
 
 def test_task_knows_whether_it_is_rescued():

@@ -14,7 +14,9 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import task
 ROOT = Path(__file__).parents[2]
 STEP = "baremetal.proxmox.step"
 SOURCES = "\n".join(
-    path.read_text() for pattern in ("roles/*/*/*.yml", "playbooks/*.yml") for path in ROOT.glob(pattern)
+    path.read_text()
+    for pattern in ("roles/*/*/*.yml", "playbooks/*.yml", "playbooks/hooks/*.yml")
+    for path in ROOT.glob(pattern)
 )
 # They change no host
 HARMLESS = {
@@ -49,6 +51,8 @@ def walk(path, entries=None):
         action = next((key for key in entry if "." in key), "")
         if hooks := re.search(r"'((?:before|after)_\w+\.tasks)'", str(entry.get("loop"))):
             yield STEP, {STEP: {"name": hooks[1]}}
+        elif "hook_preview.ready" in str(entry.get("loop")):
+            yield STEP, {STEP: {"name": "hook_preview.outcomes"}}
         elif action.endswith(("_playbook", "_tasks")):
             yield from walk(path.parent / (entry[action] if isinstance(entry[action], str) else entry[action]["file"]))
         elif action.endswith("_role"):

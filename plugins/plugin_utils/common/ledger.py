@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the workers of a run tell each other about its history, in Ansible's temporary directory.
+"""What the workers of a run tell each other about its history and its hooks, in Ansible's temporary directory.
 
 A full disk on the controller costs a part of the history, but does not fail a task.
 """
@@ -10,10 +10,11 @@ A full disk on the controller costs a part of the history, but does not fail a t
 from __future__ import annotations
 
 import contextlib
+import json
 import multiprocessing
 import os
 import uuid
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ansible import constants
@@ -46,6 +47,15 @@ def put(name: str, text: str = "yes") -> None:
         draft = directory / f"draft-{os.getpid()}"
         draft.write_text(text, encoding="utf-8")
         draft.replace(directory / name)
+
+
+def put_predicted(counts: Mapping[str, int]) -> None:
+    """Note how many changes of each host the preview of hooks has only predicted."""
+    put("predicted", json.dumps(counts))
+
+
+def get_predicted() -> dict[str, int]:
+    return dict(json.loads(get("predicted") or "{}"))
 
 
 def keep(events: Sequence[Event]) -> None:

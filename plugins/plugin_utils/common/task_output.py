@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.core import wording
-from . import repeats
+from . import ledger, repeats
 
 DEBUG = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 STEP = "baremetal.proxmox.step"
@@ -67,12 +67,20 @@ def only_asked(result: Any) -> bool:
     return bool(asks and values_of(result).get("unreachable"))
 
 
+def is_preview(result: Any) -> bool:
+    """Whether it comes from a hook that runs in check mode for the plan, which shows it."""
+    task = task_of(result)
+    hook = task.get_include_params().get("__pve_hook") if task.check_mode else None
+    return isinstance(hook, Mapping) and bool(hook.get("preview"))
+
+
 def outcome(stats: Any, *, check: bool) -> tuple[str, list[str]]:
     """Return the word for the end of a run, and the hosts that it is about."""
     hosts = {host: stats.summarize(host) for host in stats.processed}
     if bad := [host for host, one in hosts.items() if one["failures"] or one["unreachable"]]:
         return "Failed", bad
-    if touched := [host for host, one in hosts.items() if one["changed"]]:
+    predicted = ledger.get_predicted()
+    if touched := [host for host, one in hosts.items() if one["changed"] > predicted.get(host, 0)]:
         return "Would change" if check else "Changed", touched
     return "Nothing was changed", []
 
@@ -137,6 +145,8 @@ class TaskOutput:
     _warnings: list[tuple[str, str]] = field(default_factory=list)
 
     def add(self, host: str, result: Any) -> None:
+        if is_preview(result):
+            return
         task, told = task_of(result), values_of(result)
         if task.action in DEBUG:
             lines = _debugged(task, told)

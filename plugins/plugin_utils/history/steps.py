@@ -72,10 +72,14 @@ def _speaks_for_cluster(run: Run, host: str) -> bool:
 
 
 def has_rescue(task: Task) -> bool:
+    return count_rescues(task) > 0
+
+
+def count_rescues(task: Task) -> int:
     """Ansible has no public way to the blocks around a task."""
-    inner, outer = task, task._parent
+    inner, outer, count = task, task._parent, 0
     while outer is not None:
         if getattr(outer, "rescue", None) and any(one._uuid == inner._uuid for one in outer.block):
-            return True
+            count += 1
         inner, outer = outer, getattr(outer, "_parent", None)
-    return False
+    return count

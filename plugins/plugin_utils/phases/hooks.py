@@ -9,13 +9,17 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Literal
 
 from ...module_utils.core.effects import Change
 from ..common import hooks
+from ..hooks import journal
 from .context import Data, Host
 from .model import SITE_PLAYBOOK, Call, Phase, Problem, Unknown, Work
 from .resources import OF_CLUSTER
+
+_OBSERVED = str(Path(__file__).parents[3] / "playbooks/hooks/observed.yml")
 
 
 @dataclass(frozen=True)
@@ -71,18 +75,29 @@ def _selected(host: Host, place: Place, moment: str) -> Sequence[str]:
     return (host.run.only or ()) if host.run.planning else list(host.run.variables["__pve_phases"])
 
 
-def _work(host: Host, own: Sequence[Data], moment: str) -> Work:
+def describe(hook: Data, moment: str, file: Path) -> str:
+    """Return the hook's line in a plan. An approval covers this text, and so the content of the file. Raises OSError."""
+    checksum = hashlib.sha256(file.read_bytes()).hexdigest()[:16]
+    return f"run {hook['tasks']} {moment} {hook[moment]} (checksum {checksum})"
+
+
+def observed(hook: Data, step: str, text: str, file: Path) -> dict[str, object]:
+    """Return what the callback C(hooks) has to know about a hook."""
+    return {"step": step, "text": text, "name": hook["tasks"], "tasks": str(file)}
+
+
+def _work(host: Host, own: Sequence[Data], moment: str, step: str) -> Work:
     files = [hooks.path(hook, host.values.read("inventory_dir").value) for hook in own]
     for hook, file in zip(own, files, strict=True):
         try:
-            checksum = hashlib.sha256(file.read_bytes()).hexdigest()[:16]
+            text = describe(hook, moment, file)
         except OSError as error:
             yield Problem(f"{host.name}: {hooks.VARIABLE}: {file} cannot be read: {error.strerror}")
             continue
-        # an approval covers this text, and so the content of the file
-        text = f"run {hook['tasks']} {moment} {hook[moment]} (checksum {checksum})"
         # Ansible runs equal items of all hosts together, which would change the order of lists that differ
-        item = {"file": str(file), "among": list(map(str, files))}
+        item: dict[str, object] = {"file": str(file), "among": list(map(str, files))}
+        if hook.get("plan") and journal.is_observed():
+            item |= {**observed(hook, step, text, file), "file": _OBSERVED, "preview": False}
         yield Unknown(text) if host.run.planning else Call(changes=[Change("", text)], item=item)
 
 
@@ -98,7 +113,7 @@ def _phase(place: Place, moment: str) -> Phase:
 
     @phase.step(opaque=True)
     def tasks(host: Host) -> Work:
-        return _work(host, listed(host, moment, _selected(host, place, moment)), moment)
+        return _work(host, listed(host, moment, _selected(host, place, moment)), moment, f"{name}.tasks")
 
     return phase
 

@@ -16,6 +16,7 @@ ORDER = (
     "compare.addresses",
     "compare.backups",
     "compare.check",
+    "hook_preview.outcomes",
     "compare.plan",
     "compare.record",
     "preflight.disks",

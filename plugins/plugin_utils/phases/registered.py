@@ -87,6 +87,8 @@ REGISTERED = {
     "__pve_guest_reserved",
     "__pve_guest_result",
     "__pve_history_read",
+    "__pve_hook",
+    "__pve_hook_preview_outcomes",
     "__pve_host_repositories",
     "__pve_host_settings",
     "__pve_host_upgraded",

@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 
 from ..phases.registry import STEPS
-from . import pending
+from . import hook_lines, pending
 from .covering import covers
 from .lines import Line
 
@@ -28,6 +28,7 @@ class ApprovedPlan:
         self.rebooted_hosts: set[str] = set()
         self.new_guests: set[str] = set()
         self.new_server_guests: set[str] = set()
+        self.unpredicted_hooks: list[Line] = []
         self._installations: set[tuple[str, str]] = set()
         self._by_subject: dict[str, list[Line]] = {}
         for one in lines:
@@ -44,6 +45,8 @@ class ApprovedPlan:
             self.new_guests.add(host)
             if one["id"] == SERVER_GUEST:
                 self.new_server_guests.add(host)
+        if one["kind"] == "unknown" and one["id"] in STEPS and STEPS[one["id"]].opaque:
+            self.unpredicted_hooks.append(one)
         if one["id"] in STEPS and STEPS[one["id"]].founds:
             self._installations.add((host, one["step"]))
 
@@ -123,6 +126,17 @@ def file_from_packages(plan: ApprovedPlan, now: Line) -> bool:
     return approved_change(plan, {**now, "old": {}})
 
 
+def inside_unpredicted_hook(plan: ApprovedPlan, now: Line) -> bool:
+    """A hook or task that could not be previewed is approved as it is written. A resumed run may know what it does."""
+    if not hook_lines.is_task(now):
+        return False
+    for one in plan.unpredicted_hooks:
+        identity = one["new"] or {hook_lines.HOOK: one["change"]}
+        if one["host"] == now["host"] and identity.items() <= now["new"].items():
+            return True
+    return False
+
+
 RULES = (
     approved_change,
     note,
@@ -136,4 +150,5 @@ RULES = (
     rest_of_installation,
     enterprise_repository,
     file_from_packages,
+    inside_unpredicted_hook,
 )

@@ -33,13 +33,13 @@ from ..phases import (
 )
 from ..phases.context import SEEN, Data, Host, Run
 from ..phases.model import Call, Note, Phase, Problem, Step, Unknown, Work
-from . import approval, pending, postponement, releases
+from . import approval, hook_lines, pending, postponement, releases
 from .lines import Kind, Line, complete, line, remark
 from .schedule import PLAN, Schedule
 
 _CREATING = ("create", "recreate", "rebuild")
 PHASE = Phase("compare")
-_COMPARED = "__pve_compared"
+COMPARED = "__pve_compared"
 POSTPONE = "postpone"
 _OF_CLUSTER = "the settings of the whole cluster, because no member is part of this run"
 _API = {"nodes": ("pve-cluster", "pvedaemon", "pveproxy"), "servers": ("proxmox-backup", "proxmox-backup-proxy")}
@@ -260,7 +260,7 @@ def collect(run: Run) -> list[Line]:
         step = registry.STEPS["resources.cluster"]
         lines += [remark(step, first.name, text, "unknown", "note") for text in survivors.notes(first, created)]
         lines += _of_guests(first, list(lines))
-    lines = list(pending.settled(run, lines))
+    lines = list(pending.settled(run, hook_lines.with_tasks(run, taking_part(run), lines)))
     if all(_only_for_changes(run, one) or _is_advice(one) for one in lines):
         return [one for one in lines if _is_advice(one)]
     return list(_with_conversions(sorted(lines, key=lambda one: registry.POSITION[one["id"]])))
@@ -296,7 +296,7 @@ def _with_conversions(lines: list[Line]) -> Iterator[Line]:
 
 def _of_host(host: Host, step: Step, kind: Kind) -> list[Line]:
     """C(step) and C(kind): of the line for a host that could not be compared."""
-    result = host.result(_COMPARED)
+    result = host.result(COMPARED)
     if "planned" in result and "declared" in result:
         # a host speaks only for itself
         found = [complete({**one, "host": host.name}) for one in result["planned"] if one.get("id") in registry.STEPS]
@@ -317,7 +317,7 @@ def _of_guests(first: Host, lines: list[Line]) -> Iterator[Line]:
         name = guest.host_name(system)
         if starting & {f"{kind} {system['vmid']}" for kind in guest.KINDS}:
             yield line(step, name, Change(approval.SET_UP, "the system", new=guest_system.content(system)))
-        elif first.run.host(name).result(_COMPARED):
+        elif first.run.host(name).result(COMPARED):
             yield from _of_host(first.run.host(name), step, "unknown")
 
 
@@ -332,6 +332,11 @@ def plan(host: Host) -> Work:
         return
     if not (wanted(host) and useful(host)):
         return
+    # Ansible drops a host whose include fails, in spite of a rescue
+    for name in taking_part(run):
+        if name not in run.play and name not in silent(run):
+            yield Problem(f"{name}: pve_task_hooks: a hook cannot be loaded, see the error above. Nothing was changed.")
+            return
     run.planning = True
     lines = collect(run)
     work: dict[str, list[str]] = {}
@@ -340,7 +345,9 @@ def plan(host: Host) -> Work:
     for one in (one for one in lines if not _is_advice(one) and one["id"] not in idle):
         for name in (one["id"], f"{one['id']} {one['subject'].partition(' ')[0]}"):
             work[name] = sorted({*work.get(name, ()), one["host"]})
-    changes = [one for one in lines if one["kind"] != "unknown" or registry.STEPS[one["id"]].opaque]
+    previewed = hook_lines.previewed(run, taking_part(run))
+    work |= _hooks_after(work, previewed)
+    changes = [one for one in lines if one["kind"] != "unknown" or _may_change_anything(one)]
     prepares = {one["id"] for one in changes if registry.STEPS[one["id"]].prepares(one["action"])}
     unique: dict[tuple[str, str, str], Line] = {}
     for one in lines:
@@ -356,16 +363,32 @@ def plan(host: Host) -> Work:
         "complete": compared and (approved or whole(run)),
         "approved": approved,
         "turn": _mark(run),
+        "previewed": previewed,
     }
     yield Call(returns={"lines": shown, "warnings": _warnings(run), **schedule})
+
+
+def _may_change_anything(one: Line) -> bool:
+    """For a task of a previewed hook, the run will tell."""
+    return registry.STEPS[one["id"]].opaque and not hook_lines.is_task(one)
+
+
+def _hooks_after(work: Data, previewed: list[dict[str, str]]) -> dict[str, list[str]]:
+    """Return the hosts by step for the previewed hooks that come after any work, because they may depend on it."""
+    first = min((registry.POSITION[name.partition(" ")[0]] for name in work), default=len(registry.POSITION))
+    later: dict[str, list[str]] = {}
+    for hook in previewed:
+        if registry.POSITION[hook["id"]] > first and hook["id"] not in work:
+            later.setdefault(hook["id"], []).append(hook["host"])
+    return later
 
 
 @PHASE.step("planned_changes", reads=True)
 def record(host: Host) -> Work:
     """Write the records of declared objects that had to wait for the approval."""
-    if scopes := host.result(_COMPARED).get("unrecorded"):
+    if scopes := host.result(COMPARED).get("unrecorded"):
         configs = [entry["modules"] for entry in describe(host)[1]]
-        members = host.result(_COMPARED).get("unrecorded_members", {})
+        members = host.result(COMPARED).get("unrecorded_members", {})
         requests = [{**tracking.recording(host, scope, configs), "members": members} for scope in scopes]
         yield Call({"steps": [], "tracking": requests})
 
@@ -373,7 +396,7 @@ def record(host: Host) -> Work:
 def _mark(run: Run) -> str:
     """Return the mark of the last other run, as the first node has seen it."""
     first = _first(run)
-    return str(first.result(_COMPARED).get("turn", "")) if first else ""
+    return str(first.result(COMPARED).get("turn", "")) if first else ""
 
 
 def _warnings(run: Run) -> list[str]:
@@ -381,7 +404,7 @@ def _warnings(run: Run) -> list[str]:
     for name in (*taking_part(run), *run.variables["groups"].get("guest_system", ())):
         host = run.host(name)
         own = f"{host.seen.get('hostname')}: "
-        for text in map(str, host.result(_COMPARED).get("warned", ())):
+        for text in map(str, host.result(COMPARED).get("warned", ())):
             said.append((name, text.replace(own, f"{name}: ", 1) if text.startswith(own) else text))
     return repeats.once(said)
 
@@ -396,20 +419,20 @@ def file(host: Host) -> Work:
 
 def undeclared(run: Run) -> dict[str, list[Data]]:
     """By host, the objects that exist and that the inventory does not declare."""
-    return {name: run.host(name).result(_COMPARED).get("undeclared", []) for name in taking_part(run)}
+    return {name: run.host(name).result(COMPARED).get("undeclared", []) for name in taking_part(run)}
 
 
 def list_missing_commits(run: Run) -> list[str]:
     """Return a sentence for each applied commit that this checkout does not contain."""
     sentences = []
     for name in taking_part(run):
-        sentences += run.host(name).result(_COMPARED).get("behind", [])
+        sentences += run.host(name).result(COMPARED).get("behind", [])
     return list(dict.fromkeys(map(str, sentences)))
 
 
 def silent(run: Run) -> list[str]:
     """The hosts that could not be compared."""
-    return [name for name in taking_part(run) if "planned" not in run.host(name).result(_COMPARED)]
+    return [name for name in taking_part(run) if "planned" not in run.host(name).result(COMPARED)]
 
 
 @PHASE.step(reads=True, run_by="playbooks/plan.yml")

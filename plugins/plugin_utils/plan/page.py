@@ -13,7 +13,7 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS
-from . import pending
+from . import hook_lines, pending
 from .lines import Line
 
 # The callback indents by two
@@ -83,7 +83,9 @@ def _wrapped(text: str, indent: str) -> list[str]:
 def _details(one: Line) -> Iterator[str]:
     """What is created or removed has all its values in the JSON."""
     guest = one["subject"].startswith(("vm ", "container "))
-    if one["action"] in ("update", "change", "recreate", "apply"):
+    if hook_lines.is_task(one):
+        yield from _of_task(one)
+    elif one["action"] in ("update", "change", "recreate", "apply"):
         yield from _differences(one["old"], one["new"], guest=guest, whole=_mark(one) == "!")
         if summary := one.get("summary"):
             yield str(summary)
@@ -93,6 +95,17 @@ def _details(one: Line) -> Iterator[str]:
         # its title has the volumes and snapshots
         old = {key: value for key, value in one["old"].items() if key not in ("volumes", "snapshots")}
         yield from _differences(old, {key: one["new"].get(key) for key in old}, guest=True, whole=True)
+
+
+def _of_task(one: Line) -> Iterator[str]:
+    """The checksums are only for the approval."""
+    for path, removed in one["old"].items():
+        sides = (("-", removed), ("+", one["new"][path]))
+        texts = [f"{sign} {text}" for sign, side in sides if isinstance(side, list) for text in side]
+        yield f"{path}:" if texts else path
+        yield from _first(texts, _MOST_ITEMS)
+    if summary := one.get("summary"):
+        yield str(summary)
 
 
 def _differences(

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ..hooks import journal
 from ..phases.context import Data, Run
 from ..phases.model import Phase, Step
 from ..phases.registry import POSITION, STEPS
@@ -40,7 +41,9 @@ class Schedule:
         self._lines: Sequence[Data] = plan.get("lines", ())
         # hosts by step, and by step and kind of subject
         self._work: Data = plan.get("work", {})
-        self._prepared = min((POSITION[name] for name in plan.get("prepares", ())), default=len(POSITION))
+        self._previewed: Sequence[Data] = plan.get("previewed", ())
+        changed = filter(journal.has_changed, {hook["id"] for hook in self._previewed})
+        self._prepared = min((POSITION[name] for name in (*plan.get("prepares", ()), *changed)), default=len(POSITION))
 
     @property
     def idle(self) -> bool:
@@ -53,7 +56,11 @@ class Schedule:
         return self.known and self._work.keys() <= _UNSEEN_WORK and not changes_reader
 
     def lists(self, host: str, text: str) -> bool:
-        return any((one["host"], one["change"]) == (host, text) for one in self._lines)
+        return any((one["host"], one["change"]) == (host, text) for one in (*self._lines, *self._previewed))
+
+    def skips_hooks(self, step: Step) -> bool:
+        """Whether their preview has found nothing to do on any host, and still holds."""
+        return any(hook["id"] == step.id for hook in self._previewed) and not self.runs(step)
 
     def current(self, step: Step) -> bool:
         """Whether no earlier step changes what this one was compared with."""

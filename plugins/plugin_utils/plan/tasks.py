@@ -17,10 +17,10 @@ from ...module_utils.core.findings import missing
 from ..phases import registry, selection
 from ..phases.context import Data, Run
 from ..phases.model import Call, Note, Phase, Problem, Step
-from . import approval, comparison, outlook
+from . import approval, comparison, hook_preview, outlook
 from .schedule import SITE, Schedule
 
-PHASES = {phase.name: phase for phase in (*registry.PHASES, comparison.PHASE, outlook.PHASE)}
+PHASES = {phase.name: phase for phase in (*registry.PHASES, comparison.PHASE, hook_preview.PHASE, outlook.PHASE)}
 STEPS = {name: step for phase in PHASES.values() for name, step in phase.steps.items()}
 DECISIONS = {name: one for phase in PHASES.values() for name, one in phase.decisions.items()}
 _CHECKS = ("preflight", "server_preflight", "verify", "verify_servers", "report")
@@ -48,7 +48,7 @@ def task(run: Run, name: str) -> Task:
     step, schedule = STEPS[name], Schedule(run)
     run.current, run.idle, run.settled = schedule.current(step), schedule.idle, schedule.settled
     run.keeps_readings = schedule.keeps_readings
-    if _is_left_out(run, step.phase):
+    if _is_left_out(run, step.phase) or schedule.skips_hooks(step):
         return Task(step, [], [], [])
     work = step.work(run.own)
     calls = [one for one in work if isinstance(one, Call)]

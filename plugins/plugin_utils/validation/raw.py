@@ -55,6 +55,15 @@ def survey(value: object) -> Survey:
     raise Invalid(f"exceeds the limit of {DEEPEST} levels of nesting")
 
 
+def is_vaulted(value: object) -> bool:
+    """Return whether a single encrypted value is in it, at any depth."""
+    if isinstance(value, Mapping):
+        value = list(value.values())
+    if isinstance(value, (list, tuple)):
+        return any(map(is_vaulted, value))
+    return type(value).__name__ in _VAULTED
+
+
 def secrets(variables: dict[str, object], options: Mapping[str, Any], seen: dict[object, object]) -> Iterator[str]:
     """Values that are encrypted, or secret by their spec or name. C(seen): containers that were searched already."""
     left: list[tuple[object, Mapping[str, Any], bool]] = [(variables, options, False)]

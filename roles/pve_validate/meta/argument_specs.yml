@@ -87,6 +87,12 @@ argument_specs:
             type: str
             choices: *phases
             description: The phase after which the tasks run. Set either this key or C(before).
+          plan:
+            type: bool
+            version_added: 0.6.0
+            description: >-
+              Run the tasks in check mode for the plan, so that the approval, the drift report and the history include each of
+              them. Off by default.
       pve_networks:
         type: dict
         description: >-

@@ -35,6 +35,7 @@ MOUNTS = said("backup_server.mounts", "", "the mounts", "unknown")
 OTHER_HOST, OTHER_PHASE, OTHER_STEP = {"host": "two"}, {"step": "ceph"}, {"id": "backup.check"}
 DESTROYS, OTHER_VALUE, REMOVES = {"effects": ["destroys"]}, {"new": {"text": "c"}}, {"action": "delete"}
 CHANGE, PROBLEM = {"kind": "change"}, {"kind": "problem"}
+HOOK = "run site.yml after host (checksum 1)"
 CASES = {
     rules.approved_change: Case([FILE], FILE, [OTHER_HOST, DESTROYS, OTHER_VALUE, REMOVES, PROBLEM]),
     rules.note: Case([], said("ceph.check", "note", "text", "unknown"), [CHANGE, PROBLEM, {"action": ""}]),
@@ -61,6 +62,11 @@ CASES = {
     ),
     rules.file_from_packages: Case(
         [INSTALL, FILE], {**FILE, "old": {"text": "packaged"}}, [OTHER_HOST, OTHER_PHASE, DESTROYS, OTHER_VALUE]
+    ),
+    rules.inside_unpredicted_hook: Case(
+        [said("after_host.tasks", "", HOOK, "unknown")],
+        said("after_host.tasks", "run", '"Greet"', new={"hook": HOOK}),
+        [OTHER_HOST, OTHER_PHASE, {"new": {"hook": HOOK.replace("1", "2")}}],
     ),
 }
 each_rule = pytest.mark.parametrize("rule", dict.fromkeys([*rules.RULES, *CASES]))

@@ -1,0 +1,181 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: hooks
+type: aggregate
+short_description: Pass the results of hooks to the plan and the history
+version_added: 0.6.0
+description:
+  - 'Collects the results of the tasks in hooks that have C(plan: true). It prints nothing.'
+  - The playbooks of this collection load it themselves.
+requirements:
+  - If you pass several playbooks to one command, and the first one is your own, add V(baremetal.proxmox.hooks) to
+    C(callbacks_enabled).
+"""
+
+import time
+from collections import Counter
+from typing import Any
+
+from ansible.plugins.callback import CallbackBase
+
+from ..plugin_utils.common import ledger
+from ..plugin_utils.common.task_output import STEP, ends_loop, task_of, title, values_of
+from ..plugin_utils.history.steps import count_rescues
+from ..plugin_utils.hooks import definitions, journal, results
+from ..plugin_utils.hooks.inputs import Tracer
+from ..plugin_utils.hooks.journal import CHANGED, FAILED, UNPREDICTED, Definition, Inputs, Outcome
+
+# As compare.yml sets it for the tasks that do not handle their own failures
+_FAILURES_ARE_LINES = "{{ __pve_hook is defined }}"
+
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "baremetal.proxmox.hooks"
+    CALLBACK_NEEDS_ENABLED = True
+
+    def __init__(self) -> None:
+        super().__init__()
+        # it may be loaded from the playbooks, and also by its name
+        self.disabled = journal.is_observed()
+        journal.announce_observer()
+        self.outcomes: list[Outcome] = []
+        self.secret_names: set[str] = set()
+        self.predicted: Counter[str] = Counter()
+        self.number = 0
+        self.play: Any = None
+        # of the running task, if it belongs to a hook
+        self.task: Any = None
+        self.hook: Any = {}
+        self.items: dict[str, list[results.Item]] = {}
+
+    def v2_playbook_on_play_start(self, play: Any) -> None:
+        self.play, self.outcomes = play, []
+
+    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        self.task, self.hook, self.items = task, definitions.hook_of(task), {}
+        if self._reads_outcomes(task):
+            journal.put_outcomes(self.outcomes)
+            self.outcomes, self.hook = [], {}
+        elif self.hook:
+            self.number += 1
+            texts, sources = definitions.texts(task), list(definitions.sources(task))
+            journal.put_definition(Definition(self.number, texts, sources, sorted(self.secret_names)))
+
+    def v2_playbook_on_handler_task_start(self, task: Any) -> None:
+        self.v2_playbook_on_task_start(task, is_conditional=False)
+
+    def _reads_outcomes(self, task: Any) -> bool:
+        if task.action == STEP:
+            return bool(task.args.get("name") == "hook_preview.outcomes")
+        return bool(self.hook) and task.action == "baremetal.proxmox.history_record"
+
+    def v2_runner_item_on_ok(self, result: Any) -> None:
+        if self.hook:
+            self.items.setdefault(_host(result), []).append(_item(result))
+
+    def v2_runner_item_on_failed(self, result: Any) -> None:
+        if self.hook:
+            self.items.setdefault(_host(result), []).append(_item(result, failed=True))
+
+    def v2_runner_item_on_skipped(self, result: Any) -> None:
+        if self.hook:
+            self.items.setdefault(_host(result), []).append(_item(result, skipped=True))
+
+    def v2_runner_on_ok(self, result: Any) -> None:
+        if not self.hook:
+            return
+        if values_of(result).get("changed"):
+            self._add(result, CHANGED, _item(result))
+        elif any(results.lacks_check_mode(item.result) for item in self.items.get(_host(result), ())):
+            self._add(result, UNPREDICTED, _item(result))
+        self._remember_secrets(result)
+
+    def v2_runner_on_skipped(self, result: Any) -> None:
+        if self.hook and self._lacks_check_mode(result):
+            self._add(result, UNPREDICTED, _item(result, skipped=True))
+
+    def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
+        if not self.hook:
+            return
+        # compare.yml has a rescue of its own
+        rescued = count_rescues(self.task) > (1 if self.hook["preview"] else 0)
+        ignored = ignore_errors and self.task.ignore_errors != _FAILURES_ARE_LINES
+        if not ignored or values_of(result).get("changed"):
+            self._add(result, FAILED, _item(result, failed=True), fatal=not (rescued or ignored))
+        self._remember_secrets(result)
+
+    def v2_runner_on_unreachable(self, result: Any) -> None:
+        if self.hook:
+            self._add(result, FAILED, _item(result, failed=True))
+
+    def _lacks_check_mode(self, result: Any) -> bool:
+        rounds = self.items.get(_host(result)) or [_item(result, skipped=True)]
+        return any(results.lacks_check_mode(item.result) for item in rounds)
+
+    def _is_hidden(self, result: Any) -> bool:
+        rounds = [values_of(result), *(item.result for item in self.items.get(_host(result), ()))]
+        return any("censored" in told for told in rounds) or self._inputs(result).secret
+
+    def _inputs(self, result: Any) -> Inputs:
+        """No worker has traced a task that sets C(diff) itself."""
+        if traced := journal.get_inputs(_host(result), self.number):
+            return traced
+        variables = self.play.get_variable_manager().get_vars(play=self.play, host=_host_of(result), task=self.task)
+        variables["ansible_search_path"] = self.task.get_search_path()
+        return Tracer(journal.get_definition(), variables, self.play.get_loader()).trace()
+
+    def _remember_secrets(self, result: Any) -> None:
+        names = definitions.names_set_by(self.task)
+        if (names or definitions.module_of(self.task) == "include_vars") and self._is_hidden(result):
+            self.secret_names.update(names, self._inputs(result).secret_names)
+
+    def _add(self, result: Any, state: str, whole: results.Item, *, fatal: bool = False) -> None:
+        host, hook, task = _host(result), self.hook, self.task
+        simulated = bool(task_of(result).check_mode)
+        if hook["preview"]:
+            self._count_prediction(result, simulated=simulated)
+        elif state != UNPREDICTED:
+            journal.mark_changed(hook["step"])
+        if not hook["preview"] and (simulated or state == UNPREDICTED):
+            return
+        outcome = Outcome(host, hook["step"], hook["text"], hook["name"], title(task), state, int(time.time()))
+        outcome.fatal, outcome.hidden = fatal, self._is_hidden(result)
+        written = [task.action, task.args, task.loop, task.delegate_to]
+        outcome.checksums["checksum"] = results.checksum(written, self._inputs(result).files)
+        if not outcome.hidden:
+            looped = ends_loop(result) and host in self.items
+            results.add_details(outcome, self.items[host] if looped else [whole], looped=looped)
+        if hook["preview"] and state == CHANGED and not simulated:
+            outcome.reason = "It has run already, because it has check_mode: false."
+        self.outcomes.append(outcome)
+
+    def _count_prediction(self, result: Any, *, simulated: bool) -> None:
+        """Ansible's statistics count it as a change."""
+        if simulated and values_of(result).get("changed"):
+            self.predicted[_host(result)] += 1
+            ledger.put_predicted(self.predicted)
+
+
+def _host(result: Any) -> str:
+    return str(_host_of(result).get_name())
+
+
+def _host_of(result: Any) -> Any:
+    """The public name exists since ansible-core 2.19."""
+    return result.host if hasattr(result, "host") else result._host
+
+
+def _item(result: Any, **state: bool) -> results.Item:
+    """Ansible removes the state from the result that a callback gets."""
+    task, told = task_of(result), {**values_of(result), **state}
+    # no_log hides why a task was skipped, but its keywords are only templated once its condition holds
+    if "censored" in told and not isinstance(task.diff, bool):
+        told["skip_reason"] = "condition"
+    return results.Item(task.args, told)

@@ -1,0 +1,61 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads a task as the user has written it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible.playbook.task import Task
+
+from ..validation.raw import is_vaulted
+from .vaults import texts_in
+
+_SOURCES = ("src", "file", "dir")
+# Their free-form argument names a file
+_READ_A_FILE = ("include_vars", "script")
+# The tracer takes this name for a secret
+_ENCRYPTED = "{{ vault_value }}"
+
+
+def hook_of(task: Task) -> Mapping[str, Any]:
+    """Return the item of the loop that has included this task, if it is a hook with C(plan: true)."""
+    hook = task.get_include_params().get("__pve_hook")
+    return hook if isinstance(hook, Mapping) and "step" in hook else {}
+
+
+def module_of(task: Task) -> str:
+    return str(task.action).rpartition(".")[2]
+
+
+def texts(task: Task) -> list[str]:
+    """Return the texts of its arguments, and of its own loop and those that have included it."""
+    values = [task.args, task.loop]
+    include = task.get_first_parent_include()
+    while include is not None and hook_of(include):
+        values.append(include.loop)
+        include = include.get_first_parent_include()
+    return [*texts_in(values), *([_ENCRYPTED] if is_vaulted(values) else [])]
+
+
+def sources(task: Task) -> Iterator[str]:
+    """Yield the names of the files on the controller that it reads."""
+    if not task.args.get("remote_src") and module_of(task) not in ("file", "mount", "slurp", "fetch"):
+        yield from texts_in([task.args.get(name) for name in _SOURCES])
+    if module_of(task) in _READ_A_FILE:
+        command = str(task.args.get("_raw_params") or task.args.get("cmd") or "")
+        yield command if "{{" in command else command.partition(" ")[0]
+    if task.loop_with in ("file", "template"):
+        yield from texts_in(task.loop)
+
+
+def names_set_by(task: Task) -> list[str]:
+    names = list(task.register) if isinstance(task.register, Mapping) else [task.register]
+    if module_of(task) == "set_fact":
+        names += task.args
+    if module_of(task) == "include_vars":
+        names.append(task.args.get("name"))
+    return [str(name) for name in names if name]

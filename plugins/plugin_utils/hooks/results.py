@@ -1,0 +1,77 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Makes an outcome of what a callback sees of a task."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..common.findings import looks_secret
+from . import diffs
+from .journal import Outcome
+
+Data = Mapping[str, Any]
+_PATHS = ("dest", "path", "name")
+_LONGEST_LABEL = 60
+
+
+@dataclass(frozen=True)
+class Item:
+    """One round of a task: its templated arguments, and its result."""
+
+    arguments: Data
+    result: Data
+
+
+def checksum(value: object, files: Sequence[str] = ()) -> str:
+    digest = hashlib.sha256(json.dumps(value, sort_keys=True, default=_constant).encode())
+    for path in files:
+        with contextlib.suppress(OSError), open(path, "rb") as file:
+            while block := file.read(1 << 20):
+                digest.update(block)
+    return digest.hexdigest()[:16]
+
+
+def _constant(value: object) -> object:
+    """An encrypted value must not be opened."""
+    return type(value).__name__
+
+
+def lacks_check_mode(result: Data) -> bool:
+    """Return whether the module has skipped the task, and not a condition or an empty loop."""
+    return bool(result.get("skipped")) and not result.keys() & {"skip_reason", "skipped_reason", "results"}
+
+
+def add_details(outcome: Outcome, items: Sequence[Item], *, looped: bool) -> None:
+    """Add the diffs, and checksums of the arguments. An item keeps its number when others are done."""
+    for number, item in enumerate(items, 1):
+        result = item.result
+        if not (result.get("changed") or result.get("failed") or lacks_check_mode(result)):
+            continue
+        suffix = f" (item {number})" if looped else ""
+        outcome.checksums[f"checksum of the arguments{suffix}"] = checksum(_comparable(item.arguments))
+        if result.get("changed"):
+            title = _title(item) + suffix
+            outcome.old[title], outcome.new[title] = diffs.changed_lines(result.get("diff"))
+        if result.get("failed") and not outcome.reason:
+            outcome.reason = " ".join(str(result.get("msg", "")).split())
+
+
+def _comparable(arguments: Data) -> dict[str, object]:
+    """C(src) may contain the directory of the project, which differs in each job of AWX."""
+    return {name: value for name, value in arguments.items() if name != "src" and not looks_secret(name)}
+
+
+def _title(item: Item) -> str:
+    """Return the path or name of what the task changes."""
+    for value in (*(item.arguments.get(name) for name in _PATHS), item.result.get("_ansible_item_label")):
+        if isinstance(value, str) and (value.startswith("/") or len(value) <= _LONGEST_LABEL):
+            return value
+    return "changes"

@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The lines of a plan for the tasks of previewed hooks. They replace the one line that says that the hook will run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ...module_utils.core.effects import Change
+from ..hooks import results
+from ..hooks.journal import CHANGED, FAILED, Outcome
+from ..phases.context import Run
+from ..phases.registry import POSITION, STEPS
+from .lines import Kind, Line, line
+
+# In the new values of a task's line: the text of the line that it replaces
+HOOK = "hook"
+_HIDDEN = "Details are hidden, because the task has no_log or uses a secret."
+
+
+def is_task(one: Line) -> bool:
+    return one["step"] == "hooks" and HOOK in one["new"]
+
+
+def previewed(run: Run, hosts: Sequence[str]) -> list[dict[str, str]]:
+    """Return the host, step and text of each hook that has run in check mode."""
+    found = []
+    for name in hosts:
+        found += [{**hook, "host": name} for hook in run.host(name).answer("hook_preview.outcomes").get("hooks", ())]
+    return found
+
+
+def with_tasks(run: Run, hosts: Sequence[str], lines: Sequence[Line]) -> list[Line]:
+    replaced = {(hook["host"], hook["change"]) for hook in previewed(run, hosts)}
+    if not replaced:
+        return list(lines)
+    outcomes = [
+        Outcome(**row) for name in hosts for row in run.host(name).answer("hook_preview.outcomes").get("outcomes", ())
+    ]
+    kept = [one for one in lines if (one["host"], one["change"]) not in replaced]
+    # after any of these, a task that fails now may succeed
+    steps = [one["id"] for one in kept if one["action"] != "note"]
+    steps += [outcome.step for outcome in outcomes if not outcome.fatal]
+    first_change = min((POSITION[step] for step in steps), default=len(POSITION))
+    found: list[Line] = []
+    for one in lines:
+        if (one["host"], one["change"]) in replaced:
+            found += _of_hook(one, outcomes, certain=POSITION[one["id"]] < first_change)
+        else:
+            found.append(one)
+    return found
+
+
+def _of_hook(whole: Line, outcomes: Sequence[Outcome], *, certain: bool) -> Iterator[Line]:
+    for outcome in outcomes:
+        if (outcome.host, outcome.hook) == (whole["host"], whole["change"]):
+            yield _of_task(outcome, certain=certain)
+
+
+def _of_task(outcome: Outcome, *, certain: bool) -> Line:
+    step, subject = STEPS[outcome.step], f'"{outcome.task}"'
+    identity = {HOOK: outcome.hook, **outcome.checksums}
+    reason = outcome.reason or (_HIDDEN if outcome.hidden else "")
+    if outcome.state == CHANGED:
+        new = {**outcome.new, **identity}
+        return line(step, outcome.host, Change("run", subject, (), outcome.old, new, name=outcome.file, summary=reason))
+    kind: Kind = "problem" if certain and outcome.fatal else "unknown"
+    summary = f"It fails in check mode: {reason}" if outcome.state == FAILED else "It has no check mode."
+    # an approval of a line without an action covers its text
+    text = f"run {subject} with checksum {results.checksum(identity)}"
+    return line(step, outcome.host, Change("", text, new=identity, name=outcome.file, summary=summary), kind)

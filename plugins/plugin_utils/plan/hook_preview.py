@@ -1,0 +1,98 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs the hooks with C(plan: true) in check mode, after the comparison. C(hook_lines.py) puts the results into the plan."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+from dataclasses import asdict, replace
+
+from ..common import hooks as files
+from ..hooks import inputs, journal, masking
+from ..phases import hooks
+from ..phases.context import Data, Host
+from ..phases.model import Call, Phase, Work
+from ..phases.registry import POSITION
+from . import comparison
+
+PHASE = Phase("hook_preview")
+_SERVER_PACKAGE = "proxmox-backup-server"
+
+
+def _declared(host: Host) -> list[Data]:
+    """Return the lines that the comparison has made for the hooks that this run selects."""
+    return [line for line in host.result(comparison.COMPARED).get("declared", ()) if line["step"] == "hooks"]
+
+
+@PHASE.decision
+def wanted(host: Host) -> bool:
+    run = host.run
+    return journal.is_observed() and any(_declared(run.host(name)) and ready(run.host(name)) for name in run.play)
+
+
+def _is_ready(host: Host, step: str) -> bool:
+    """Return whether the host has the software and the cluster that a hook at this place can count on."""
+    node, position = host.seen, POSITION[step]
+    if host.name in host.run.nodes:
+        if position > POSITION["before_host.tasks"] and not node["proxmox"]["installed"]:
+            return False
+        joins = "pve_cluster_name" in host.values and not node["cluster"]["member"]
+        if position > POSITION["before_cluster.tasks"] and joins:
+            return False
+    if host.name in host.run.servers and position > POSITION["before_backup_server.tasks"]:
+        return bool(node["packages"][_SERVER_PACKAGE])
+    return True
+
+
+def _planned(host: Host) -> Iterator[tuple[str, Data]]:
+    """Yield the hooks that take part in the plan, each with the text of its line."""
+    for moment in files.MOMENTS:
+        for hook in host.values.get(files.VARIABLE, ()):
+            if hook.get("plan") and hook.get(moment):
+                # the comparison has reported that
+                with contextlib.suppress(OSError):
+                    file = files.path(hook, host.values.read("inventory_dir").value)
+                    yield hooks.describe(hook, moment, file), {**hook, "file": file}
+
+
+@PHASE.decision
+def ready(host: Host) -> list[Data]:
+    """Return the items for the loop of the preview, in the order of the run."""
+    planned, lines = dict(_planned(host)), _declared(host)
+    items = {}
+    for line in lines:
+        step, text = line["id"], line["change"]
+        if text in planned and _is_ready(host, step):
+            # as in the run, hosts with the same list share a task that has run_once
+            among = [other["change"] for other in lines if other["id"] == step]
+            hook = planned[text]
+            items[text] = {**hooks.observed(hook, step, text, hook["file"]), "among": among, "preview": True}
+    return list(items.values())
+
+
+@PHASE.decision
+def shows_diff(host: Host) -> bool:
+    """Ansible asks this for each task of such a hook, and for each of its items. The answer is also noted for the callback."""
+    traced = inputs.Tracer(journal.get_definition(), host.run.variables, host.run.loader).trace()
+    if earlier := journal.get_inputs(host.name, traced.number):
+        traced = replace(
+            traced,
+            secret=traced.secret or earlier.secret,
+            files=sorted({*earlier.files, *traced.files}),
+            secret_names=sorted({*earlier.secret_names, *traced.secret_names}),
+        )
+    journal.put_inputs(host.name, traced)
+    return not traced.secret
+
+
+@PHASE.step(reads=True)
+def outcomes(host: Host) -> Work:
+    found = journal.get_outcomes(host.name)
+    if found is None:
+        return
+    shown = masking.without_secrets(found, host.run.variables, host.run.loader)
+    previewed = [{"id": item["step"], "change": item["text"]} for item in ready(host)]
+    yield Call(returns={"hooks": previewed, "outcomes": [asdict(outcome) for outcome in shown]})

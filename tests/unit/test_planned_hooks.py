@@ -1,0 +1,288 @@
+"""Hooks with plan: true, through the real plays of the preview. The hosts are directories, and their comparison is given."""
+
+import json
+import os
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hooks
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import remark
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.page import page
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.plugin_utils.test_ill_cluster import node
+
+ROOT = Path(__file__).parents[2]
+HOOK = {"after": "host", "tasks": "hooks/site.yml", "plan": True}
+VAULT = VaultLib([("default", VaultSecret(b"password"))])
+SECRETS = {name: f"{name}-7f3a91bc" for name in ("inline", "filed", "copied", "included", "of-role", "quiet", "former")}
+
+
+def encrypted(text):
+    return VAULT.encrypt(text).decode()
+
+
+@dataclass
+class Result:
+    code: int
+    output: str
+    lines: list
+    # whether the phase after the hook would compare its hosts again
+    compares_again: bool = False
+
+    def of(self, task, host="pve1"):
+        (found,) = [one for one in self.lines if f'"{task}"' in one["change"] and one["host"] == host]
+        return found
+
+
+class Project:
+    def __init__(self, path, tasks, hosts=("pve1",)):
+        self.path, self.hosts = path, hosts
+        self.seen = {name: node(1) for name in hosts}
+        self.write("hooks/site.yml", tasks)
+        self.write("password", "password")
+        for name in hosts:
+            (path / name).mkdir()
+
+    def write(self, name, content):
+        (self.path / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.path / name).write_text(content)
+
+    def plays(self, deploy):
+        compare = yaml.safe_load((ROOT / "playbooks/compare.yml").read_text())
+        preview, compute = compare[-2], {**compare[-1], "tasks": compare[-1]["tasks"][:1]}
+        given = {"__pve_seen": "{{ seen }}", "__pve_compared": "{{ compared }}"}
+        first = {"hosts": "pve", "gather_facts": False, "tasks": [{"set_fact": given}]}
+        host_play = yaml.safe_load((ROOT / "playbooks/host.yml").read_text())[0]
+        after = [task for task in host_play["tasks"] if task["name"] == "Run the hooks after the phase"]
+        content = "{{ {'lines': __pve_plan.lines, 'again': lookup('baremetal.proxmox.due', 'cluster')} | to_json }}"
+        save = {"copy": {"content": content, "dest": str(self.path / "result.json")}, "changed_when": False}
+        last = {**host_play, "vars": {"__pve_site": True}, "tasks": [*after * deploy, {**save, "run_once": True}]}
+        return [first, preview, compute, last]
+
+    def run(self, *words, deploy=False, callback="default", observed=True):
+        text = hooks.describe(HOOK, "after", self.path / HOOK["tasks"])
+        hosts = {}
+        for name in self.hosts:
+            compared = {"planned": [], "declared": [remark(STEPS["after_host.tasks"], name, text, "unknown")]}
+            hosts[name] = {"seen": self.seen[name], "compared": compared, "home": str(self.path / name)}
+        # the history of a test goes nowhere
+        self.write(
+            "python", f'#!/bin/sh\n! grep -qs history_record "$1" || exec echo {{}}\nexec {sys.executable} "$@"\n'
+        )
+        (self.path / "python").chmod(0o755)
+        common = {"ansible_connection": "local", "ansible_become": False, "ansible_pipelining": False}
+        common |= {"ansible_python_interpreter": str(self.path / "python"), "pve_cluster_name": "rack"}
+        common |= {"pve_task_hooks": [HOOK]}
+        self.write("hosts.yml", json.dumps({"pve": {"hosts": hosts, "vars": common}}))
+        self.write("play.yml", json.dumps(self.plays(deploy)))
+        self.write("result.json", '{"lines": []}')
+        environment = {
+            **os.environ,
+            "ANSIBLE_STDOUT_CALLBACK": callback,
+            "ANSIBLE_CALLBACKS_ENABLED": "baremetal.proxmox.hooks" if observed else "baremetal.proxmox.summary",
+            "ANSIBLE_REMOTE_TEMP": str(self.path / "remote"),
+        }
+        command = ["ansible-playbook", "-i", "hosts.yml", "--vault-password-file", "password", "play.yml", *words]
+        done = subprocess.run(
+            command, cwd=self.path, env=environment, input="", capture_output=True, text=True, timeout=300, check=False
+        )
+        assert "Failure using method" not in done.stderr, done.stderr
+        saved = json.loads((self.path / "result.json").read_text())
+        return Result(done.returncode, done.stdout + done.stderr, saved["lines"], bool(saved.get("again")))
+
+    def passed(self, *words, **options):
+        result = self.run(*words, **options)
+        assert result.code == 0, result.output
+        return result
+
+
+KINDS = """
+- {name: Template, template: {src: motd.j2, dest: "{{ home }}/motd"}}
+- {name: Loop, lineinfile: {path: "{{ home }}/hosts", line: "{{ item }}"}, loop: [present, absent]}
+- {name: Unchanged, file: {path: "{{ home }}", state: directory}}
+- {name: Mode, file: {path: "{{ home }}/hosts", mode: "0600"}}
+- {name: Command, command: "touch {{ home }}/touched"}
+- {name: Commands, command: "touch {{ home }}/{{ item }}", loop: [a]}
+- {name: Quiet command, command: "touch {{ home }}/quiet", no_log: true, when: home is defined}
+- {name: Left out, command: "false", when: home is undefined}
+- {name: Quiet and left out, command: "false", when: home is undefined, no_log: true}
+- {name: Empty loop, command: "false", loop: []}
+- {name: Too early, slurp: {src: "{{ home }}/motd"}}
+- {name: Ignored, slurp: {src: /nonexistent}, ignore_errors: true}
+- {name: Reads, command: "true", check_mode: false, changed_when: false}
+- {name: Writes, copy: {content: x, dest: "{{ home }}/../written"}, check_mode: false}
+- {name: Role, include_role: {name: own}}
+"""
+
+
+@pytest.fixture(name="kinds", scope="module")
+def fixture_kinds(tmp_path_factory):
+    project = Project(tmp_path_factory.mktemp("kinds"), KINDS)
+    project.write("hooks/motd.j2", "Welcome to {{ inventory_hostname }}\n")
+    project.write("pve1/hosts", "neighbor\npresent\n")
+    project.write(
+        "roles/own/tasks/main.yml", '- {name: Inside, copy: {content: a, dest: "{{ home }}/a"}, notify: Handler}'
+    )
+    project.write("roles/own/handlers/main.yml", '- {name: Handler, copy: {content: b, dest: "{{ home }}/b"}}')
+    return project, project.passed(callback="baremetal.proxmox.phases")
+
+
+def test_each_task_that_may_change_something_is_a_line(kinds):
+    _project, result = kinds
+    assert [(one["change"].split('"')[1], one["kind"]) for one in result.lines] == [
+        ("Template", "change"),
+        ("Loop", "change"),
+        ("Mode", "change"),
+        ("Command", "unknown"),
+        ("Commands", "unknown"),
+        ("Quiet command", "unknown"),
+        ("Too early", "unknown"),
+        ("Writes", "change"),
+        ("Inside", "change"),
+        ("Handler", "change"),
+    ]
+
+
+def test_lines_have_the_diffs_without_neighboring_lines(kinds):
+    project, result = kinds
+    home = project.path / "pve1"
+    assert result.of("Template")["new"][f"{home}/motd"] == ["Welcome to pve1"]
+    assert (result.of("Loop")["old"], result.of("Loop")["new"][f"{home}/hosts (item 2)"]) == (
+        {f"{home}/hosts (item 2)": []},
+        ["absent"],
+    )
+    shown = " ".join(" ".join(page(result.lines)).split())
+    assert all(text in shown for text in ("+ Welcome to pve1", "+ mode: 0600", "File not found", "has run already"))
+    assert "neighbor" not in json.dumps(result.lines)
+
+
+def test_the_preview_only_runs_a_task_that_leaves_check_mode(kinds):
+    project, result = kinds
+    assert [file.name for file in (project.path / "pve1").iterdir()] == ["hosts"]
+    assert (project.path / "written").exists()
+    assert [name for name in ("Template", "Too early", "Writes") if name in result.output] == ["Writes"]
+
+
+SECRET_TASKS = """
+- {name: Inline, copy: {content: "{{ derived | b64encode }}", dest: "{{ home }}/inline"}}
+- {name: Filed, template: {src: "{{ item }}.j2", dest: "{{ home }}/filed"}, loop: [outer]}
+- {name: Copied, copy: {src: sealed, dest: "{{ home }}/copied"}}
+- {include_vars: sealed.yml}
+- {set_fact: {reversed: "{{ included | reverse }}"}}
+- {name: Included, copy: {content: "{{ reversed }}", dest: "{{ home }}/included"}}
+- {include_tasks: each.yml, loop: ["{{ filed | upper }}"]}
+- {include_role: {name: own}}
+- {name: Quiet, copy: {content: "{{ quiet }}", dest: "{{ home }}/quiet"}, no_log: true}
+- {name: Open, copy: {content: "public", dest: "{{ home }}/open"}}
+"""
+
+
+def with_secrets(project):
+    inline = encrypted(SECRETS["inline"]).replace("\n", "\n  ")
+    plain = f"derived: '{{{{ inline }}}}'\nquiet: {SECRETS['quiet']}\ninline: !vault |\n  {inline}\n"
+    project.write("group_vars/pve/plain.yml", plain)
+    project.write("group_vars/pve/sealed.yml", encrypted(f"filed: {SECRETS['filed']}"))
+    return project
+
+
+def test_no_secret_reaches_the_plan_or_a_diff(tmp_path):
+    project = with_secrets(Project(tmp_path, SECRET_TASKS))
+    project.write("hooks/outer.j2", "{% include 'inner.j2' %}")
+    project.write("hooks/inner.j2", "{{ filed }}")
+    project.write("hooks/sealed", encrypted(SECRETS["copied"]))
+    project.write("hooks/sealed.yml", encrypted(f"included: {SECRETS['included']}"))
+    project.write("hooks/each.yml", '- {name: Each, copy: {content: "{{ item }}", dest: "{{ home }}/each"}}')
+    project.write("roles/own/vars/main.yml", encrypted(f"own: {SECRETS['of-role']}"))
+    project.write("roles/own/tasks/main.yml", '- {name: Role, copy: {content: "{{ own }}", dest: "{{ home }}/role"}}')
+    project.write("pve1/filed", SECRETS["former"])
+    result = project.passed("--diff", deploy=True)
+
+    hidden = ["Inline", "Filed", "Copied", "Included", "Each", "Role", "Quiet"]
+    assert {name: result.of(name)["old"] for name in hidden} == {name: {} for name in hidden}
+    assert result.of("Open")["new"][str(tmp_path / "pve1/open")] == ["public"]
+    assert (tmp_path / "pve1/filed").read_text() == SECRETS["filed"]
+    diffs = [text for text in result.output.splitlines() if text.startswith(("+", "-")) and text[1] not in "+-"]
+    assert diffs == ["+public"] * 2
+    assert "7f3a91bc" not in json.dumps(result.lines).lower()
+
+
+def test_a_secret_that_the_task_does_not_name_stays_out_of_the_plan(tmp_path):
+    tasks = """
+    - {name: Removes, copy: {content: new, dest: "{{ home }}/old"}}
+    - {name: Insists, copy: {content: "{{ inline | b64encode }}", dest: "{{ home }}/new"}, diff: true}
+    """
+    project = with_secrets(Project(tmp_path, tasks))
+    project.write("pve1/old", f"password={SECRETS['filed']}")
+    result = project.passed(callback="baremetal.proxmox.phases")
+    assert [(one["kind"], one["old"]) for one in result.lines] == [("change", {})] * 2
+    assert "7f3a91bc" not in result.output
+    assert "Nothing was changed" in result.output
+
+
+GREETING = '- {name: Greet, copy: {content: "{{ text | default(1) }}", dest: "{{ home }}/motd"}}\n'
+
+
+def test_an_approval_covers_the_diff(tmp_path):
+    project = Project(tmp_path, GREETING, hosts=("pve1", "pve2"))
+    project.write("plan.json", json.dumps(project.passed("-e", "text=approved").lines))
+    approved = ["-e", "pve_plan_approved=plan.json"]
+
+    refused = project.run(*approved, "-e", "text=other", deploy=True)
+    assert (refused.code, "the approved plan does not have" in refused.output) == (2, True)
+    assert not (tmp_path / "pve1/motd").exists()
+
+    project.write("pve2/motd", "approved")
+    assert project.passed(*approved, "-e", "text=approved", deploy=True).compares_again
+    assert (tmp_path / "pve1/motd").read_text() == "approved"
+
+    again = project.passed(*approved, "-e", "text=approved", deploy=True)
+    assert (again.lines, again.compares_again, again.output.count("TASK [Greet]")) == ([], False, 1)
+
+
+@pytest.mark.parametrize("changes", [True, False])
+def test_later_phases_only_compare_again_if_an_unpredicted_task_has_changed_something(tmp_path, changes):
+    project = Project(tmp_path, f'- {{command: "touch {{{{ home }}}}/ran", changed_when: {changes}}}')
+    assert project.passed(deploy=True).compares_again is changes
+    assert (tmp_path / "pve1/ran").exists()
+
+
+def test_a_failure_with_nothing_before_it_is_a_problem(tmp_path):
+    result = Project(tmp_path, '- {name: Typo, copy: {content: "{{ misspelt }}", dest: /nonexistent}}').passed()
+    assert (result.of("Typo")["kind"], "misspelt" in result.of("Typo")["summary"]) == ("problem", True)
+
+
+@pytest.mark.parametrize("cause", ["new host", "no callback", "failure"])
+def test_a_hook_without_a_preview_keeps_its_one_line(tmp_path, cause):
+    project = Project(tmp_path, GREETING + "- {fail: {}, ignore_errors: false}\n" * (cause == "failure"))
+    if cause == "new host":
+        project.seen["pve1"]["node"]["proxmox"] = {"installed": False}
+    result = project.passed("-e", "__pve_planning=true", observed=cause != "no callback")
+    (line,) = result.lines
+    assert (line["kind"], line["change"].startswith("run hooks/site.yml after host")) == ("unknown", True)
+    assert result.compares_again
+
+
+def test_the_run_does_not_go_on_without_a_host_whose_hook_cannot_be_loaded(tmp_path):
+    tasks = GREETING + "- {include_tasks: gone.yml, when: inventory_hostname == 'pve2'}"
+    result = Project(tmp_path, tasks, hosts=("pve1", "pve2")).run(deploy=True)
+    assert (result.code, "pve2: pve_task_hooks: a hook cannot be loaded" in result.output) == (2, True)
+    assert not (tmp_path / "pve1/motd").exists()
+
+
+def test_a_resumed_run_may_do_what_could_not_be_previewed(kinds):
+    _project, result = kinds
+    whole = remark(STEPS["after_host.tasks"], "pve1", result.lines[0]["new"]["hook"], "unknown")
+    assert approval.unapproved(result.lines, [whole]) == []
+    assert approval.unapproved(result.lines, [{**whole, "host": "pve2"}]) == result.lines
+    early = result.of("Too early")
+    known = {**early, "kind": "change", "action": "run", "subject": '"Too early"'}
+    assert approval.unapproved([known, result.of("Command"), result.of("Mode")], [early]) == [
+        result.of("Command"),
+        result.of("Mode"),
+    ]
