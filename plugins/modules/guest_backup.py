@@ -26,7 +26,7 @@ notes:
     no verification has found it damaged.
 options:
   guests:
-    description: Guests to back up.
+    description: Guests to back up. An item can be a plain VMID, as in V([110, 120]).
     type: list
     elements: dict
     default: []
@@ -72,8 +72,7 @@ author:
 EXAMPLES = r"""
 - name: Keep the state before the migration of the database
   baremetal.proxmox.guest_backup:
-    guests:
-      - {vmid: 111}
+    guests: [111]
     storage: pbs
     max_age: 1h
     notes: Before PostgreSQL 18

@@ -22,7 +22,9 @@ extends_documentation_fragment:
   - baremetal.proxmox.restore
 options:
   guests:
-    description: Guests to test, one after another. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
+    description:
+      - Guests to test, one after another. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
+      - An item can be a plain VMID, as in V([110, 120]).
     type: list
     elements: dict
     default: []

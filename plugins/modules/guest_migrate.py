@@ -24,7 +24,9 @@ notes:
   - A node in maintenance takes no guests.
 options:
   guests:
-    description: Guests and their nodes. A guest waits for the earlier ones that leave its target.
+    description:
+      - Guests and their nodes. A guest waits for the earlier ones that leave its target.
+      - With O(node), an item can be a plain VMID, as in V([110, 120]).
     type: list
     elements: dict
     default: []
@@ -34,12 +36,16 @@ options:
         type: int
         required: true
       node:
-        description: Node to migrate the guest to.
+        description: Node to migrate the guest to, unless O(node) names it.
         type: str
         required: true
       storage:
         description: Storage for local disks on the target. By default, they stay on the storage of the same name.
         type: str
+  node:
+    description: Target of the O(guests) that name no node. Not valid with O(all_of).
+    type: str
+    version_added: 0.6.0
   all_of:
     description:
       - Also migrate all other guests of this node, running or not, such as before its removal.
@@ -74,9 +80,8 @@ author:
 EXAMPLES = r"""
 - name: Move two guests to another node
   baremetal.proxmox.guest_migrate:
-    guests:
-      - {vmid: 110, node: pve2}
-      - {vmid: 120, node: pve2}
+    guests: [110, 120]
+    node: pve2
     restart: true
   run_once: true
 

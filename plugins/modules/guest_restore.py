@@ -24,7 +24,9 @@ notes:
   - It may take the lock of the cluster, see M(baremetal.proxmox.cluster_gate).
 options:
   guests:
-    description: Guests to restore. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
+    description:
+      - Guests to restore. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
+      - An item can be a plain VMID, as in V([110, 120]).
     type: list
     elements: dict
     default: []
@@ -121,8 +123,7 @@ EXAMPLES = r"""
 
 - name: Replace a guest by its latest backup
   baremetal.proxmox.guest_restore:
-    guests:
-      - {vmid: 110}
+    guests: [110]
     allow_replace: [110 web]
   run_once: true
 """

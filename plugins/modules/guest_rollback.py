@@ -22,7 +22,7 @@ notes:
   - ZFS only rolls back to the latest snapshot. Remove later ones with M(baremetal.proxmox.guest_snapshot) first.
 options:
   guests:
-    description: Guests to roll back.
+    description: Guests to roll back. With O(snapshot), an item can be a plain VMID, as in V([110, 120]).
     type: list
     elements: dict
     required: true
@@ -32,7 +32,7 @@ options:
         type: int
         required: true
       snapshot:
-        description: Name of the snapshot.
+        description: Name of the snapshot, unless O(snapshot) names it.
         type: str
         required: true
       start:
@@ -40,6 +40,10 @@ options:
           - Start the guest afterwards. By default, it is started if it was running before.
           - A VM whose snapshot includes its RAM always runs afterwards.
         type: bool
+  snapshot:
+    description: Snapshot of the O(guests) that name none.
+    type: str
+    version_added: 0.6.0
   allow_rollback:
     description: VMIDs and names of the guests that may be rolled back, such as V(110 web).
     type: list

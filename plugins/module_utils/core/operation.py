@@ -46,11 +46,18 @@ class Operation(ABC):
     def converge(self, module: AnsibleModule) -> Result:
         """Do it, or predict it in check mode. The result declares its changes, see C(wording)."""
 
+    def module_options(self) -> dict[str, Any]:
+        return {"argument_spec": {**self.arguments, **self.connection}, "supports_check_mode": True, **self.relations}
+
+    def make_module(self) -> AnsibleModule:
+        options = self.module_options()
+        spec = options["argument_spec"]
+        if masking.has_secrets(spec) or masking.has_urls(spec):
+            return masking.Module(no_log=True, **options)
+        return AnsibleModule(**options)
+
     def run(self) -> None:
-        spec = {**self.arguments, **self.connection}
-        options = {"argument_spec": spec, "supports_check_mode": True, **self.relations}
-        secret = masking.has_secrets(spec) or masking.has_urls(spec)
         # a comparison is sent without it (shipping/subjects.py)
         from .history import recorder
 
-        recorder.run(masking.Module(no_log=True, **options) if secret else AnsibleModule(**options), self.converge)
+        recorder.run(self.make_module(), self.converge)

@@ -12,9 +12,10 @@ from ..api.connection import Api
 from ..core.operation import Result
 from ..resources.backups.taking import ARGUMENTS, converge
 from .on_guests import OnGuests
+from .plain_vmids import TakesVmids
 
 
-class GuestBackup(OnGuests):
+class GuestBackup(TakesVmids, OnGuests):
     module = "guest_backup"
     arguments = ARGUMENTS
 
@@ -36,7 +37,7 @@ notes:
     damaged.
 options:
   guests:
-    description: Guests to back up.
+    description: Guests to back up. An item can be a plain VMID, as in V([110, 120]).
     suboptions:
       vmid:
         description: VMID of the guest.
@@ -60,8 +61,7 @@ options:
     examples = """
 - name: Keep the state before the migration of the database
   baremetal.proxmox.guest_backup:
-    guests:
-      - {vmid: 111}
+    guests: [111]
     storage: pbs
     max_age: 1h
     notes: Before PostgreSQL 18

@@ -14,9 +14,10 @@ from ..core.operation import Result
 from ..node.machine import Machine
 from ..restores.drill import ARGUMENTS, converge
 from .on_cluster import OnCluster
+from .plain_vmids import TakesVmids
 
 
-class GuestDrill(OnCluster):
+class GuestDrill(TakesVmids, OnCluster):
     module = "guest_drill"
     arguments = ARGUMENTS
     with_ceph = False
@@ -37,7 +38,9 @@ extends_documentation_fragment:
   - baremetal.proxmox.restore
 options:
   guests:
-    description: Guests to test, one after another. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
+    description:
+      - Guests to test, one after another. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
+      - An item can be a plain VMID, as in V([110, 120]).
     suboptions:
       vmid:
         description: VMID of the guest.

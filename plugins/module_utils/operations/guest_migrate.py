@@ -12,11 +12,14 @@ from ..api.connection import Api
 from ..core.operation import Result
 from ..resources.guests.migration import ARGUMENTS, converge
 from .on_guests import OnGuests
+from .plain_vmids import TakesVmids
 
 
-class GuestMigrate(OnGuests):
+class GuestMigrate(TakesVmids, OnGuests):
     module = "guest_migrate"
     arguments = ARGUMENTS
+    relations = {"mutually_exclusive": [("node", "all_of")]}
+    shared = ("node",)
 
     def work(self, module: AnsibleModule, api: Api) -> Result:
         return converge(module, api)
@@ -36,14 +39,19 @@ notes:
   - A node in maintenance takes no guests.
 options:
   guests:
-    description: Guests and their nodes. A guest waits for the earlier ones that leave its target.
+    description:
+      - Guests and their nodes. A guest waits for the earlier ones that leave its target.
+      - With O(node), an item can be a plain VMID, as in V([110, 120]).
     suboptions:
       vmid:
         description: VMID of the guest.
       node:
-        description: Node to migrate the guest to.
+        description: Node to migrate the guest to, unless O(node) names it.
       storage:
         description: Storage for local disks on the target. By default, they stay on the storage of the same name.
+  node:
+    description: Target of the O(guests) that name no node. Not valid with O(all_of).
+    version_added: 0.6.0
   all_of:
     description:
       - Also migrate all other guests of this node, running or not, such as before its removal.
@@ -67,9 +75,8 @@ options:
     examples = """
 - name: Move two guests to another node
   baremetal.proxmox.guest_migrate:
-    guests:
-      - {vmid: 110, node: pve2}
-      - {vmid: 120, node: pve2}
+    guests: [110, 120]
+    node: pve2
     restart: true
   run_once: true
 

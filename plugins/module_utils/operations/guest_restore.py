@@ -14,9 +14,10 @@ from ..core.operation import Result
 from ..node.machine import Machine
 from ..restores.restoring import ARGUMENTS, converge
 from .on_cluster import OnCluster
+from .plain_vmids import TakesVmids
 
 
-class GuestRestore(OnCluster):
+class GuestRestore(TakesVmids, OnCluster):
     module = "guest_restore"
     arguments = ARGUMENTS
     with_ceph = False
@@ -38,7 +39,9 @@ notes:
   - Backups hold no snapshots, pool memberships or HA resources.
 options:
   guests:
-    description: Guests to restore. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
+    description:
+      - Guests to restore. Each needs O(guests[].vmid), O(guests[].name) or O(guests[].backup).
+      - An item can be a plain VMID, as in V([110, 120]).
     suboptions:
       vmid:
         description: Original VMID of the guest.
@@ -104,8 +107,7 @@ options:
 
 - name: Replace a guest by its latest backup
   baremetal.proxmox.guest_restore:
-    guests:
-      - {vmid: 110}
+    guests: [110]
     allow_replace: [110 web]
   run_once: true
 """

@@ -12,11 +12,13 @@ from ..api.connection import Api
 from ..core.operation import Result
 from ..resources.guests.rollback import ARGUMENTS, converge
 from .on_guests import OnGuests
+from .plain_vmids import TakesVmids
 
 
-class GuestRollback(OnGuests):
+class GuestRollback(TakesVmids, OnGuests):
     module = "guest_rollback"
     arguments = ARGUMENTS
+    shared = ("snapshot",)
 
     def work(self, module: AnsibleModule, api: Api) -> Result:
         return converge(module, api)
@@ -34,16 +36,19 @@ notes:
   - ZFS only rolls back to the latest snapshot. Remove later ones with M(baremetal.proxmox.guest_snapshot) first.
 options:
   guests:
-    description: Guests to roll back.
+    description: Guests to roll back. With O(snapshot), an item can be a plain VMID, as in V([110, 120]).
     suboptions:
       vmid:
         description: VMID of the guest.
       snapshot:
-        description: Name of the snapshot.
+        description: Name of the snapshot, unless O(snapshot) names it.
       start:
         description:
           - Start the guest afterwards. By default, it is started if it was running before.
           - A VM whose snapshot includes its RAM always runs afterwards.
+  snapshot:
+    description: Snapshot of the O(guests) that name none.
+    version_added: 0.6.0
   allow_rollback:
     description: VMIDs and names of the guests that may be rolled back, such as V(110 web).
 """

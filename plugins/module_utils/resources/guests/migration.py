@@ -48,6 +48,7 @@ ARGUMENTS: dict[str, Any] = {
             "storage": {"type": "str"},
         },
     },
+    "node": {"type": "str"},
     "all_of": {"type": "str"},
     "restart": {"type": "bool", "default": False},
     "timeout": {"type": "int", "default": 3600},

@@ -36,6 +36,7 @@ ARGUMENTS: dict[str, Any] = {
             "start": {"type": "bool"},
         },
     },
+    "snapshot": {"type": "str"},
     "allow_rollback": {"type": "list", "elements": "str", "default": []},
 }
 # What is no setting, is made anew, or is secret

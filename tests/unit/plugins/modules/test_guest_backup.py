@@ -9,7 +9,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import units
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.findings import Invalid
+from ansible_collections.baremetal.proxmox.plugins.module_utils.operations.guest_backup import GuestBackup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.vm import VirtualMachine
+from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.fake_api import started
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.backup_site import fixture_site  # noqa: F401
 
 DUMP = {"storage": "backup", "mode": "snapshot", "compress": "zstd", "remove": "0", "notes-template": "{{guestname}}"}
@@ -149,3 +151,32 @@ def test_a_full_retention_neither_stops_the_backup_nor_prunes(site):
     assert not site.backup(120)["failed"]
     assert site.writes == [("POST", "/nodes/pve1/vzdump", {"vmid": "120", **DUMP, "prune-backups": "keep-all=1"})]
     assert len(site.call("GET", "/nodes/pve1/storage/backup/content", vmid=120)) == 3
+
+
+@pytest.mark.parametrize(
+    ("guests", "vmids"),
+    [
+        ([110, 120], [110, 120]),
+        (["110", {"vmid": 120}], [110, 120]),
+        ("110, 120", [110, 120]),
+        (110, [110]),
+        (["vmid=110", '{"vmid": 120}'], [110, 120]),
+        ("vmid=110", [110]),
+    ],
+)
+def test_forms_of_the_list(site, guests, vmids):
+    result = site.run(started(GuestBackup), guests=guests, storage="backup", check=True)
+    assert [one["vmid"] for one in result["changes"]] == vmids
+
+
+@pytest.mark.parametrize("guests", [["web"], [True], [None], [[110]], [110.5], "", True])
+def test_item_that_is_no_vmid_is_refused(site, guests):
+    result = site.run(started(GuestBackup), guests=guests, storage="backup")
+    assert "argument 'vmid'" in result["msg"]
+    assert site.writes == []
+
+
+def test_drill_and_restore_take_plain_vmids(site):
+    site.saved(110)
+    assert [one["vmid"] for one in site.drill(110, check=True)["changes"]] == [110]
+    assert [one["vmid"] for one in site.restore(110, allow_replace=["110 web"], check=True)["changes"]] == [110]

@@ -242,3 +242,14 @@ def test_empty_names_are_refused(api: StandIn) -> None:
     assert "all_of: no node" in migrate(api, all_of="")["msg"]
     assert "storage: no storage" in migrate(api, {"vmid": 110, "node": "pve2", "storage": ""})["msg"]
     assert api.writes == []
+
+
+def test_plain_vmids_go_to_the_node_of_the_module(api: StandIn) -> None:
+    def run(**arguments: Any) -> dict[str, Any]:
+        return api.run(started(GuestMigrate), guests=[110, {"vmid": 120, "node": "pve1"}], **arguments)
+
+    assert "missing required arguments: node" in run()["msg"]
+    assert "mutually exclusive: node|all_of" in run(node="pve2", all_of="pve1")["msg"]
+    assert api.writes == []
+    assert [(one["vmid"], one["to"]) for one in run(node="pve2")["changes"]] == [(110, "pve2")]
+    assert not run(node="pve2")["changed"]

@@ -103,6 +103,14 @@ def test_a_rollback_is_explicit_and_keeps_a_guest_running(api: StandIn) -> None:
     assert "memory: 2048" in api.read("nodes/pve1/qemu-server/110.conf").partition("[")[0]
 
 
+def test_plain_vmid_rolls_back_to_the_snapshot_of_the_module(api: StandIn) -> None:
+    run(api, {"vmid": 110, "name": "now"})
+    options = {"guests": [110], "allow_rollback": ["110 web"]}
+    assert "missing required arguments: snapshot" in api.run(started(GuestRollback), **options)["msg"]
+    result = api.run(started(GuestRollback), snapshot="now", **options)
+    assert result["changes"] == [{"vmid": 110, "name": "web", "snapshot": "now"}]
+
+
 def test_a_rollback_of_a_new_guest(api: StandIn, monkeypatch: Any) -> None:
     """For some seconds, the list of guests has no name for it."""
     run(api, {"vmid": 110, "name": "now"})
