@@ -18,7 +18,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ...module_utils.core.history import recorder
-from ...module_utils.core.history.events import OF_CHANGES, Event, short
+from ...module_utils.core.history.events import OF_CHANGES, RUN_FAILED, Event, short
 from ..common import ledger
 from . import origin
 
@@ -80,7 +80,26 @@ class Recorded(ActionBase):
             ledger.put(ledger.CHANGED)
             ledger.keep(own_events(receipt.get("unsafe"), request))
             _warn(host, receipt.get("problem"))
+        if origin.is_whole_run(module) and not result.get("unreachable"):
+            self._end_run(host, variables, failed=bool(result.get("failed")))
         return result
+
+    def _end_run(self, host: str, variables: Variables, *, failed: bool) -> None:
+        """An ad hoc command has no later task. Each of its hosts records the end, with the failures of those before it."""
+        if failed:
+            ledger.put(ledger.FAILURE, event(RUN_FAILED, host, self._task.action.rpartition(".")[2]).line())
+        task = self._task.copy()
+        task.action, task.args = "baremetal.proxmox.history_record", {}
+        action = self._shared_loader_obj.action_loader.get(
+            task.action,
+            task=task,
+            connection=self._connection,
+            play_context=self._play_context,
+            loader=self._loader,
+            templar=self._templar,
+            shared_loader_obj=self._shared_loader_obj,
+        )
+        action.run(task_vars=variables)
 
 
 def own_events(lines: object, request: recorder.Request) -> list[Event]:

@@ -35,6 +35,11 @@ def of_run(variables: Mapping[str, Any]) -> Origin:
     return origin
 
 
+def is_whole_run(module: str) -> bool:
+    """Return whether the run is an ad hoc command with this module. One with C(include_role) has further tasks."""
+    return str(context.CLIARGS.get("module_name", "")).rpartition(".")[2] == module
+
+
 def _playbook() -> str:
     names = context.CLIARGS.get("args")
     if not isinstance(names, (list, tuple)):

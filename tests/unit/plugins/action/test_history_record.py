@@ -76,6 +76,27 @@ def test_import_in_the_middle_records_no_end(play, tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("answers", "options", "ends"),
+    [
+        ({"pve1": UNSAVED}, [], ["run succeeded"]),
+        ({"pve1": {**UNSAVED, "failed": True}}, [], ["run failed"]),
+        ({"pve1": {"changed": False}}, [], []),
+        ({"pve1": UNSAVED}, ["--check"], []),
+        ({"pve2": {"failed": True}, "pve1": UNSAVED}, [], ["run failed"]),
+    ],
+    ids=["change", "failure", "no change", "check mode", "failure elsewhere"],
+)
+def test_ad_hoc_command_records_its_end(tmp_path, answers, options, ends):
+    site(tmp_path, "", answers)
+    command = ["ansible", "-i", tmp_path / "hosts", "--forks=1", "all", "-m", "baremetal.proxmox.group", *options]
+    environment = os.environ | {"ANSIBLE_PIPELINING": "1"}
+    run = subprocess.run(command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+    sent = (tmp_path / "pve1.log").read_text().replace("\\", "")
+    assert re.findall(r'"state":"(run \w+)"', sent) == ends, run.stdout + run.stderr
+
+
+@pytest.mark.slow
 def test_ctrl_c_says_what_to_do(tmp_path):
     fifo = tmp_path / "fifo"
     os.mkfifo(fifo)
