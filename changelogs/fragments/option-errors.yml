@@ -1,3 +1,3 @@
 bugfixes:
-  - pve_validate - The error for ``rebuild`` set to ``true`` asks for the time of the request and shows the ``date`` command,
+  - pve_validate - The error for ``rebuild`` set to ``true`` asks for the time of the request and shows the current time,
     instead of advising quotes.

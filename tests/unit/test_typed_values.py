@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from random import Random
 
 import pytest
@@ -210,6 +211,16 @@ def test_parser_of_an_option_precedes_the_type_check(validated, text, value):
     (error,) = validated(text.replace("VALUE", value)).errors
     assert "rebuild: expected the time of the request in UTC" in error
     assert "date -u '+%F %T'" in error
+    assert re.search(r"set rebuild: '\d{4}-\d\d-\d\d \d\d:\d\d:\d\d'", error)
+
+
+def test_untracked_entry_needs_its_kind(validated):
+    found = validated("pve_untracked: [eve@pve, usr eve@pve, user eve@pve, vm 110, sdn_zones lab, acl / eve@pve Mine]")
+    without_kind, misspelled = (one for one in found.warnings if "pve_untracked" in one)
+    assert found.errors == []
+    assert "`eve@pve` is ignored, because it needs both a kind and an ID" in without_kind
+    assert "such as `user alice@pve`" in without_kind
+    assert "the kind `usr` is unknown (did you mean `user`?)" in misspelled
 
 
 def test_little_memory_is_a_warning(validated):

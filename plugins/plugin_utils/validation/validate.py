@@ -48,6 +48,7 @@ from .rules import (
     sdn,
     servers,
     site,
+    tracking,
     traffic,
     values,
 )
@@ -281,7 +282,7 @@ RULES = (
     *sdn.RULES, *firewall.RULES, *traffic.RULES, *backup.RULES, *backup_s3.RULES, *certificates.RULES, *values.RULES,
     *guest_pools.RULES,
     *file_backups.RULES, *restore.RULES, *accept.RULES, *hooks.RULES, *alerts.RULES, *servers.RULES, *site.RULES, preflight,
-    *order.RULES, *absent.RULES,
+    *order.RULES, *absent.RULES, *tracking.RULES,
 )  # fmt: skip
 
 

@@ -35,7 +35,8 @@ def parse_request(request: str) -> int:
 
 
 def _read(value: object) -> str:
-    error = expected("the time of the request in UTC", value, "Use the output of: date -u '+%F %T'")
+    hint = f"For a rebuild now, set {suggest_request()}, which is the output of: date -u '+%F %T'"
+    error = expected("the time of the request in UTC", value, hint)
     match = _FORM.fullmatch(str(value).strip())
     if match is None:
         raise error

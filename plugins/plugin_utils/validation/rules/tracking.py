@@ -1,0 +1,37 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Entries of C(pve_untracked) that can match no object."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....module_utils.core.findings import Finding, did_you_mean
+from ....module_utils.resources.all import RESOURCES
+from ....module_utils.resources.tracking.existing import kind_of
+from ..inventory import Inventory
+
+_VARIABLE = "pve_untracked"
+_KINDS = sorted({kind_of(resource) for resource in RESOURCES})
+_HINT = "Write the kind and the ID as the plan prints them, such as `user alice@pve` or `vm 110`"
+
+
+def untracked(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory.all():
+        for entry in host.get(_VARIABLE, ()):
+            if problem := _find_problem(str(entry)):
+                yield host.place(_VARIABLE).finding(f"`{entry}` is ignored, because {problem}", _HINT, warning=True)
+
+
+def _find_problem(entry: str) -> str | None:
+    kind, _space, identity = entry.partition(" ")
+    if not identity:
+        return "it needs both a kind and an ID"
+    if kind not in _KINDS:
+        return f"the kind `{kind}` is unknown{did_you_mean(kind, _KINDS)}"
+    return None
+
+
+RULES = (untracked,)
