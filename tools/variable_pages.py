@@ -71,7 +71,7 @@ def _step(shape: Shape) -> str:
 def _type(shape: Shape) -> str:
     if shape.type == "list" and shape.item.type not in ("raw", "list"):
         return f"list of {shape.item.type}"
-    return "any" if shape.type == "raw" else shape.type
+    return shape.takes if shape.type == "raw" else shape.type
 
 
 def _description(shape: Shape) -> str:

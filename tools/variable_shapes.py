@@ -26,6 +26,23 @@ _CONFIGS = {
 }
 # Keys of a guest that take more than the option of its module, such as a name for a VMID, or any empty value
 _OWN_FORMS = ("address", "clone", "create_only", "packages", "source", "storage", "timezone", "vlan")
+# For the reference: what the keys take that have no type in an argument spec
+_GUEST_TYPES = {
+    **dict.fromkeys(("image", "source", "iso", "storage", "locale", "timezone", "network", "bridge"), "str"),
+    **dict.fromkeys(("address", "address6", "gateway", "gateway6"), "str"),
+    **dict.fromkeys(("ssh_keys", "packages", "create_only"), "list of str"),
+    "clone": "int or str",
+    "disk": "int or str",
+    "vlan": "int",
+}
+_OTHER_TYPES = {
+    ("pve_guest_vms", "clone"): "int or str",
+    ("pve_guest_containers", "clone"): "int or str",
+    ("pve_network_interfaces", "bridge_vids"): "int, str or list",
+    ("pbs_server_interfaces", "bridge_vids"): "int, str or list",
+    ("pve_backup_storages", "prune_backups"): "dict or str",
+    ("pve_backup_files", "encryption_key"): "str or dict",
+}
 
 
 @dataclass
@@ -35,6 +52,7 @@ class Shape:
     C(aliases): the keys by their other names. C(dashes): a key may have dashes for its underscores.
     C(unknown): what the validation does with other keys. C(also): the JSON types of short forms.
     C(foreign): by the value of the key C(kind), the keys that it excludes.
+    C(takes): for the reference, what a value of the type C(raw) may be.
     """
 
     type: str = "raw"
@@ -47,6 +65,7 @@ class Shape:
     unknown: Literal["refuses", "refuses unless null", "warns"] = "refuses"
     also: tuple[str, ...] = ()
     foreign: dict[str, list[str]] = field(default_factory=dict)
+    takes: str = "any"
 
     @property
     def item(self) -> Shape:
@@ -81,6 +100,8 @@ def variables(configs: Mapping[Any, Option], generated: Mapping[str, str]) -> di
     details |= _preflight()
     for name, shape in details.items():
         found[name] = replace(shape, text=found[name].text)
+    for (name, key), takes in _OTHER_TYPES.items():
+        found[name].item.keys[key].takes = takes
     found["pve_restore_guests"].also = ("object",)
     found["pve_restore_guests"].item.also = ("number",)
     for name in plugin("plugin_utils.validation.forms").ORDERED:
@@ -151,6 +172,8 @@ def _guest(resources: Mapping[str, Shape]) -> Shape:
     guest.keys |= {name: _of_option(form) for name, form in keys.FORM.items()}
     for name in _OWN_FORMS:
         guest.keys[name] = Shape(text=guest.keys[name].text)
+    for name, takes in _GUEST_TYPES.items():
+        guest.keys[name] = replace(guest.keys[name], takes=takes)
     firewall = resources["pve_guest_firewalls"].item
     settings = {name: one for name, one in firewall.keys.items() if name != "vmid"}
     guest.keys["firewall"] = replace(firewall, keys=settings, aliases={})
