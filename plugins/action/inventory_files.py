@@ -53,7 +53,7 @@ class ActionModule(ActionBase):
         variables = task_vars or {}
         directory = _directory(arguments["directory"])
         lost = _lost(variables)
-        around = _project(arguments)
+        around = _project(arguments, variables)
         cautions: list[str] = []
         if arguments["new"]:
             made, cautions = self._new(variables["hostvars"], arguments)
@@ -178,11 +178,12 @@ def _without_url_secrets(before: str, after: str) -> str:
     return "".join(lines)
 
 
-def _project(arguments: dict[str, Any]) -> dict[str, str]:
+def _project(arguments: dict[str, Any], variables: dict[str, Any]) -> dict[str, str]:
     if not arguments.get("project"):
         return {}
+    variable = source.URL if variables.get(source.SHORT_FORM) is None else source.SHORT_FORM
     try:
-        pinned = source.pinned(arguments["collection_url"] or "", arguments["collection_version"] or "")
+        pinned = source.pinned(arguments["collection_url"] or "", arguments["collection_version"] or "", variable)
         return project.files(pinned, route.login())
     except new_inventory.Unusable as error:
         raise AnsibleActionFail(str(error)) from None

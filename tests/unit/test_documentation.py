@@ -158,7 +158,7 @@ def test_getting_started_has_our_ssh_settings() -> None:
 
 def test_readme_writes_its_inventory_before_it_uses_it() -> None:
     first = next(documentation.commands(ROOT / "README.md", "ansible-playbook"))
-    assert "baremetal.proxmox.new -e pve_gather_directory=rack -e pve_gather_project=true" in first
+    assert "baremetal.proxmox.new -e pve_gather_project_from=" in first
     assert first == next(documentation.commands(ROOT / "docs/getting-started.md", "ansible-playbook"))
 
 
@@ -191,6 +191,8 @@ def test_getting_started(tmp_path: Path) -> None:
     installed = tmp_path / "collections/ansible_collections/baremetal/proxmox"
     assert not (installed / "rehearsal").exists()
     assert list(dead_links(installed)) == []
+    requirements = [shlex.split(one)[-1] for one in documentation.commands(page, "pip") if " -r collections/" in one]
+    assert [tmp_path / name for name in requirements] == [installed / "requirements.txt"]
     (validate,) = (one for one in documentation.commands(page, "ansible-playbook") if one.endswith("validate"))
     # there are no machines from which the page could write an inventory
     output = run(validate)
@@ -222,3 +224,7 @@ def test_the_reference_has_nested_keys(role: str, key: str) -> None:
 def test_every_key_in_the_reference_is_described() -> None:
     text = "".join(page.read_text() for page in ROOT.glob("docs/variables/*.md"))
     assert re.findall(r"(?m)^\| (`\S+`) \| [\w ]+ \| +\|$", text) == []
+
+
+def test_every_key_of_a_guest_has_a_type() -> None:
+    assert re.findall(r"(?m)^\| (`\S+`) \| any \|", (ROOT / "docs/variables/pve_guest.md").read_text()) == []

@@ -63,6 +63,31 @@ def fixture_made(tmp_path_factory):
     return top
 
 
+NEW = {"ansible.builtin.import_role": {"name": "baremetal.proxmox.pve_gather", "tasks_from": "new"}}
+
+
+@pytest.mark.parametrize(
+    ("given", "file"),
+    [
+        ({"pve_gather_project_from": URL}, "rack/collections/requirements.yml"),
+        ({"pve_gather_project_from": URL, "pve_gather_directory": "gathered"}, "gathered/collections/requirements.yml"),
+        ({"pve_gather_project": True, "pve_gather_collection_url": URL}, "gathered/collections/requirements.yml"),
+        ({"pve_gather_collection_url": URL}, "gathered/hosts.yml"),
+    ],
+)
+def test_short_and_long_forms_choose_the_directory(tmp_path, given, file):
+    variables = {"__pve_preflight_facts": {"facts": racks.facts(1)}, "pve_gather_collection_version": COMMIT}
+    play(tmp_path, variables | given, [NEW])
+    assert (URL in (tmp_path / file).read_text()) == file.endswith("requirements.yml")
+
+
+def test_empty_short_form_is_refused_by_its_name(tmp_path):
+    variables = {"__pve_preflight_facts": {"facts": racks.facts(1)}, "pve_gather_project_from": ""}
+    with pytest.raises(AssertionError, match="pve_gather_project_from: required for a project"):
+        play(tmp_path, variables, [NEW])
+    assert not [path for path in tmp_path.iterdir() if path.is_dir()]
+
+
 def test_it_keeps_the_way_to_the_hosts(made):
     of_all = yaml.safe_load((made / "inventory/hosts.yml").read_text())["all"]["vars"]
     assert of_all == {"ansible_ssh_common_args": "-o ProxyJump=admin@gate.example.org -4"}

@@ -15,6 +15,8 @@ from pathlib import Path
 from .new_inventory import Unusable
 
 URL, VERSION = "pve_gather_collection_url", "pve_gather_collection_version"
+# It asks for a project, and has the URL
+SHORT_FORM = "pve_gather_project_from"
 # Without what pip, ansible-galaxy or YAML would read as more than a URL
 _PATH = r"[\w.~%+:/\[\]-]+"
 _WITH_SCHEME = re.compile(rf"(?:https?://|git://|file://|ssh://(?:[\w.-]+@)?){_PATH}")
@@ -36,27 +38,29 @@ class Source:
         return f"git+{self.url}"
 
 
-def pinned(url: str, version: str) -> Source:
-    """A branch or tag becomes the commit that it has now."""
-    url, version = _checked(url), version.strip() or "HEAD"
-    return Source(url, version if _COMMIT.fullmatch(version) else _commit(url, version))
+def pinned(url: str, version: str, variable: str = URL) -> Source:
+    """A branch or tag becomes the commit that it has now. C(variable): the one that has the URL."""
+    url, version = _checked(url, variable), version.strip() or "HEAD"
+    return Source(url, version if _COMMIT.fullmatch(version) else _commit(url, version, variable))
 
 
-def _checked(url: str) -> str:
+def _checked(url: str, variable: str) -> str:
     """No message has the URL, in which there may be a password."""
     url = os.path.expanduser(url.strip().removeprefix("git+"))
     if not url:
-        raise Unusable(f"{URL}: required for a project. Name the Git repository of the collection.")
+        raise Unusable(f"{variable}: required for a project. Name the Git repository of the collection.")
     if _WITH_LOGIN.match(url):
-        raise Unusable(f"{URL}: has a login, which would be committed. Use SSH, or a credential helper of Git.")
+        raise Unusable(f"{variable}: has a login, which would be committed. Use SSH, or a credential helper of Git.")
     if os.path.isdir(url):
         return Path(url).resolve().as_uri()
     if not (_WITH_SCHEME.fullmatch(url) or _LIKE_SCP.fullmatch(url)):
-        raise Unusable(f"{URL}: expected a directory, or a URL such as https://git.example.org/baremetal.proxmox.git.")
+        raise Unusable(
+            f"{variable}: expected a directory, or a URL such as https://git.example.org/baremetal.proxmox.git."
+        )
     return url
 
 
-def _commit(url: str, version: str) -> str:
+def _commit(url: str, version: str, variable: str) -> str:
     hint = f"To do without it, set {VERSION} to the 40 digits of a commit."
     try:
         listing = subprocess.run(
@@ -70,9 +74,9 @@ def _commit(url: str, version: str) -> str:
         )
     except subprocess.CalledProcessError as error:
         reason = error.stderr.strip().partition("\n")[0]
-        raise Unusable(f"{URL}: Git cannot read {url} ({reason}). {hint}") from error
+        raise Unusable(f"{variable}: Git cannot read {url} ({reason}). {hint}") from error
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise Unusable(f"{URL}: Git cannot read {url} ({error}). {hint}") from error
+        raise Unusable(f"{variable}: Git cannot read {url} ({error}). {hint}") from error
     commits = {name: commit for commit, name in map(str.split, listing.stdout.splitlines())}
     # An annotated tag is listed a second time, with its commit
     for name in (f"refs/tags/{version}^{{}}", f"refs/tags/{version}", f"refs/heads/{version}", version):

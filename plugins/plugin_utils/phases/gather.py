@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils.core.parsers import tidied
+from ..gather.source import SHORT_FORM
 from . import exclusion, members
 from .context import Data, Host
 from .model import Call, Phase, Work
@@ -18,6 +19,8 @@ PHASE = Phase("gather", run_by="playbooks/gather.yml")
 def options(host: Host) -> Data:
     names = ("directory", "keep", "overwrite", "project", "collection_url", "collection_version")
     found = host.values.pick(**{name: f"pve_gather_{name}" for name in names})
+    if SHORT_FORM in host.values:
+        found |= {"project": True, "collection_url": host.values[SHORT_FORM]}
     return {**found, "groups": tidied({"each": {"type": "list"}}, host.values["pve_gather_groups"])}
 
 

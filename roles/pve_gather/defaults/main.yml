@@ -1,5 +1,5 @@
 ---
-pve_gather_directory: gathered
+pve_gather_directory: "{{ 'rack' if pve_gather_project_from | default(none) is not none else 'gathered' }}"
 pve_gather_overwrite: false
 pve_gather_project: false
 pve_gather_collection_version: HEAD

@@ -8,12 +8,19 @@ argument_specs:
     options:
       pve_gather_directory:
         type: path
-        default: gathered
-        description: Directory on the controller to write the inventory to.
+        description: >-
+          Directory on the controller to write the inventory or the project to. Defaults to C(gathered), or C(rack) with
+          O(pve_gather_project_from).
       pve_gather_overwrite:
         type: bool
         default: false
         description: Overwrite existing files that differ. Otherwise the role fails without writing anything.
+      pve_gather_project_from:
+        type: str
+        version_added: 0.6.0
+        description: >-
+          Generate a project that installs this collection from the given Git repository. This takes the place of
+          O(pve_gather_project) and O(pve_gather_collection_url).
       pve_gather_project:
         type: bool
         default: false
@@ -22,7 +29,7 @@ argument_specs:
           C(inventory) directory.
       pve_gather_collection_url:
         type: str
-        description: Git repository from which the project installs this collection. Required for a project.
+        description: Git repository from which the project installs this collection. Required with O(pve_gather_project).
       pve_gather_collection_version:
         type: str
         default: HEAD
