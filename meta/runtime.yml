@@ -233,6 +233,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     node_base:
       action_plugin: baremetal.proxmox.node_module
+    node_datasets:
+      action_plugin: baremetal.proxmox.node_module
     node_dns:
       action_plugin: baremetal.proxmox.node_module
     node_facts:
@@ -240,6 +242,8 @@ plugin_routing:
     node_id_ranges:
       action_plugin: baremetal.proxmox.node_module
     node_info:
+      action_plugin: baremetal.proxmox.node_module
+    node_iscsi:
       action_plugin: baremetal.proxmox.node_module
     node_maintenance:
       action_plugin: baremetal.proxmox.node_module

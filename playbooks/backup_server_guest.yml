@@ -33,7 +33,7 @@
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_storage
         tasks_from: disks
-      when: lookup('baremetal.proxmox.due', 'storage.survey')
+      when: lookup('baremetal.proxmox.due', 'storage.logins', 'storage.survey', 'storage.datasets')
       vars: {__pve_background: true}
 
     - name: Set up storage on the SAN LUNs

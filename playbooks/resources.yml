@@ -99,7 +99,9 @@
         name: baremetal.proxmox.pve_storage
         tasks_from: disks
         apply: {tags: [storage]}
-      when: lookup('baremetal.proxmox.due', 'storage') and lookup('baremetal.proxmox.due', 'storage.survey')
+      when:
+        - lookup('baremetal.proxmox.due', 'storage')
+        - lookup('baremetal.proxmox.due', 'storage.logins', 'storage.survey', 'storage.datasets')
       tags: [storage]
 
     - name: Set up storage on the SAN LUNs
@@ -166,6 +168,14 @@
         apply: {tags: [guest]}
       when: lookup('baremetal.proxmox.due', 'release.remaining')
       tags: [guest]
+
+    - name: Remove absent datasets and iSCSI logins
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_storage
+        tasks_from: removals
+        apply: {tags: [storage]}
+      when: lookup('baremetal.proxmox.due', 'storage.absent_datasets', 'storage.absent_logins')
+      tags: [storage]
 
     - name: Configure the options and firewall of each node
       baremetal.proxmox.step: {name: node_options.node, only: "{{ __pve_phases }}"}

@@ -356,6 +356,22 @@ CALLS = [
         refused=True,
     ),
     Call(
+        "node_iscsi",
+        extra={
+            "config": [
+                {
+                    "target": "iqn.2026-01.org.example:san",
+                    "username": "rack",
+                    "password": canary("chap"),
+                    "target_username": "san",
+                    "target_password": canary("mutualchap"),
+                }
+            ]
+        },
+        where="node",
+        refused=True,
+    ),
+    Call(
         "storage_ceph_conf",
         extra={"storage": "away", "conf": f"[client.admin]\nkey = {canary('cephconf', '')}\n"},
         where="node",
@@ -475,7 +491,7 @@ def _planned() -> Call:
         for call in CALLS
         if call.config is not None
         or call.module in ("ceph_rgw", "certificate", "cluster", "file_backup", "sdn", "subscription")
-        or call.module in ("node_alerts", "node_base", "pbs_certificate", "pbs_subscription")
+        or call.module in ("node_alerts", "node_base", "node_iscsi", "pbs_certificate", "pbs_subscription")
     ]
     steps = [{"step": call.module, "modules": {call.module: call.arguments}} for call in known]
     return Call("planned_changes", extra={"steps": steps}, where="node")

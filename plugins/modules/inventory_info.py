@@ -110,8 +110,10 @@ from ..module_utils.core import errors
 from ..module_utils.core.masking import Module
 from ..module_utils.gather import backup_server as gather_backup_server
 from ..module_utils.gather import ceph as gather_ceph
+from ..module_utils.gather import datasets as gather_datasets
 from ..module_utils.gather import datastore_places, resources
 from ..module_utils.gather import host as gather_host
+from ..module_utils.gather import iscsi as gather_iscsi
 from ..module_utils.gather import sdn as gather_sdn
 from ..module_utils.gather import site as gather_site
 from ..module_utils.gather import storage as gather_storage
@@ -158,6 +160,8 @@ def own(machine: Machine, ceph: Ceph | None, found: Found) -> dict[str, Any]:
         gather_host.repositories(machine, about, found)
         gather_host.membership(read_membership(machine), found)
         gather_host.certificate(machine, found)
+        gather_datasets.gather(machine, found)
+        gather_iscsi.gather(machine, found)
         if session.HttpSession.missing_library():
             found.notes.append(
                 "pve_host: python3-proxmoxer or python3-requests is missing, and comes with the first change"

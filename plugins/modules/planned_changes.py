@@ -196,6 +196,7 @@ from typing import Any, NamedTuple
 from ..module_utils.api.client import ANY_CONNECTION_SPEC
 from ..module_utils.core import errors
 from ..module_utils.core.effects import EFFECTS, INTERRUPTS, MOVES_DATA, Change
+from ..module_utils.core.findings import Finding
 from ..module_utils.core.masking import HIDDEN, Module, masked, secrets
 from ..module_utils.core.wording import changes_in
 from ..module_utils.operations import planned as operations
@@ -247,6 +248,8 @@ class View:
     """What a module in check mode needs of the one that runs."""
 
     check_mode = True
+    # see judge
+    pending: list[Finding] | None = None
 
     def __init__(self, module: _Module, options: Mapping[str, Any]) -> None:
         self.warn = module.warned.append if module.params["return_warnings"] else module.warn
@@ -331,9 +334,12 @@ def _changes(
             notes = (text for part in parts for key in keys for text in part.get(key, ()))
             yield from (Line(Change("", text), "unknown", "note") for text in notes)
             for finding, prepared in result["pending"]:
-                change = Change("", str(finding), new={"absent": finding.absent} if finding.absent else {})
-                yield Line(change, "unknown" if prepared and not finding.absent else "problem", "pending")
+                yield _pending(finding, "unknown" if prepared and not finding.absent else "problem")
     yield from (Line(Change("", text), "problem") for text in dict.fromkeys([*problems, *_texts(failures)]))
+
+
+def _pending(finding: Finding, kind: str) -> Line:
+    return Line(Change("", str(finding), new={"absent": finding.absent} if finding.absent else {}), kind, "pending")
 
 
 def _texts(failures: list[errors.ProxmoxError]) -> list[str]:
@@ -342,8 +348,11 @@ def _texts(failures: list[errors.ProxmoxError]) -> list[str]:
 
 def _on_node(module: _Module, name: str, options: Mapping[str, Any], *, reboots: bool) -> Iterator[Line]:
     operation = operations.named(name)
-    result = operation.converge(View(module, batch.checked(name, options, operation.arguments)))
+    view = View(module, batch.checked(name, options, operation.arguments))
+    view.pending = []
+    result = operation.converge(view)
     yield from map(Line, changes_in({"modules": {name: result}}))
+    yield from (_pending(finding, "problem") for finding in view.pending)
     for reason in result.get("reboot_required") or ():
         by_hand = Line(Change("reboot", f"for {reason}, by hand"), "unknown")
         yield Line(Change("reboot", f"for {reason}", (INTERRUPTS,))) if reboots else by_hand

@@ -112,3 +112,20 @@ def test_shared_lun_is_no_local_disk(verdict):
     shared = {"pve_storage_shared": [SHARED]}
     (error,) = verdict(pve1=shared, pve2=shared | local(f"by-id/wwn-0x{WWN}"), pve3=shared).errors
     assert "pve_storage_shared[guests].wwid: the same LUN as in pve_storage_local[thin].devices on pve2" in error
+
+
+def test_datasets_and_logins_are_checked_without_showing_a_secret(verdict):
+    datasets = [{"name": "tank/a", "properties": {"quota": "lots", "recordsiez": "1M", "atime": False, "sync": None}}]
+    logins = [{"target": "iqn.2026-01.org.example:san", "portals": "san", "username": "a", "password": "top-secret\n"}]
+    found = verdict(
+        pve1={"pve_storage_datasets": datasets, "pve_storage_datasets_remove": ["tank/a"]},
+        pve2={"pve_storage_iscsi_logins": logins},
+        pve3={"pve_zfs_create_volumes": ["rpool/iso"]},
+    )
+    said = [*found.errors, *found.warnings]
+    assert hosts_with("pve_storage_datasets[tank/a].properties.quota: expected a size", found.errors) == ["pve1"]
+    assert hosts_with("did you mean `recordsize`", found.warnings) == ["pve1"]
+    assert hosts_with("Nothing is destroyed", found.warnings) == ["pve1"]
+    assert hosts_with("pve_storage_iscsi_logins[iqn.2026-01.org.example:san].p", found.errors) == ["pve2", "pve2"]
+    assert hosts_with("did you mean `pve_storage_datasets`", said) == ["pve3"]
+    assert "top-secret" not in str(said)

@@ -24,7 +24,9 @@ NAMES = {
     "guest_system",
     "node_alerts",
     "node_base",
+    "node_datasets",
     "node_id_ranges",
+    "node_iscsi",
     "node_network",
     "node_sdn",
     "node_security",
@@ -93,10 +95,18 @@ def named(name: str) -> Operation:
         from .node_base import NodeBase
 
         return NodeBase()
+    if name == "node_datasets":
+        from .node_datasets import NodeDatasets
+
+        return NodeDatasets()
     if name == "node_id_ranges":
         from .node_id_ranges import NodeIdRanges
 
         return NodeIdRanges()
+    if name == "node_iscsi":
+        from .node_iscsi import NodeIscsi
+
+        return NodeIscsi()
     if name == "node_network":
         from .node_network import NodeNetwork
 

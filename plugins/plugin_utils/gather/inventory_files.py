@@ -30,8 +30,8 @@ _NAMED_BY = {"pve": "pve_host", "pbs": "pbs_server"}
 _NAMES = [f"{role}_{fact}" for role in _NAMED_BY.values() for fact in ("name", "domain", "address")]
 _HOST_VARIABLES = (
     *_NAMES, "pve_network_interfaces", "pve_cluster_links", "pve_ceph_osds", "pve_datacenter_node_options",
-    "pve_firewall_node_options", "pve_firewall_node_rules", "pve_storage_local",
-    "pbs_server_interfaces", "pbs_server_disks",
+    "pve_firewall_node_options", "pve_firewall_node_rules", "pve_storage_local", "pve_storage_datasets",
+    "pve_storage_iscsi_logins", "pbs_server_interfaces", "pbs_server_disks",
 )  # fmt: skip
 # What inventory_info reports of a host and of its cluster. Any other variable could redirect other hosts or name files on the
 # controller, so a host that reports one is not trusted.
@@ -42,7 +42,7 @@ _REPORTED = {
         r"|pbs_server_(?:repository(?:_url)?|interfaces|disks|mounts)|pve_storage_local|pve_ceph_health_accept"
         rf"|pbs_server_(?:{'|'.join(OF_BACKUP_SERVER)})|pve_base_(?:proxy(?:_exceptions)?|ca_certificates)"
         r"|pve_alerts_(?:relay|syslog|watch(?:_interval)?|full_percent|backup_max_age)|pve_security_[a-z_]+"
-        r"|pve_cluster_qdevice_address"
+        r"|pve_cluster_qdevice_address|pve_storage_(?:datasets|iscsi_logins)"
     ),
     "cluster": re.compile(
         rf"pve_ceph_(?:mons|mgrs|mds|rgw|mgr_modules|(?:cluster_)?network)|pve_ha_[a-z_]+|{_ANY}|pve_storage_shared"

@@ -46,6 +46,8 @@ PLACES = {
     },
     "vm": {"require_backup": "pve_guest_remove_backup_max_age"},
 }
+# By module, the variable for its list "config". In a plan, a problem begins with the name of the module instead.
+LISTS = {"node_datasets": "pve_storage_datasets", "node_iscsi": "pve_storage_iscsi_logins"}
 # For options that only the command line sets, or that have no variable
 PHRASES = {
     "set allow_wipe: true for the run": "run with -e ceph_allow_wipe=true",
@@ -118,6 +120,9 @@ def _reworded(message: object, modules: Collection[str]) -> object:
     for module in modules:
         for option, variable in PLACES.get(module, {}).items():
             text = re.sub(rf"(?m)^(- )?{option}: ", rf"\1{variable}: ", text)
+        if module in LISTS:
+            text = re.sub(rf"(?m)^(- )?(?:config|{module.removeprefix('node_')})\[", rf"\1{LISTS[module]}[", text)
+            text = text.replace(_REMOVAL, f"set {LISTS[module]}_remove:")
     if _REMOVAL in text:
         text = _with_removals(text, modules)
     return text

@@ -60,7 +60,9 @@ def _tools(host: Host) -> list[str]:
     """The packages that settings and local storages require."""
     types = {one.get("type") for one in host.values["pve_storage_local"]}
     disks = [tool for kind, tool in file_systems.TOOLS.items() if kind in types]
-    return [*required_packages(config(host)).values(), *disks]
+    if any(one.get("state") != "absent" for one in host.values["pve_storage_iscsi_logins"]):
+        disks.append("open-iscsi")
+    return list(dict.fromkeys([*required_packages(config(host)).values(), *disks]))
 
 
 def _microcode(host: Host) -> list[str]:

@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...module_utils.disks.file_systems import CONSENTS
-from . import rejoining
+from ...module_utils.resources.storage import Storage
+from . import dataset_needs, rejoining
 from .context import Data, Host
 from .model import Call, Phase, Problem, Work
 
@@ -45,6 +46,16 @@ def take_back(host: Host) -> dict[str, str]:
     return {"take_back_from": host.values["pve_host_name"]} if rejoining.is_rejoining(host) else {}
 
 
+def _with_state(host: Host, variable: str, *, absent: bool) -> list[Data]:
+    return [one for one in host.values[variable] if (one.get("state") == "absent") == absent]
+
+
+@PHASE.step("node_iscsi")
+def logins(host: Host) -> Work:
+    if config := _with_state(host, "pve_storage_iscsi_logins", absent=False):
+        yield Call({"config": config}, comparison={"reboots": False})
+
+
 @PHASE.step("node_storage", reads=True)
 def survey(host: Host) -> Work:
     """In check mode."""
@@ -72,6 +83,26 @@ def disks(host: Host) -> Work:
         yield from survey(host)
 
 
+@PHASE.step("node_datasets")
+def datasets(host: Host) -> Work:
+    """For plan.yml, it also looks for the datasets of new storages and bind mounts."""
+    config = _with_state(host, "pve_storage_datasets", absent=False)
+    needs = dataset_needs.list_needs(host) if host.run.variables.get("__pve_planning") else {}
+    if config or needs:
+        yield Call({"config": config, **needs, **_expected_pools(host)})
+
+
+def _expected_pools(host: Host) -> Data:
+    """In check mode, the step for the disks has neither created nor imported its pools."""
+    if not host.run.check_mode:
+        return {}
+    pools = [one["name"] for one in host.values["pve_storage_local"] if one["type"] == "zfs"]
+    imported = {*host.values["pve_storage_allow_import"], *host.values["pve_storage_force_import"]}
+    if rejoining.is_rejoining(host):
+        imported |= {one["name"].partition("/")[0] for one in host.values["pve_storage_datasets"]}
+    return {"new_pools": pools, "imported_pools": sorted(imported)}
+
+
 @PHASE.step("resources", once=True, part_of="storage.shared", checkable=False)
 def targets(host: Host) -> Work:
     """Ahead of the other storages, whose lines in the plan they share: the node logs in when it defines them."""
@@ -89,3 +120,35 @@ def targets(host: Host) -> Work:
 def shared(host: Host) -> Work:
     if config := host.values["pve_storage_shared"]:
         yield Call({"config": config})
+
+
+def _removed_storages(host: Host) -> Data:
+    """In check mode, they still exist."""
+    if not host.run.check_mode:
+        return {}
+    removed = host.values.absent(Storage.variable)
+    if host.values["pve_storage_state"] == "deleted":
+        removed += host.values.get(Storage.variable, ())
+    return {"removed_storages": [Storage().canonical(one).get("storage") for one in removed]}
+
+
+def _may_remove(host: Host) -> bool:
+    """Ahead of a restore, no storage is removed, and the guests that may need a dataset are not back yet."""
+    return not host.run.variables.get("__pve_before_guests")
+
+
+@PHASE.step("node_datasets", leaf=True)
+def absent_datasets(host: Host) -> Work:
+    """After the storages and guests that the same run removes."""
+    config = _with_state(host, "pve_storage_datasets", absent=True)
+    if config and _may_remove(host):
+        allowed = host.values["pve_storage_datasets_remove"]
+        yield Call({"config": config, "allow_remove": allowed, **_removed_storages(host)})
+
+
+@PHASE.step("node_iscsi", leaf=True)
+def absent_logins(host: Host) -> Work:
+    """After the storages, because Proxmox VE logs in again as long as one uses the target."""
+    config = _with_state(host, "pve_storage_iscsi_logins", absent=True)
+    if config and _may_remove(host):
+        yield Call({"config": config, **_removed_storages(host)})

@@ -37,7 +37,11 @@ def settled(run: Run, lines: Sequence[Line]) -> Iterator[Line]:
         if provided and not absent.startswith("volume "):
             continue
         uncertain = one["action"] == ACTION and (
-            provided or one["id"] in incomplete or _joins(run, one["host"]) or (prepared and not absent)
+            provided
+            or one["id"] in incomplete
+            or _joins(run, one["host"])
+            or (prepared and not absent)
+            or (absent.startswith("dataset ") and _follows_hook(one, lines))
         )
         yield {**one, "kind": "unknown"} if uncertain else one
 
@@ -47,6 +51,9 @@ def _provided(run: Run, absent: str, changes: Sequence[Line], *, prepared: bool)
     kind, _space, name = absent.partition(" ")
     if kind == "node":
         return prepared and name in {run.host(one).values["pve_host_name"] for one in run.nodes}
+    if kind == "dataset":
+        # the node has counted its declared datasets, and those of other nodes do not help
+        return False
     if kind == "volume":
         kind, name = "storage", name.partition(":")[0]
     if kind == "storage" and prepared and name in _storages(run):
@@ -57,6 +64,12 @@ def _provided(run: Run, absent: str, changes: Sequence[Line], *, prepared: bool)
         return any(words[0].startswith("ceph_") and name.startswith(words[-1]) for words in created)
     kinds = ("vm", "container") if kind == "guest" else (kind,)
     return any(words[0] in kinds and words[-1] == name.rpartition(" ")[2] for words in created)
+
+
+def _follows_hook(one: Line, lines: Sequence[Line]) -> bool:
+    """Whether the user's own tasks run before the resources on this host. They may create a dataset or a directory."""
+    hooks = [other for other in lines if (other["step"], other["host"]) == ("hooks", one["host"])]
+    return any(POSITION[hook["id"]] < POSITION[one["id"]] for hook in hooks)
 
 
 def _storages(run: Run) -> set[str]:

@@ -24,7 +24,7 @@ _RESOURCES = {one.variable: one for one in HELD}
 _OPTIONAL = {
     *_RESOURCES,
     *(INTERFACES, LINKS, "pve_ceph_osds", "pve_ha_guests", "pve_ha_placement"),
-    *("pve_storage_local", "pve_storage_shared"),
+    *("pve_storage_local", "pve_storage_shared", "pve_storage_datasets"),
 }
 
 

@@ -52,7 +52,7 @@ COUNTERPARTS = {
     "pve_watchdog": "pve_host_watchdog",
     "pve_watchdog_ipmi_action": "pve_host_module_options",
     "pve_watchdog_ipmi_timeout": "pve_host_module_options",
-    "pve_zfs_create_volumes": "pve_storage_local",
+    "pve_zfs_create_volumes": "pve_storage_datasets",
     "pve_zfs_options": "pve_host_module_options",
 }
 # What holds here instead

@@ -298,3 +298,16 @@ def test_lockout_guard_needs_the_controllers_address():
 def test_no_watchdog_is_checked_on_either_backend():
     for backend in ("container", "metal"):
         assert changed(backend, pve_guests=[WEB], pve_ha_guests=[{"sid": "ct:100"}])["pve_ha_watchdog_check"] is False
+
+
+@pytest.mark.parametrize("backend, kept", [("container", []), ("metal", [{"name": "tank/a"}])])
+def test_twin_has_no_iscsi_logins_and_only_the_datasets_of_its_pools(backend, kept):
+    found = changed(
+        backend,
+        pve_storage_local=[TANK],
+        pve_storage_datasets=[{"name": "tank/a"}, {"name": "rpool/b", "state": "absent"}],
+        pve_storage_datasets_remove=["rpool/b"],
+        pve_storage_iscsi_logins=[{"target": "iqn.2026-01.org.example:san", "portals": ["192.0.2.30"]}],
+    )
+    names = ("datasets", "datasets_remove", "iscsi_logins")
+    assert [found[f"pve_storage_{name}"] for name in names] == [kept, [], []]

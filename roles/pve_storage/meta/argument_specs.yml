@@ -94,6 +94,65 @@ argument_specs:
         default: []
         description: >-
           ZFS pools that may be extended with the additional disks in O(pve_storage_local). Adding a vdev cannot be undone.
+      pve_storage_datasets:
+        type: list
+        elements: dict
+        default: []
+        description: >-
+          ZFS datasets of this node, in any of its pools. Datasets and properties that are not listed stay as they are.
+        options:
+          name:
+            type: str
+            required: true
+            description: Full name, such as V(tank/media). Missing parents are created.
+          properties:
+            type: dict
+            description: >-
+              Native and user properties with the values of C(zfs set). V(null) makes the dataset inherit a property, or resets
+              it if it cannot be inherited. A dataset with C(volsize) is a volume.
+          state:
+            type: str
+            choices: [present, absent]
+            default: present
+            description: V(absent) destroys the dataset and its snapshots, if O(pve_storage_datasets_remove) lists it.
+      pve_storage_datasets_remove:
+        type: list
+        elements: str
+        default: []
+        description: Absent datasets of O(pve_storage_datasets) that may be destroyed with their data and snapshots.
+      pve_storage_iscsi_logins:
+        type: list
+        elements: dict
+        default: []
+        description: iSCSI targets that this node logs in to, now and at every boot. Targets that are not listed stay as they are.
+        options:
+          target:
+            type: str
+            required: true
+            description: Name of the target, such as V(iqn.2026-01.org.example:san).
+          portals:
+            type: list
+            elements: str
+            description: IP addresses of the target, each with an optional port. Required unless the login is absent.
+          username:
+            type: str
+            description: CHAP user of this node. Without it, credentials that the role has not set are left alone.
+          password:
+            type: str
+            no_log: true
+            description: CHAP secret of this node. If omitted, the node keeps the secret that it has for that user.
+          target_username:
+            type: str
+            description: CHAP user with which the target has to authenticate itself (mutual CHAP).
+          target_password:
+            type: str
+            no_log: true
+            description: CHAP secret of the target. If omitted, the node keeps the secret that it has for that user.
+          state:
+            type: str
+            choices: [present, absent]
+            default: present
+            description: V(absent) logs out of all portals and deletes their records, unless a storage or a disk is in use.
       pve_storage_shared:
         type: list
         elements: dict

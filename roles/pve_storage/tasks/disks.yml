@@ -1,4 +1,7 @@
 ---
+- name: Log in to the iSCSI targets
+  baremetal.proxmox.step: {name: storage.logins}
+
 - name: Check the disks of the node
   baremetal.proxmox.step: {name: storage.survey}
   check_mode: true
@@ -11,3 +14,6 @@
   baremetal.proxmox.step: {name: storage.disks}
   # They may add themselves to the same storage
   throttle: 1
+
+- name: Configure ZFS datasets
+  baremetal.proxmox.step: {name: storage.datasets}

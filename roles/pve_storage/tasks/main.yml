@@ -7,7 +7,7 @@
 
 - name: Set up storage on the disks of the node
   ansible.builtin.include_tasks: disks.yml
-  when: lookup('baremetal.proxmox.due', 'storage.survey')
+  when: lookup('baremetal.proxmox.due', 'storage.logins', 'storage.survey', 'storage.datasets')
 
 - name: Set up storage on the SAN LUNs
   ansible.builtin.include_tasks: shared.yml
@@ -16,3 +16,7 @@
 - name: Configure storages
   baremetal.proxmox.step: {name: resources.cluster, only: [storage]}
   run_once: true
+
+- name: Remove absent datasets and iSCSI logins
+  ansible.builtin.include_tasks: removals.yml
+  when: lookup('baremetal.proxmox.due', 'storage.absent_datasets', 'storage.absent_logins')

@@ -11,7 +11,10 @@ from dataclasses import replace
 
 from ....module_utils.core.findings import Finding, missing
 from ....module_utils.disks import luns, shared_lvm
+from ....module_utils.disks.datasets import declared as declared_datasets
+from ....module_utils.disks.datasets import properties
 from ....module_utils.disks.file_systems import CLASSES, CONSENTS, FileSystem, check
+from ....module_utils.disks.iscsi import declared as declared_logins
 from ....module_utils.resources.storage import Storage
 from ...common.findings import Place
 from ...disks import claims as disk_claims
@@ -99,4 +102,32 @@ def _defined(host: Host, group: shared_lvm.Group) -> Iterator[Finding]:
         yield group.finding("name", f"pve_storage_definitions has this storage with another {wrong[0]}", hint)
 
 
-RULES = (local_storages, shared_disks, consents, shared_groups)
+def datasets(inventory: Inventory) -> Iterator[Finding]:
+    """One list of consents may serve all hosts."""
+    absent = set()
+    for host in inventory:
+        items, findings = declared_datasets.parse(one for _place, one in host.items("pve_storage_datasets"))
+        for item in items:
+            if item.absent:
+                absent.add(item.name)
+            for name in item.values:
+                if properties.is_native(name) and name not in properties.KNOWN:
+                    # a newer ZFS may have it
+                    findings.append(
+                        item.finding("properties", missing("property", name, properties.KNOWN), warning=True)
+                    )
+        yield from (replace(finding.inside("pve_storage_datasets"), host=host.name) for finding in findings)
+    for host in inventory:
+        for place, name in host.items("pve_storage_datasets_remove"):
+            if name not in absent:
+                problem = f"{missing('dataset', name, absent)} with state: absent in pve_storage_datasets"
+                yield place.finding(problem, "Nothing is destroyed for this name", warning=True)
+
+
+def iscsi_logins(inventory: Inventory) -> Iterator[Finding]:
+    for host in inventory:
+        _logins, findings = declared_logins.parse(one for _place, one in host.items("pve_storage_iscsi_logins"))
+        yield from (replace(finding.inside("pve_storage_iscsi_logins"), host=host.name) for finding in findings)
+
+
+RULES = (local_storages, shared_disks, consents, shared_groups, datasets, iscsi_logins)

@@ -37,6 +37,8 @@ from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules import (
     test_file_backup,
     test_guest_migrate,
     test_guest_snapshot,
+    test_node_datasets,
+    test_node_iscsi,
     test_node_remove,
     test_node_settings,
     test_packages,
@@ -251,6 +253,21 @@ def test_names_of_node_storage_and_pbs_disk():
     for_malformed("store1", attempt)
 
 
+def test_names_of_node_datasets(tmp_path, monkeypatch):
+    node = test_node_datasets.Host(tmp_path, monkeypatch)
+
+    def destroy(name):
+        return node.module({"name": name, "state": "absent"}, allow_remove=[name])
+
+    refuses(tmp_path, "tank/a", destroy, lambda: node.changes)
+
+
+def test_names_of_node_iscsi(tmp_path, monkeypatch):
+    node = test_node_iscsi.Host(tmp_path, monkeypatch)
+    node.converge(test_node_iscsi.LOGIN)
+    refuses(tmp_path, test_node_iscsi.TARGET, lambda name: node.module({"target": name, "state": "absent"}))
+
+
 def test_names_of_cluster_qdevice(voters, monkeypatch):
     test_cluster_qdevice.configure(voters)
     good = test_cluster_qdevice.ADDRESS
@@ -315,7 +332,7 @@ def test_names_of_file_backup(tmp_path):
 
 ABOVE = {"node_remove", "guest_migrate", "guest_rollback", "ceph_mon", "ceph_mgr", "ceph_mds", "ceph_rgw", "ceph_osd"}
 ABOVE |= {"node_storage", "pbs_disk", "cluster_qdevice", "cluster", "node_settings", "packages", "apt_repositories"}
-ABOVE |= {"node_network", "install_answer", "file_backup", "guest_restore"}
+ABOVE |= {"node_network", "install_answer", "file_backup", "guest_restore", "node_datasets", "node_iscsi"}
 # They take no names, or only compare them with what exists
 WITHOUT_NAMES = {"node_maintenance", "ceph_mgr_module", "certificate", "pbs_certificate", "guest_address"}
 

@@ -6,9 +6,9 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import storage
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints, storage
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import POSITION, STEPS
 
 POOL = {"name": "tank", "type": "zfs", "devices": ["/dev/disk/by-id/a"]}
 GROUP = {"name": "guests", "wwid": "3600144f028f88a0000005037a95d0001"}
@@ -50,3 +50,84 @@ def test_overridden_keeps_shared_storage():
 def test_resolvers_are_set_on_each_node():
     (call,) = calls("node_options.node", pve_datacenter_node_dns={"servers": ["192.0.2.53"]})
     assert call["config"] == {"node_dns": {"config": {"servers": ["192.0.2.53"]}, "state": "merged"}}
+
+
+DATASET, OLD_DATASET = {"name": "tank/a", "properties": {"quota": None}}, {"name": "tank/b", "state": "absent"}
+LOGIN, OLD_LOGIN = {"target": "iqn.a", "portals": ["192.0.2.30"]}, {"target": "iqn.b", "state": "absent"}
+BOTH = {"pve_storage_datasets": [DATASET, OLD_DATASET], "pve_storage_iscsi_logins": [LOGIN, OLD_LOGIN]}
+ON_DATASET = {"storage": "guests", "type": "zfspool", "pool": "tank/guests"}
+
+
+def checked(step, **variables):
+    own = host(ansible_play_hosts=["pve1"], pve_host_name="pve1", **variables)
+    own.run.check_mode = True
+    return [call.arguments for call in STEPS[step].decide(own)]
+
+
+@pytest.mark.parametrize("step", ["logins", "datasets", "absent_datasets", "absent_logins"])
+def test_site_without_datasets_and_logins_makes_no_call(step):
+    assert checked(f"storage.{step}", pve_storage_definitions=[ON_DATASET, TARGET], pve_storage_local=[POOL]) == []
+
+
+def test_creation_comes_before_the_storages_and_removal_after_them():
+    names = ["logins", "disks", "datasets", "targets", "resources.cluster", "absent_datasets", "absent_logins"]
+    positions = [POSITION[name if "." in name else f"storage.{name}"] for name in names]
+    assert positions == sorted(positions)
+    assert (calls("storage.datasets", **BOTH), calls("storage.logins", **BOTH)) == (
+        [{"config": [DATASET]}],
+        [{"config": [LOGIN]}],
+    )
+    assert calls("storage.absent_logins", **BOTH) == [{"config": [OLD_LOGIN]}]
+    assert calls("storage.absent_datasets", pve_storage_datasets_remove="tank/b", **BOTH) == [
+        {"config": [OLD_DATASET], "allow_remove": ["tank/b"]}
+    ]
+
+
+def test_recovery_creates_before_its_guests_and_removes_nothing():
+    variables = {**BOTH, "__pve_before_guests": True, "__pve_recover_situation": {"rejoining": ["pve1"]}}
+    steps = ["logins", "datasets", "absent_datasets", "absent_logins"]
+    assert [len(calls(f"storage.{step}", **variables)) for step in steps] == [1, 1, 0, 0]
+    assert checked("storage.datasets", **variables)[0]["imported_pools"] == ["tank"]
+
+
+def test_check_mode_knows_what_earlier_steps_would_do():
+    variables = {
+        **BOTH,
+        "pve_storage_local": [POOL],
+        "pve_storage_definitions": [{"storage": "san", "state": "absent"}],
+    }
+    assert checked("storage.datasets", **variables)[0]["new_pools"] == ["tank"]
+    assert checked("storage.absent_logins", **variables)[0]["removed_storages"] == ["san"]
+
+
+def test_plan_asks_for_the_datasets_of_storages_and_bind_mounts():
+    storages = [
+        ON_DATASET,
+        {**ON_DATASET, "storage": "elsewhere", "nodes": "pve2,pve3"},
+        {**ON_DATASET, "storage": "off", "disable": "yes"},
+        {"storage": "files", "type": "dir", "path": "/tank/files"},
+    ]
+    mounts = {
+        "mp0": "/tank/a,mp=/a",
+        "mp1": {"source": "/tank/files/dump", "mp": "/b"},
+        "mp2": "local:1,mp=/c",
+        "mp3": None,
+    }
+    guests = [{"name": "media", "kind": "container", "vmid": 141, "mounts": {"mp0": {"source": "/tank/b", "mp": "/b"}}}]
+    variables = {
+        "pve_guests": guests,
+        "pve_guest_containers": [{"vmid": 140, "mounts": mounts}],
+        "__pve_planning": True,
+    }
+    (call,) = checked("storage.datasets", pve_storage_definitions=storages, **variables)
+    assert call["storages"] == [{"storage": "guests", "dataset": "tank/guests"}]
+    assert [(int(one["vmid"]), one["path"], one["here"]) for one in call["bind_mounts"]] == [
+        (141, "/tank/b", True),
+        (140, "/tank/a", True),
+    ]
+
+
+@pytest.mark.parametrize("start", ["config", "datasets"])
+def test_refusal_names_the_variables(start):
+    text = hints.reworded("node_datasets", f"{start}[tank/b]: exists. To destroy it, set allow_remove: [tank/b]")
+    assert text == "pve_storage_datasets[tank/b]: exists. To destroy it, set pve_storage_datasets_remove: [tank/b]"

@@ -57,6 +57,7 @@ def replace(draft: Draft) -> None:
         else:
             result.append(_unmounted(draft, base | listed.get(name, {})))
     _define(draft, result)
+    _leave_out_datasets_and_logins(draft)
     _leave_out(draft)
     local = {str(guest.vmid) for guest in entries.every(draft) if entries.storages(draft, guest) & without_zfs}
     draft.edit(
@@ -89,6 +90,22 @@ def _leave_out(draft: Draft) -> None:
     consents = ("pve_storage_allow_import", "pve_storage_force_import", "pve_storage_allow_extend")
     for variable in ("pve_storage_shared", "pve_ceph_external", *(consents if draft.container else ())):
         draft.edit(variable, lambda one: (None, ""))
+
+
+def _leave_out_datasets_and_logins(draft: Draft) -> None:
+    """The twin has only the pools that the inventory creates, and no SAN."""
+    local = [one for one in draft.host.values.get("pve_storage_local", ()) if _is_possible(draft, one)]
+    pools = {one["name"] for one in local if one["type"] == "zfs"}
+
+    def without_pool(dataset: Item) -> tuple[None, str] | None:
+        if str(dataset["name"]).partition("/")[0] in pools:
+            return None
+        return None, f"{dataset['name']} is left out, because the twin lacks its pool"
+
+    draft.edit("pve_storage_datasets", without_pool)
+    names = {one["name"] for one in draft.items("pve_storage_datasets")}
+    draft.edit("pve_storage_datasets_remove", lambda name: None if name in names else (None, ""))
+    draft.edit("pve_storage_iscsi_logins", lambda one: (None, f"the login to {one['target']} is left out"))
 
 
 def _on_disks(draft: Draft) -> Iterator[tuple[Host, Item]]:

@@ -1,0 +1,121 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The storages, datastores and guests of a host that depend on a dataset or on its directory."""
+
+from __future__ import annotations
+
+import functools
+import os
+import re
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+
+from ...node.machine import Machine
+from .. import storage_file
+from .declared import GUEST_VOLUME, belongs_to_guest, is_within
+from .tree import Dataset
+
+DATASTORES = "/etc/proxmox-backup/datastore.cfg"
+DIRECTORY_MAPPINGS = "/etc/pve/mapping/directory.cfg"
+GUESTS = {"container": "/etc/pve/local/lxc", "VM": "/etc/pve/local/qemu-server"}
+# A disk, a mount point or a raw LXC line whose source is a path of the host
+_HOST_PATH = re.compile(
+    r"^(?:(?:rootfs|mp\d+|dev\d+|unused\d+|(?:ide|sata|scsi|virtio)\d+):\s*(?:.*,)??(?:volume=|file=|path=)?(/[^,\n]*)"
+    r"|lxc\.mount\.entry\s*[:=]\s*(/\S*))",
+    re.MULTILINE,
+)
+# Where a directory storage keeps volumes, if the dataset is one of its directories or holds it (PVE/Storage/Plugin.pm)
+_VOLUME_FILES = ("*-*-*", "[0-9]*/*", "images/[0-9]*/*", "*/images/[0-9]*/*")
+
+
+@dataclass(frozen=True)
+class Use:
+    """C(dataset) is only set for a storage of the type zfspool, which expects it on C(path)."""
+
+    user: str
+    path: str
+    dataset: str = ""
+
+
+def list_host_paths(config: str) -> list[str]:
+    """Return the paths of the host that the configuration of a guest names."""
+    return [os.path.normpath(disk or raw) for disk, raw in _HOST_PATH.findall(config)]
+
+
+class Users:
+    """C(removed): storages that are about to go. C(new_pools): each is about to get a storage of its name."""
+
+    def __init__(self, machine: Machine, removed: Collection[str] = (), new_pools: Collection[str] = ()) -> None:
+        self.machine, self._removed, self._new_pools = machine, removed, new_pools
+
+    def describe(self, dataset: Dataset, destination: str = "") -> Iterator[str]:
+        """Yield why a dataset has to stay where it is. C(destination): where it would be mounted instead."""
+        if belongs_to_guest(dataset.name):
+            yield f"{dataset.name} is the volume of a guest"
+        if dataset.place == "/":
+            yield f"{dataset.name} holds the operating system"
+            return
+        for use in self._uses:
+            if use.dataset:
+                is_affected = use.dataset == dataset.name and use.path != destination
+            else:
+                is_affected = self._leads_into(use.path, dataset)
+            if is_affected:
+                yield f"{use.user} uses {use.dataset or use.path}"
+        if file := self._find_volume_file(dataset):
+            yield f"{file} is the volume of a guest"
+
+    def _leads_into(self, path: str, dataset: Dataset) -> bool:
+        if dataset.is_volume:
+            return bool(re.fullmatch(rf"/dev/zvol/{re.escape(dataset.name)}(-part\d+)?", path))
+        if not dataset.place:
+            return False
+        if is_within(path, dataset.place):
+            return True
+        # a hanging network mount must not be touched
+        if path.startswith("/mnt/pve/"):
+            return False
+        return is_within(os.path.realpath(self.machine.path(path)), str(self.machine.path(dataset.place)))
+
+    def _find_volume_file(self, dataset: Dataset) -> str:
+        if not (dataset.is_mounted and dataset.place):
+            return ""
+        for pattern in _VOLUME_FILES:
+            for file in self.machine.path(dataset.place).glob(pattern):
+                if GUEST_VOLUME.fullmatch(file.name):
+                    return f"/{file.relative_to(self.machine.root)}"
+        return ""
+
+    @functools.cached_property
+    def _uses(self) -> list[Use]:
+        uses = [Use(f"the storage {pool}", f"/{pool}", pool) for pool in self._new_pools]
+        for storage in storage_file.list_own_storages(self.machine, self._removed):
+            user, options = f"the storage {storage.name}", storage.options
+            if storage.kind == "zfspool":
+                dataset = options.get("pool", "")
+                uses.append(Use(user, os.path.normpath(options.get("mountpoint") or f"/{dataset}"), dataset))
+            elif options.get("path"):
+                uses.append(Use(user, options["path"]))
+        for datastore in storage_file.read_sections(self.machine, DATASTORES):
+            uses.append(Use(f"the datastore {datastore.name}", datastore.options.get("path", "")))
+        return [*uses, *self._list_mappings(), *self._list_guests()]
+
+    def _list_mappings(self) -> Iterator[Use]:
+        """The file has an ID at the start of a line, and a line C(map) for each node (PVE/Mapping/Dir.pm)."""
+        name = ""
+        for line in (self.machine.read(DIRECTORY_MAPPINGS) or "").splitlines():
+            if line[:1].strip():
+                name = line.strip()
+            elif line.strip().startswith("map "):
+                keys = dict(pair.partition("=")[::2] for pair in line.strip().removeprefix("map ").split(","))
+                if keys.get("node") == self.machine.hostname:
+                    yield Use(f"the directory mapping {name}", keys.get("path", ""))
+
+    def _list_guests(self) -> Iterator[Use]:
+        for kind, directory in GUESTS.items():
+            for file in self.machine.listdir(directory):
+                config = self.machine.read(f"{directory}/{file}") or ""
+                for path in dict.fromkeys(list_host_paths(config)):
+                    yield Use(f"the {kind} {file.removesuffix('.conf')}", path)
