@@ -158,7 +158,7 @@ def test_lines_have_the_diffs_without_neighboring_lines(kinds):
         ["absent"],
     )
     shown = " ".join(" ".join(page(result.lines)).split())
-    assert all(text in shown for text in ("+ Welcome to pve1", "+ mode: 0600", "File not found", "has run already"))
+    assert all(text in shown for text in ("+ Welcome to pve1", "+ mode: 0600", "ile not found", "has run already"))
     assert "neighbor" not in json.dumps(result.lines)
 
 

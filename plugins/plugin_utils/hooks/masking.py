@@ -19,6 +19,8 @@ from .vaults import texts_in, vaulted_variables
 
 # A shorter text would be found in most files
 _SHORTEST = 4
+# What Ansible leaves of a secret that it knows
+_MASKS = ("$REDACTED$", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
 
 
 def without_secrets(outcomes: Sequence[Outcome], variables: Mapping[str, Any], loader: DataLoader) -> list[Outcome]:
@@ -38,7 +40,7 @@ def _masked(outcome: Outcome, secrets: Collection[str]) -> Outcome:
     for secret in secrets:
         task = task.replace(secret, HIDDEN)
     shown = "\n".join([outcome.reason, *outcome.new, *texts_in([outcome.old, outcome.new])])
-    if not any(secret in shown for secret in secrets):
+    if not any(secret in shown for secret in (*secrets, *_MASKS)):
         return replace(outcome, task=task)
     checksums = {"checksum": outcome.checksums["checksum"]}
     return replace(outcome, task=task, hidden=True, reason="", old={}, new={}, checksums=checksums)
