@@ -228,3 +228,7 @@ def test_every_key_in_the_reference_is_described() -> None:
 
 def test_every_key_of_a_guest_has_a_type() -> None:
     assert re.findall(r"(?m)^\| (`\S+`) \| any \|", (ROOT / "docs/variables/pve_guest.md").read_text()) == []
+
+
+def test_readme_has_at_most_1000_words() -> None:
+    assert len((ROOT / "README.md").read_text().split()) <= 1000
