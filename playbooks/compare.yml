@@ -1,6 +1,6 @@
 ---
 # Makes the plan. plan.yml shows it, and site.yml skips the steps that have nothing to do. See plugins/plugin_utils/plan.
-- name: Compare the rack with the inventory
+- name: Compare the hosts with the inventory
   hosts: &rack >-
     {{ (query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve' if 'pve' in groups else 'all:!all'))
         + query('ansible.builtin.inventory_hostnames', pbs_hosts | default('pbs' if 'pbs' in groups else 'all:!all')))

@@ -11,13 +11,14 @@
     __pve_planning: true
 
 # Those that site.yml would make
-- name: Checks
+- name: Check the nodes
   hosts: "{{ pve_hosts | default('pve') }}"
   become: true
   gather_facts: false
   strategy: ansible.builtin.linear
   tags: [always]
   vars:
+    __pve_title: node checks
     __pve_site: true
     __pve_planning: true
     pve_preflight_rack: "{{ query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve')) }}"
@@ -44,7 +45,7 @@
           run_once: true
           register: __pve_plan_health
 
-- name: Checks of the backup servers
+- name: Check the backup servers
   # Avoids a warning if the inventory has no backup server
   hosts: "{{ pbs_hosts | default('pbs' if 'pbs' in groups else 'all:!all') }}"
   become: true
@@ -52,6 +53,7 @@
   strategy: ansible.builtin.linear
   tags: [always]
   vars:
+    __pve_title: backup server checks
     __pve_site: true
     __pve_planning: true
   tasks:

@@ -6,6 +6,8 @@
   gather_facts: false
   strategy: ansible.builtin.linear
   tags: [always]
+  vars:
+    __pve_title: history
   tasks:
     - name: Find the members of the cluster
       ansible.builtin.include_role:

@@ -11,6 +11,7 @@ from ansible.executor import module_common
 
 from ..module_utils.core import wording
 from ..module_utils.core.errors import ProxmoxError
+from ..module_utils.core.readable import describe_line
 from ..module_utils.core.url_secrets import mask_values, stars
 from ..plugin_utils.common import repeats
 from ..plugin_utils.common.turns import TakesTurns
@@ -63,7 +64,8 @@ class ActionModule(RecordsSteps):
             done += _done(task.step, call, answer)
             result |= {**answer, **call.returns, "changed": bool(result.get("changed") or answer.get("changed"))}
             if answer.get("failed") or answer.get("unreachable"):
-                result["msg"] = "\n".join([str(answer.get("msg", "")), *(f"Already done: {line}" for line in done)])
+                earlier = [f"Already done: {describe_line(line)}" for line in done]
+                result["msg"] = "\n".join([str(answer.get("msg", "")), *earlier])
                 return {**result, "changed": result["changed"] and not task.step.reads}
         if notes := [*repeats.merged(task.notes, hosts), *result.get("notes", ())]:
             result |= {"notes": notes, **({} if task.calls else {"_ansible_verbose_always": True})}

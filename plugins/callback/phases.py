@@ -61,6 +61,8 @@ LONG = {True: 1.0, False: 15.0}
 # Seconds after which the duration of a task is remembered
 MEMORABLE = 10
 COLORS = {"ok": C.COLOR_OK, "changed": C.COLOR_CHANGED, "ended": None}
+# By their tags, the plays that precede the phases
+PREPARATIONS = {"validate": "inventory validation", "compare": "search for changes"}
 INTERRUPTED = (
     "The run was interrupted. It may have made changes that are not shown above, and a step may still be running on a host.",
     "To see what was done and begun, run baremetal.proxmox.history. To complete the work, run this playbook again.",
@@ -214,10 +216,15 @@ class CallbackModule(Default):
                 state = "would change" if self.check and self.state == "changed" else self.state
                 self._show(f"  {state} after {took}", COLORS[self.state])
             elif not self.left_out:
-                tags = sorted(set(self._play.tags) - {"always"})
-                short = self._play.vars.get("__pve_title") or (tags[0] if len(tags) == 1 else self.phase)
-                self.quiet.append((self.phase, str(short), time.monotonic() - self.phase_begin))
+                self.quiet.append((self.phase, self._short_name(), time.monotonic() - self.phase_begin))
         self.phase, self.heading, self.state = "", False, "ok"
+
+    def _short_name(self) -> str:
+        """A play that a tag selects is called by that tag."""
+        if own := self._play.vars.get("__pve_title"):
+            return str(own)
+        tags = sorted(set(self._play.tags) - {"always"})
+        return str(PREPARATIONS.get(tags[0], tags[0])) if len(tags) == 1 else self.phase
 
     def _show_quiet(self) -> None:
         plays, self.quiet = self.quiet, []

@@ -28,7 +28,7 @@ options:
     type: str
     required: true
   timeout:
-    description: Seconds from the reset until the watch gives up.
+    description: Seconds from the reset until the module stops observing the node.
     type: int
     default: 900
   with_guests:
@@ -47,7 +47,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 watching:
-  description: Whether the watch has begun.
+  description: Whether the observation has begun.
   returned: with O(step=begin), except in check mode
   type: bool
 outages:

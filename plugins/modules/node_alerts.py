@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: node_alerts
 version_added: 0.3.0
-short_description: Set up mail, log forwarding and the watch on a machine
+short_description: Set up mail, log forwarding and the health monitor on a machine
 description:
   - Configures how a node or a backup server gets its messages out, and installs the packages for that.
   - What an option that is not set stands for stays as it is. Notification targets and matchers have modules of their own.
@@ -79,21 +79,21 @@ options:
         choices: [debug, info, notice, warning, err]
         default: info
   watch:
-    description: A timer that reports problems of a node's cluster, or of a backup server, through Proxmox's notifications.
+    description: The health monitor, which reports problems of a cluster or a backup server through Proxmox's notifications.
     type: dict
     suboptions:
       enabled:
-        description: V(false) removes the watch.
+        description: V(false) removes the health monitor.
         type: bool
         default: true
       backup_server:
         description:
-          - Watch the Proxmox Backup Server on this machine, which may also be a node.
+          - Monitor the Proxmox Backup Server on this machine, which may also be a node.
           - If omitted, the present value is kept as long as the server is installed.
         type: bool
         version_added: 0.4.0
       interval:
-        description: Seconds between two rounds. A problem is reported when it has lasted for two of them.
+        description: Seconds between two checks. A problem is reported when it has lasted for two of them.
         type: int
         default: 60
       full_percent:
@@ -105,8 +105,8 @@ options:
         type: str
         default: 8d
       heartbeat:
-        description: URL that one node requests in each round. An empty text removes it. If omitted, the present one is
-          kept.
+        description: URL that one node requests after each check. An empty text removes it. If omitted, the present one
+          is kept.
         type: str
       known:
         description: Accepted problems, which are not sent. Maps each ID to a reason.
@@ -141,7 +141,7 @@ notes:
 """
 
 EXAMPLES = r"""
-- name: Send mail through the relay, and watch the cluster
+- name: Send mail through the relay, and monitor the cluster
   baremetal.proxmox.node_alerts:
     relay:
       server: smtp.example.org
@@ -160,7 +160,7 @@ installed:
   type: list
   elements: str
 files:
-  description: Changed and removed files, without the code of the watch.
+  description: Changed and removed files, without the code of the health monitor.
   returned: success
   type: list
   elements: str

@@ -111,5 +111,5 @@ def test_the_plan_is_what_the_run_does(tmp_path: Path, drift: list) -> None:
 
     output = play("site", pve_plan_approved=file)
     print(output)
-    assert plan_lines.of_run(output) == planned
+    assert plan_lines.of_run(output) == plan_lines.as_shown(planned)
     assert plan(file) == []

@@ -68,7 +68,7 @@ options:
   node:
     description: The node that is reset.
   timeout:
-    description: Seconds from the reset until the watch gives up.
+    description: Seconds from the reset until the module stops observing the node.
   with_guests:
     description: Start even if O(node) has guests.
 """
@@ -79,7 +79,7 @@ options:
 """
     returns = """
 watching:
-  description: Whether the watch has begun.
+  description: Whether the observation has begun.
   returned: with O(step=begin), except in check mode
   type: bool
 outages:

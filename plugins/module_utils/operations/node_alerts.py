@@ -28,7 +28,7 @@ class NodeAlerts(Operation):
         return converge(machine, given, check=module.check_mode)
 
     documentation = """
-short_description: Set up mail, log forwarding and the watch on a machine
+short_description: Set up mail, log forwarding and the health monitor on a machine
 description:
   - Configures how a node or a backup server gets its messages out, and installs the packages for that.
   - What an option that is not set stands for stays as it is. Notification targets and matchers have modules of their own.
@@ -69,23 +69,23 @@ options:
       severity:
         description: The lowest severity to forward.
   watch:
-    description: A timer that reports problems of a node's cluster, or of a backup server, through Proxmox's notifications.
+    description: The health monitor, which reports problems of a cluster or a backup server through Proxmox's notifications.
     suboptions:
       enabled:
-        description: V(false) removes the watch.
+        description: V(false) removes the health monitor.
       backup_server:
         description:
-          - Watch the Proxmox Backup Server on this machine, which may also be a node.
+          - Monitor the Proxmox Backup Server on this machine, which may also be a node.
           - If omitted, the present value is kept as long as the server is installed.
         version_added: 0.4.0
       interval:
-        description: Seconds between two rounds. A problem is reported when it has lasted for two of them.
+        description: Seconds between two checks. A problem is reported when it has lasted for two of them.
       full_percent:
         description: Usage from which a storage counts as full.
       backup_max_age:
         description: Age from which the latest backup of a guest in a backup job is too old.
       heartbeat:
-        description: URL that one node requests in each round. An empty text removes it. If omitted, the present one is kept.
+        description: URL that one node requests after each check. An empty text removes it. If omitted, the present one is kept.
       known:
         description: Accepted problems, which are not sent. Maps each ID to a reason.
         version_added: 0.4.0
@@ -102,7 +102,7 @@ options:
           - If omitted, the present list is kept.
 """
     examples = """
-- name: Send mail through the relay, and watch the cluster
+- name: Send mail through the relay, and monitor the cluster
   baremetal.proxmox.node_alerts:
     relay:
       server: smtp.example.org
@@ -120,7 +120,7 @@ installed:
   type: list
   elements: str
 files:
-  description: Changed and removed files, without the code of the watch.
+  description: Changed and removed files, without the code of the health monitor.
   returned: success
   type: list
   elements: str

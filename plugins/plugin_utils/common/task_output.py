@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.core import wording
+from ...module_utils.core.readable import describe_line
 from . import ledger, repeats
 
 DEBUG = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
@@ -112,6 +113,10 @@ def _debugged(task: Any, told: Mapping[str, Any]) -> list[str]:
     return found
 
 
+def _done(told: Mapping[str, Any]) -> list[str]:
+    return list(map(describe_line, wording.done(told)))
+
+
 def _reasons(task: Any, told: Mapping[str, Any]) -> list[str]:
     """All that helps: the message, and the output of a command or of a crashed module."""
     message = told.get("msg") or told.get("censored") or "no message"
@@ -151,9 +156,9 @@ class TaskOutput:
         if task.action in DEBUG:
             lines = _debugged(task, told)
         elif task.action == STEP and "done" in told:
-            lines = [f"{line} ({told['progress']})" if "progress" in told else line for line in told["done"]]
+            lines = [f"{line} ({told['progress']})" if "progress" in told else line for line in _done(told)]
         else:
-            lines = wording.done(told) or [title(task)]
+            lines = _done(told) or [title(task)]
         if told.get("changed"):
             seen: Counter[str] = Counter()
             for line in lines:

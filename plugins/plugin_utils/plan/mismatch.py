@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 
+from ...module_utils.core.readable import describe_subject
 from .approval_rules import ApprovedPlan
 from .covering import known_values
 from .lines import Line
@@ -24,7 +25,7 @@ def describe(refused: Sequence[Line], plan: ApprovedPlan) -> list[str]:
         on_host = [one for one in similar if one["host"] == now["host"]]
         for approved in (on_host or similar)[:1]:
             for text in _compare_lines(approved, now):
-                sentences[f"  {now['subject']}: {text}"] = None
+                sentences[f"  {describe_subject(now['subject'])}: {text}"] = None
     if not sentences:
         return []
     shown = list(sentences)[:_MOST]

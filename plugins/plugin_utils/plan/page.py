@@ -13,6 +13,7 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS
+from ...module_utils.core.readable import describe_line, describe_subject
 from . import hook_lines, pending
 from .lines import Line
 
@@ -59,7 +60,7 @@ def _mark(one: Line) -> str:
 
 def _row(one: Line) -> Iterator[str]:
     details = list(_details(one))
-    title = one["subject"] if details and one["action"] == "update" else one["change"]
+    title = describe_subject(one["subject"]) if details and one["action"] == "update" else describe_line(one["change"])
     title += f" ({one['name']})" if one["name"] else ""
     effects = f"  ({', '.join(one['effects'])})" if one["effects"] else ""
     if details and len(title) <= SUBJECT - 4 and not details[0].startswith(("- ", "+ ")):

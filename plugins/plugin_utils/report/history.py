@@ -11,6 +11,7 @@ from typing import Any
 
 from ...module_utils.core.findings import one_line
 from ...module_utils.core.history.events import BEGUN, FAILED, Origin
+from ...module_utils.core.readable import describe_line
 from ...module_utils.lease.record import moment
 
 Row = Mapping[str, Any]
@@ -24,7 +25,7 @@ def heading(run: Row) -> str:
 
 
 def _change(change: Row) -> str:
-    return one_line(f"{change['change']}{_MARKS.get(change['state'], '')}")
+    return one_line(f"{describe_line(change['change'])}{_MARKS.get(change['state'], '')}")
 
 
 def summary(run: Row) -> str:
@@ -47,7 +48,8 @@ def page(found: Row, wanted: str) -> Iterator[str]:
         for change in run["changes"]:
             yield f"  {moment(change['time']).split()[1]} {one_line(change['host'])}: {_change(change)}"
         if run["failure"]:
-            yield f"  Failed on {one_line(run['failure'])}"
+            host, colon, change = one_line(run["failure"]).partition(": ")
+            yield f"  Failed on {host}{colon}{describe_line(change)}"
     if any(run["result"] == "unfinished" for run in runs):
         yield UNFINISHED
     if not found["quorate"]:

@@ -4,7 +4,8 @@ argument_specs:
     short_description: Configure alerts and health monitoring
     version_added: 0.3.0
     description:
-      - Routes the notifications of the cluster and the backup servers, sets up mail and log forwarding, and installs the watch.
+      - Routes the notifications of the cluster and the backup servers, sets up mail and log forwarding, and installs the health
+        monitor.
       - Without recipients, a relay, log servers or a heartbeat, the role does nothing.
     options:
       pve_alerts_mailto:
@@ -114,7 +115,7 @@ argument_specs:
       pve_alerts_watch:
         type: bool
         description: >-
-          Whether nodes and backup servers run the health monitor (watch). By default, the monitor runs if you configure
+          Whether nodes and backup servers run the health monitor. By default, the monitor runs if you configure
           recipients, webhooks or a heartbeat. V(false) removes the monitor.
       pve_alerts_watch_interval:
         type: int

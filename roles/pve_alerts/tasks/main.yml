@@ -11,7 +11,7 @@
 - name: Route the notifications of the backup server
   baremetal.proxmox.step: {name: alerts.server}
 
-- name: Set up mail, log forwarding and the watch
+- name: Set up mail, log forwarding and the health monitor
   baremetal.proxmox.step: {name: alerts.machine}
 
 - name: Test new and changed targets of the cluster

@@ -12,6 +12,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from ..details import find_members
+from ..readable import describe_subject
 from ..timed_calls import TimedCalls
 from . import store
 from .events import BEGUN, FAILED, FORMAT, OF_CHANGES, REPLACED, RUN_FAILED, RUN_SUCCEEDED, Event, Origin
@@ -66,7 +67,7 @@ class Record:
 
 def concerns(event: Event, wanted: str) -> bool:
     """Whole words count, so that 100 finds /vms/100, but not 1000. Operations call a VM or a container a guest."""
-    text = f"{event.subject} {event.name} {event.host}"
+    text = f"{event.subject} {describe_subject(event.subject)} {event.name} {event.host}"
     if members := find_members(event.details):
         text += " " + " ".join(members)
         if _LIST_OF_GUESTS.search(event.details):

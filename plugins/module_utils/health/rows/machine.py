@@ -151,7 +151,7 @@ def unread(reading: Unread, _context: Context) -> Faults:
 )
 def watch(reading: Watch, context: Context) -> Faults:
     if reading.rounds_missed > context.check.limit:
-        yield Fault(f"the watch of {reading.node} has stopped reporting", {"node": reading.node})
+        yield Fault(f"the health monitor of {reading.node} has stopped reporting", {"node": reading.node})
 
 
 @ROWS.add(

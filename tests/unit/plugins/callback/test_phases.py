@@ -88,9 +88,11 @@ def test_an_error_of_a_filter(command: list[str]) -> None:
 @pytest.mark.slow
 def test_idle_plays_share_a_line_and_messages_keep_repeated_lines(command: list[str]) -> None:
     show = {**PLAYS[0], "name": "Show", "tasks": [{"ansible.builtin.debug": {"msg": ["a", "b", "a"]}}]}
-    Path(command[-1]).write_text(yaml.safe_dump([*({**PLAYS[0], "tags": [tag]} for tag in ("host", "ceph")), show]))
+    tags = ("validate", "compare", "host", "ceph")
+    Path(command[-1]).write_text(yaml.safe_dump([*({**PLAYS[0], "tags": [tag]} for tag in tags), show]))
     done = subprocess.run(command, env=environment(), capture_output=True, text=True, check=False)
-    assert plain(done.stdout).startswith("host, ceph: ok (N)\nShow\n  a\n  b\n  a\n")
+    idle = "inventory validation, search for changes, host, ceph: ok (N)"
+    assert plain(done.stdout).startswith(f"{idle}\nShow\n  a\n  b\n  a\n")
 
 
 @pytest.mark.slow
