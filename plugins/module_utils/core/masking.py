@@ -41,12 +41,7 @@ _VALUE = r"""((?i:\b(?:password|passphrase|secret|token|key)\s+)|(?<=['"`=:/@,])
 Spec = Mapping[str, Mapping[str, Any]]
 
 
-class Module(AnsibleModule):
-    @property
-    def masked_spec(self) -> Spec:
-        """The argument spec with all options that can hold secrets."""
-        return self.argument_spec
-
+class PreparedModule(AnsibleModule):
     def _load_params(self) -> None:
         """Ansible has no public hook between reading the options and checking and logging them."""
         super()._load_params()
@@ -54,6 +49,15 @@ class Module(AnsibleModule):
 
     def prepare(self) -> None:
         """Adjust C(params), which are still as the user wrote them."""
+
+
+class Module(PreparedModule):
+    @property
+    def masked_spec(self) -> Spec:
+        """The argument spec with all options that can hold secrets."""
+        return self.argument_spec
+
+    def prepare(self) -> None:
         self.params.update(tidied({"options": self.argument_spec}, self.params))
         self.params["_ansible_no_log"] = True
         for secret in secrets(self.masked_spec, self.params):

@@ -46,13 +46,17 @@ class Operation(ABC):
     def converge(self, module: AnsibleModule) -> Result:
         """Do it, or predict it in check mode. The result declares its changes, see C(wording)."""
 
+    @property
+    def has_secrets(self) -> bool:
+        spec = {**self.arguments, **self.connection}
+        return masking.has_secrets(spec) or masking.has_urls(spec)
+
     def module_options(self) -> dict[str, Any]:
         return {"argument_spec": {**self.arguments, **self.connection}, "supports_check_mode": True, **self.relations}
 
     def make_module(self) -> AnsibleModule:
         options = self.module_options()
-        spec = options["argument_spec"]
-        if masking.has_secrets(spec) or masking.has_urls(spec):
+        if self.has_secrets:
             return masking.Module(no_log=True, **options)
         return AnsibleModule(**options)
 

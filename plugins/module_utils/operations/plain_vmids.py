@@ -23,14 +23,19 @@ class TakesVmids(Operation):
     def make_module(self) -> AnsibleModule:
         shared = self.shared
 
-        class Module(masking.Module):
+        class Expanding(masking.PreparedModule):
             def prepare(self) -> None:
                 if self.params.get("guests") is not None:
                     defaults = {name: self.params[name] for name in shared if self.params.get(name) is not None}
                     self.params["guests"] = expand_guests(self.params["guests"], defaults)
                 super().prepare()
 
-        return Module(no_log=True, **self.module_options())
+        class ExpandingAndMasking(Expanding, masking.Module):
+            pass
+
+        if self.has_secrets:
+            return ExpandingAndMasking(no_log=True, **self.module_options())
+        return Expanding(**self.module_options())
 
 
 def expand_guests(guests: object, defaults: Mapping[str, object]) -> object:
