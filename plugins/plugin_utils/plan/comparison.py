@@ -334,7 +334,7 @@ def plan(host: Host) -> Work:
         return
     # Ansible drops a host whose include fails, in spite of a rescue
     for name in taking_part(run):
-        if name not in run.play and name not in silent(run):
+        if declared_hooks(run.host(name)) and name not in run.play:
             yield Problem(f"{name}: pve_task_hooks: a hook cannot be loaded, see the error above. Nothing was changed.")
             return
     run.planning = True
@@ -366,6 +366,11 @@ def plan(host: Host) -> Work:
         "previewed": previewed,
     }
     yield Call(returns={"lines": shown, "warnings": _warnings(run), **schedule})
+
+
+def declared_hooks(host: Host) -> list[Data]:
+    """Return the lines that the comparison has made for the hooks that this run selects."""
+    return [one for one in host.result(COMPARED).get("declared", ()) if one["step"] == "hooks"]
 
 
 def _may_change_anything(one: Line) -> bool:

@@ -22,15 +22,12 @@ PHASE = Phase("hook_preview")
 _SERVER_PACKAGE = "proxmox-backup-server"
 
 
-def _declared(host: Host) -> list[Data]:
-    """Return the lines that the comparison has made for the hooks that this run selects."""
-    return [line for line in host.result(comparison.COMPARED).get("declared", ()) if line["step"] == "hooks"]
-
-
 @PHASE.decision
 def wanted(host: Host) -> bool:
     run = host.run
-    return journal.is_observed() and any(_declared(run.host(name)) and ready(run.host(name)) for name in run.play)
+    return journal.is_observed() and any(
+        comparison.declared_hooks(run.host(name)) and ready(run.host(name)) for name in run.play
+    )
 
 
 def _is_ready(host: Host, step: str) -> bool:
@@ -61,7 +58,7 @@ def _planned(host: Host) -> Iterator[tuple[str, Data]]:
 @PHASE.decision
 def ready(host: Host) -> list[Data]:
     """Return the items for the loop of the preview, in the order of the run."""
-    planned, lines = dict(_planned(host)), _declared(host)
+    planned, lines = dict(_planned(host)), comparison.declared_hooks(host)
     items = {}
     for line in lines:
         step, text = line["id"], line["change"]
