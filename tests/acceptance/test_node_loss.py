@@ -144,6 +144,11 @@ def test_two_of_three_nodes_never_return(ceph, containers):
     for node in NODES[1:]:
         ceph.site.rack.cut(node)
     wait_for(lambda: list(online(ceph)) == ["pve1"], "the loss of both", 60)
+    assert "pvesm set vms --disable 1" in recover(ceph, "--check", nodes=lost, remove=lost, confirm=False).output
+    ceph.run("pve1", "pvecm expected 1")
+    wait_for(lambda: json.loads(ceph.run("pve1", "cat /etc/pve/.members"))["cluster"]["quorate"], "quorum", 60)
+    for storage in ("vms", "archive"):
+        ceph.run("pve1", f"pvesm set {storage} --disable 1")
     recover(ceph, nodes=lost, remove=lost).assert_refused("ceph", "min_size")
 
     status = ceph.json("quorum_status")

@@ -16,7 +16,7 @@ from ..guests.guest import Guest
 from ..maintenance.removal import has_key, revoke_key
 from ..node.machine import Machine
 from ..restores.session import Session
-from . import ha_guests, holds
+from . import blocked_pools, ha_guests, holds
 from .farewell import Farewell
 from .ledger import Ledger
 from .moving import Mover
@@ -55,26 +55,27 @@ class Recovery:
         if self._request.is_rejoining:
             self._prepare_rejoin(scene)
             return
-        self._rescue(scene, unproven, scene.guests)
+        self._rescue(scene, unproven, scene.guests, ceph)
         if not ledger.is_preview:
-            self._follow_ha(scene, unproven)
+            self._follow_ha(scene, unproven, ceph)
         if self._request.remove and not self.failures:
             farewell = Farewell(self._look(), ledger, ceph, list(self.rescues.values()))
             self.locations = farewell.list_locations()
             farewell.run(self._parking)
         Release(self._look(), ledger).run()
 
-    def _rescue(self, scene: Scene, unproven: Mapping[str, str], vmids: Collection[str]) -> None:
+    def _rescue(self, scene: Scene, unproven: Mapping[str, str], vmids: Collection[str], ceph: Ceph | None) -> None:
         rescues = list(Triage(scene, self._ledger, unproven).plan(vmids))
         self.rescues |= {rescue.guest.vmid: rescue for rescue in rescues}
         for guest in (rescue.guest for rescue in rescues if rescue.action == LEAVE_TO_HA):
             if scene.has_local_volumes(guest):
                 holds.hold(scene, self._ledger, guest, guest.node)
+        blocked_pools.warn_of_restores(scene, self._ledger, rescues, ceph)
         mover = Mover(scene, self._ledger, self._session)
         mover.run(rescues)
         self.failures |= mover.failures
 
-    def _follow_ha(self, scene: Scene, unproven: Mapping[str, str]) -> None:
+    def _follow_ha(self, scene: Scene, unproven: Mapping[str, str], ceph: Ceph | None) -> None:
         """Wait for HA, and rescue the guests that it has put on a node without their disks."""
         awaited = {vmid: rescue for vmid, rescue in self.rescues.items() if rescue.action == LEAVE_TO_HA}
         if not awaited:
@@ -87,7 +88,7 @@ class Recovery:
                 self._ledger.warn(f"HA has not recovered {guest.title} yet", "See 'ha-manager status', and run again")
             else:
                 awaited[guest.vmid].node, awaited[guest.vmid].remarks = guest.node, [f"It is on {guest.node} now"]
-        self._rescue(scene, unproven, awaited)
+        self._rescue(scene, unproven, awaited, ceph)
 
     def _prepare_rejoin(self, scene: Scene) -> None:
         """From the moment that the node is a member, HA would move guests to it and start those that are still there."""

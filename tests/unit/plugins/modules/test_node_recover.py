@@ -227,6 +227,31 @@ def test_a_daemon_of_ceph_refuses(site, up, quorum, sign):
     assert sign in site.recover()["msg"] and site.node_of(101) == "pve3"
 
 
+@pytest.mark.parametrize(
+    ("checks", "settings", "warns"),
+    [
+        ({"PG_AVAILABILITY": {}}, "", True),
+        ({"PG_DEGRADED": {}}, "", False),
+        ({"PG_AVAILABILITY": {}}, "\tdisable\n", False),
+    ],
+)
+def test_the_preview_warns_that_a_blocked_pool_holds_up_a_restore(site, checks, settings, warns):
+    with_four_guests(site)
+    site.write("storage.cfg", site.read("storage.cfg") + f"\nrbd: vms\n\tcontent images\n\tnodes pve3\n{settings}")
+    site.ceph = FakeCeph(
+        {
+            "osd tree": {"nodes": []},
+            "osd metadata": [],
+            "mon dump": {"mons": []},
+            "osd dump": {"osds": []},
+            "quorum_status": {"quorum_names": []},
+            "health *": {"checks": checks},
+        }
+    )
+    said = str(site.recover(check=True).get("warnings"))
+    assert ("VM 103 wiki may hang" in said and "pvesm set vms --disable 1" in said) is warns
+
+
 def test_a_failed_restore_leaves_the_guest_as_it_was_and_the_others_go_on(site):
     with_four_guests(site)
     before = site.read("nodes/pve3/qemu-server/103.conf")
