@@ -136,7 +136,7 @@
 
     - name: Preview
       block:
-        - name: Run the hooks in check mode
+        - name: Run the hooks in check mode  # noqa: ignore-errors
           diff: "{{ lookup('baremetal.proxmox.due', 'hook_preview.shows_diff') }}"
           # A task may need what an earlier one has only simulated. Each failure becomes a line of the plan.
           ignore_errors: "{{ __pve_hook is defined }}"
