@@ -1139,6 +1139,58 @@ releases:
     release_date: '2027-01-02'
   0.5.0:
     changes:
+      breaking_changes:
+      - Guests are created, cloned, started, stopped and removed two at a time on
+        each node. Migrations and drains follow the datacenter's ``max_workers``.
+        ``pve_guest_workers`` overrides both limits, and a value of 1 restores sequential
+        processing. Images are downloaded two at a time. Long operations show their
+        progress.
+      - Ceph - Warnings that do not affect redundancy, such as ``BLUESTORE_SLOW_OP_ALERT``,
+        ``RECENT_CRASH`` and overdue scrubs, no longer block maintenance or fail ``verify.yml``.
+        They are reported as warnings.
+      - pve_guest - ``address``, ``address6`` and ``ssh_keys`` of an entry now apply
+        to a VM with the ``windows-11`` or ``appliance`` preset if it has a cloud-init
+        drive. The plan shows this change for existing VMs.
+      - pve_guest - new clones and imported VMs get ``memory`` and ``disk`` from ``pve_guest_defaults``,
+        and a new VM with options for ``scsi0`` gets the default ``disk``. Existing
+        guests stay as they are.
+      - pve_firewall - refuses a change that would drop the SDN or Ceph traffic of
+        running guests. To allow it, set ``pve_firewall_allow_disconnect``, or ``allow_disconnect``
+        in the firewall modules.
+      - sdn - names each guest that loses its VNet, uplink, tunnel, gateway, NAT or
+        DHCP. If a running guest would lose one of them only because an option is
+        omitted, the change is refused.
+      - sdn - refuses to apply while a node has pending changes to its host network,
+        instead of activating them.
+      - pve_sdn - checks the bridges, tunnels, DHCP servers and BGP sessions of every
+        node after a change, and fails if one is missing. ``verify.yml`` and the alerts
+        have the same checks, with the IDs ``vnet``, ``tunnel``, ``dhcp``, ``frr``
+        and ``bgp``.
+      - pve_guest - If a pool, a replication job or an HA list still names a guest
+        that the run removes, the run stops before the removal instead of failing
+        after it. The run also reports backup jobs and ACL entries that refer to the
+        guest.
+      - vm, container, guest_restore - refuse to remove or replace a guest if another
+        guest uses one of its volumes, because Proxmox would delete that volume. The
+        check does not run with ``api_host``.
+      - Concurrent runs that configure resources take turns. The second run shows
+        who started the first, waits for its turn, and then checks its approved plan
+        again.
+      - vm, container, guest_restore, replication_job - refuse operations that a storage
+        does not support before making any change, even in check mode. Examples are
+        the removal of a template with linked clones, a volume that cannot be replicated,
+        and an unlimited volume on LVM.
+      - guest_migrate, node_maintenance - detect a failing replication job before
+        the first guest stops. ``ha_resource`` warns about such a job.
+      - pve_ceph - A run stops before it creates a cluster with Ceph 19.2.6, 20.2.4
+        or later on a kernel older than 7.0, which cannot use the new keys for CephFS
+        or containers. Validation warns if ``pve_host_kernel`` pins such a kernel.
+      - The preflight checks report a CD or DVD that is still a package source (``apt_cdrom``),
+        and a ``grub-pc`` whose boot disk is not set or is missing (``grub_devices``).
+        An installation or upgrade that would fail because of this GRUB setting stops
+        before it changes any package.
+      - pve_install - validates ``pve_install_address``, ``pve_install_port`` and
+        ``pve_install_boot_port``.
       bugfixes:
       - All checks, phases and reports accept the aliases that the modules accept,
         which are ``name`` for the identifier of an item and Proxmox's spelling with
@@ -1183,8 +1235,6 @@ releases:
         before their template.
       - firewall_confirm - retries if a busy node is still loading the rules, instead
         of failing at once.
-      - guest_migrate, node_maintenance - detect a failing replication job before
-        the first guest stops. ``ha_resource`` warns about such a job.
       - guest_migrate, node_maintenance - refuse before the first guest stops if Proxmox
         cannot migrate a volume, because of its snapshots, its linked clones or the
         type of the target storage. The error of a failed migration includes its cause.
@@ -1215,30 +1265,18 @@ releases:
         so validation no longer warns that they are missing.
       - pve_gather - nothing is written if the gathered files would hide files of
         an existing inventory, or make it invalid.
-      - pve_guest - If a pool, a replication job or an HA list still names a guest
-        that the run removes, the run stops before the removal instead of failing
-        after it. The run also reports backup jobs and ACL entries that refer to the
-        guest.
-      - pve_guest - ``address``, ``address6`` and ``ssh_keys`` of an entry now apply
-        to a VM with the ``windows-11`` or ``appliance`` preset if it has a cloud-init
-        drive. The plan shows this change for existing VMs.
       - pve_guest - ``efidisk`` and ``tpmstate`` no longer disable Secure Boot and
         TPM 2.0 in a new ``windows-11`` VM.
       - pve_guest - a new VM that lists a cloud-init drive gets it on the guest's
         ``storage``, with the default address and SSH keys.
       - pve_guest - a new clone with ``disk`` or ``disks`` no longer requires the
         storage ``local-lvm``, unless it adds a volume there.
-      - pve_guest - new clones and imported VMs get ``memory`` and ``disk`` from ``pve_guest_defaults``,
-        and a new VM with options for ``scsi0`` gets the default ``disk``. Existing
-        guests stay as they are.
       - pve_guest - the ``iso`` of a new VM is attached to the slot that ``boot``
         refers to.
       - pve_guest - the ``ostemplate`` of an entry takes precedence over the default
         ``image``.
       - pve_guest - validation explains that a container takes its host name from
         ``name``, instead of reporting an unknown key.
-      - pve_install - validates ``pve_install_address``, ``pve_install_port`` and
-        ``pve_install_boot_port``.
       - pve_sdn - disables Debian's unconfigured ``dnsmasq.service`` if a zone has
         DHCP. That service kept the zone's DHCP server from starting after the second
         SDN change.
@@ -1250,8 +1288,6 @@ releases:
         even if Proxmox VE reports the zones as available.
       - sdn - check mode no longer promises to remove a subnet with assigned IPAM
         addresses, or to change the IPAM of a zone with subnets.
-      - sdn - refuses to apply while a node has pending changes to its host network,
-        instead of activating them.
       - upgrade - the QDevice client is restarted after its package is upgraded. Previously,
         the upgrade of a two-node cluster with a QDevice from Proxmox VE 8 to 9 stopped
         before the first reboot.
@@ -1265,48 +1301,31 @@ releases:
         of a new job already has volumes of the guest's VMID.
       - vm, container - the volumes of a new full clone are placed on the storages
         that you specify for them.
-      - vm, container, guest_restore - refuse to remove or replace a guest if another
-        guest uses one of its volumes, because Proxmox would delete that volume. The
-        check does not run with ``api_host``.
-      - vm, container, guest_restore, replication_job - refuse operations that a storage
-        does not support before making any change, even in check mode. Examples are
-        the removal of a template with linked clones, a volume that cannot be replicated,
-        and an unlimited volume on LVM.
-      minor_changes:
+      major_changes:
       - 'A run that changes something leaves a record in ``/etc/pve/priv/baremetal-proxmox-history``
         and in the journal: user, controller, commit or AWX job, changes and result.
         ``history.yml`` prints the records, and the report shows the latest runs.
         To get the ``history`` template in AWX, add ``playbooks/history.yml`` to an
         existing project, with an import of ``baremetal.proxmox.history``.'
-      - A warning that applies to more than three guests or other items is shown once,
-        with the first few names and the total count.
-      - Ceph - Warnings that do not affect redundancy, such as ``BLUESTORE_SLOW_OP_ALERT``,
-        ``RECENT_CRASH`` and overdue scrubs, no longer block maintenance or fail ``verify.yml``.
-        They are reported as warnings.
-      - Concurrent runs that configure resources take turns. The second run shows
-        who started the first, waits for its turn, and then checks its approved plan
-        again.
-      - Guests are created, cloned, started, stopped and removed two at a time on
-        each node. Migrations and drains follow the datacenter's ``max_workers``.
-        ``pve_guest_workers`` overrides both limits, and a value of 1 restores sequential
-        processing. Images are downloaded two at a time. Long operations show their
-        progress.
-      - The directory ``~/.ansible/baremetal-proxmox-payloads`` is no longer used,
-        and you can delete it.
+      - '``state: absent`` removes a single item of any resource list, in modules
+        and in the inventory. See ``docs/removing.md``.'
       - The new ``patch.yml`` playbook generates a patch that brings your inventory
         in line with manual changes to the cluster.
+      - vm, container, pve_guest - ``rebuild`` replaces a guest with a new one from
+        its image or template in one run. The guest keeps its VMID, node, MAC addresses,
+        pool, permissions, firewall, HA resource and jobs. Confirm it in ``pve_guest_rebuild``
+        or ``allow_rebuild``.
+      minor_changes:
+      - A warning that applies to more than three guests or other items is shown once,
+        with the first few names and the total count.
+      - The directory ``~/.ansible/baremetal-proxmox-payloads`` is no longer used,
+        and you can delete it.
       - The plan names objects that were deleted from the inventory but still exist,
         and counts the objects that the inventory has never managed. The report lists
         both groups. To track them, runs store a record on the cluster, except in
         check mode. See ``pve_untracked`` and ``pve_inventory_name``.
-      - The preflight checks report a CD or DVD that is still a package source (``apt_cdrom``),
-        and a ``grub-pc`` whose boot disk is not set or is missing (``grub_devices``).
-        An installation or upgrade that would fail because of this GRUB setting stops
-        before it changes any package.
       - Validation warns if the collection has not been reinstalled after its pin
         in ``collections/requirements.yml`` changed.
-      - '``state: absent`` removes a single item of any resource list, in modules
-        and in the inventory. See ``docs/removing.md``.'
       - ceph_pool, ceph_fs - ``remove_storages`` lists additional storage definitions
         that may be removed with a pool or file system.
       - guest_image, pve_guest - The plan reports image files that no longer match
@@ -1319,12 +1338,6 @@ releases:
         that a step may still be running, and explains what to do next.
       - plan - a disruptive change is shown in full, and a new guest is shown with
         its node, size, storages and addresses.
-      - pve_ceph - A run stops before it creates a cluster with Ceph 19.2.6, 20.2.4
-        or later on a kernel older than 7.0, which cannot use the new keys for CephFS
-        or containers. Validation warns if ``pve_host_kernel`` pins such a kernel.
-      - pve_firewall - refuses a change that would drop the SDN or Ceph traffic of
-        running guests. To allow it, set ``pve_firewall_allow_disconnect``, or ``allow_disconnect``
-        in the firewall modules.
       - pve_firewall - validation warns if the firewall drops traffic that Ceph, SDN,
         migration or another feature needs, and shows the missing rule. Set ``pve_firewall_feature_rules``
         to have these rules added.
@@ -1337,13 +1350,6 @@ releases:
         as an address without a cloud-init drive, SSH keys that a snippet replaces,
         or a different storage for an existing disk. They also warn if two guests
         share an address.
-      - pve_sdn - checks the bridges, tunnels, DHCP servers and BGP sessions of every
-        node after a change, and fails if one is missing. ``verify.yml`` and the alerts
-        have the same checks, with the IDs ``vnet``, ``tunnel``, ``dhcp``, ``frr``
-        and ``bgp``.
-      - sdn - names each guest that loses its VNet, uplink, tunnel, gateway, NAT or
-        DHCP. If a running guest would lose one of them only because an option is
-        omitted, the change is refused.
       - upgrade - all nodes download their packages before the first node is drained.
       - vm, container - without ``full``, a clone of a template is a full clone if
         its storage does not support linked clones. Such a clone used to fail.
@@ -1351,10 +1357,6 @@ releases:
         lock is retried, after its leftover volumes are deleted.
       - vm, container, pve_guest - The plan names guests and templates whose source
         in the inventory has changed since their creation.
-      - vm, container, pve_guest - ``rebuild`` replaces a guest with a new one from
-        its image or template in one run. The guest keeps its VMID, node, MAC addresses,
-        pool, permissions, firewall, HA resource and jobs. Confirm it in ``pve_guest_rebuild``
-        or ``allow_rebuild``.
       release_summary: 'This release is about running a cluster after its first day.
         You can remove single items with ``state: absent``, rebuild a guest
 
