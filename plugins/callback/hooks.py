@@ -27,6 +27,7 @@ from ..plugin_utils.common import ledger
 from ..plugin_utils.common.task_output import STEP, ends_loop, task_of, title, values_of
 from ..plugin_utils.history.steps import count_rescues
 from ..plugin_utils.hooks import definitions, journal, results
+from ..plugin_utils.hooks.facts import PreviewedFacts
 from ..plugin_utils.hooks.inputs import Tracer
 from ..plugin_utils.hooks.journal import CHANGED, FAILED, UNPREDICTED, Definition, Inputs, Outcome
 
@@ -50,6 +51,7 @@ class CallbackModule(CallbackBase):
         self.predicted: Counter[str] = Counter()
         self.number = 0
         self.play: Any = None
+        self.facts: PreviewedFacts | None = None
         # of the running task, if it belongs to a hook
         self.task: Any = None
         self.hook: Any = {}
@@ -60,6 +62,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         self.task, self.hook, self.items = task, definitions.hook_of(task), {}
+        self._keep_preview_apart()
         if self._reads_outcomes(task):
             journal.put_outcomes(self.outcomes)
             self.outcomes, self.hook = [], {}
@@ -70,6 +73,16 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_handler_task_start(self, task: Any) -> None:
         self.v2_playbook_on_task_start(task, is_conditional=False)
+
+    def _keep_preview_apart(self) -> None:
+        """In the run, the first task of a hook only includes the user's file, so it is early enough."""
+        previewed = self.hook["text"] if self.hook.get("preview") else ""
+        if previewed and not self.facts:
+            self.facts = PreviewedFacts(self.play.get_variable_manager())
+        if self.facts:
+            self.facts.turn_to(previewed)
+            if self.hook and not previewed:
+                self.facts.take_back(self.hook["text"])
 
     def _reads_outcomes(self, task: Any) -> bool:
         if task.action == STEP:
@@ -107,13 +120,19 @@ class CallbackModule(CallbackBase):
         # compare.yml has a rescue of its own
         rescued = count_rescues(self.task) > (1 if self.hook["preview"] else 0)
         ignored = ignore_errors and self.task.ignore_errors != _FAILURES_ARE_LINES
-        if not ignored or values_of(result).get("changed"):
-            self._add(result, FAILED, _item(result, failed=True), fatal=not (rescued or ignored))
+        excused = self.hook["preview"] and self._needs_real_run(result)
+        if excused or not ignored or values_of(result).get("changed"):
+            self._add(result, FAILED, _item(result, failed=True), fatal=not (rescued or ignored or excused))
         self._remember_secrets(result)
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         if self.hook:
             self._add(result, FAILED, _item(result, failed=True))
+
+    def _needs_real_run(self, result: Any) -> bool:
+        """Ansible refuses C(async) in check mode, and tests C(until) even against a module that has not run."""
+        says_so = "check mode" in str(values_of(result).get("msg", ""))
+        return bool(task_of(result).check_mode and (self.task.until or self.task.async_val or says_so))
 
     def _lacks_check_mode(self, result: Any) -> bool:
         rounds = self.items.get(_host(result)) or [_item(result, skipped=True)]
@@ -148,10 +167,12 @@ class CallbackModule(CallbackBase):
         outcome = Outcome(host, hook["step"], hook["text"], hook["name"], title(task), state, int(time.time()))
         outcome.fatal, outcome.hidden = fatal, self._is_hidden(result)
         written = [task.action, task.args, task.loop, task.delegate_to]
-        outcome.checksums["checksum"] = results.checksum(written, self._inputs(result).files)
+        files = self._inputs(result).files
+        outcome.checksums["checksum"] = results.checksum(written, files)
         if not outcome.hidden:
             looped = ends_loop(result) and host in self.items
-            results.add_details(outcome, self.items[host] if looped else [whole], looped=looped)
+            items = self.items[host] if looped else [whole]
+            results.add_details(outcome, items, looped=looped, has_sources=bool(files))
         if hook["preview"] and state == CHANGED and not simulated:
             outcome.reason = "It has run already, because it has check_mode: false."
         self.outcomes.append(outcome)
@@ -178,4 +199,4 @@ def _item(result: Any, **state: bool) -> results.Item:
     # no_log hides why a task was skipped, but its keywords are only templated once its condition holds
     if "censored" in told and not isinstance(task.diff, bool):
         told["skip_reason"] = "condition"
-    return results.Item(task.args, told)
+    return results.Item(task.args, told, str(task.delegate_to or ""))

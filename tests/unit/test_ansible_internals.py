@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 from ansible.executor import module_common
+from ansible.inventory.host import Host
+from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.playbook.block import Block
@@ -16,8 +18,10 @@ from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.plugins.callback.default import CallbackModule
+from ansible.vars.manager import VariableManager
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.common.vault import decrypted
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.history.steps import has_rescue
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.facts import PreviewedFacts
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.vaults import vaulted_variables
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hints
 
@@ -63,6 +67,17 @@ def test_loader_remembers_the_files_that_it_has_decrypted(tmp_path):
     for name in ("sealed.yml", "plain.yml"):
         loader.load_from_file(str(tmp_path / name))
     assert vaulted_variables({}, loader) == {"sealed": [1]}
+
+
+def test_a_fact_can_be_taken_back():
+    manager = VariableManager(loader=DataLoader(), inventory=InventoryManager(DataLoader(), sources="pve1,"))
+    facts = PreviewedFacts(manager)
+    facts.turn_to("hook")
+    manager.set_nonpersistent_facts("pve1", {"previewed": 1})
+    facts.turn_to("")
+    assert "previewed" in manager.get_vars(host=Host("pve1"))
+    facts.take_back("hook")
+    assert "previewed" not in manager.get_vars(host=Host("pve1"))
 
 
 def test_playbooks_load_the_callback_of_hooks(tmp_path):

@@ -10,6 +10,9 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible.vars.manager import VariableManager
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.diffs import changed_lines
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.hooks.facts import PreviewedFacts
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import hooks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval
@@ -286,3 +289,124 @@ def test_a_resumed_run_may_do_what_could_not_be_previewed(kinds):
         result.of("Command"),
         result.of("Mode"),
     ]
+
+
+def test_the_run_does_not_build_on_the_variables_of_the_preview(tmp_path):
+    tasks = """
+    - {set_fact: {names: "{{ names | default([]) + [item] }}"}, loop: [a, b]}
+    - {name: List, copy: {content: "{{ names | join(',') }}", dest: "{{ home }}/names"}}
+    """
+    result = Project(tmp_path, tasks, hosts=("pve1", "pve2")).passed(deploy=True)
+    assert result.of("List")["new"][str(tmp_path / "pve1/names")] == ["a,b"]
+    assert [(tmp_path / name / "names").read_text() for name in ("pve1", "pve2")] == ["a,b", "a,b"]
+
+
+@pytest.mark.parametrize("running", ["ab", "b", ""])
+def test_hooks_that_share_a_variable_get_it_once_whichever_of_them_are_skipped(running):
+    manager = VariableManager()
+    facts, current = PreviewedFacts(manager), manager._nonpersistent_fact_cache
+
+    def append(hook):
+        manager.set_nonpersistent_facts("pve1", {"names": [*current["pve1"].get("names", ()), hook]})
+
+    for hook in "ab":
+        facts.turn_to(hook)
+        append(hook)
+    facts.turn_to("")
+    for hook in running:
+        facts.take_back(hook)
+        append(hook)
+    assert current["pve1"]["names"] == ["a", "b"]
+
+
+def test_the_diff_of_apt_does_not_depend_on_the_updates_of_other_packages():
+    said = "NEW packages:\n  sudo\n0 upgraded, 1 newly installed, 0 to remove and {} not upgraded."
+    assert changed_lines({"prepared": said.format(3)}) == changed_lines({"prepared": said.format(17)})
+    assert "  sudo" in changed_lines({"prepared": said.format(3)})[1]
+
+
+INDIRECT_SECRETS = """
+- {name: Computed, copy: {content: "{{ lookup('file', inventory_hostname ~ '.pem') }}", dest: "{{ home }}/a"}}
+- {name: Listed, copy: {content: "{{ lookup('ansible.builtin.file', item) }}", dest: "{{ home }}/b"}, loop: [pve1.pem]}
+- {name: Borrowed, copy: {content: "{{ hostvars.pve2.preshared }}", dest: "{{ home }}/c"}}
+- {name: Looped, template: {src: loop.j2, dest: "{{ home }}/f"}}
+- {name: Files, copy: {content: "{{ item }}", dest: "{{ home }}/g"}, with_file: "{{ ['pve1.pem'] }}", loop_control: {label: x}}
+- {include_tasks: sealed.yml}
+- {name: Open, copy: {content: "{{ lookup('file', ['open', 'txt'] | join('.')) }}", dest: "{{ home }}/e"}}
+"""
+
+
+def test_no_secret_of_a_computed_file_another_host_or_an_encrypted_task_is_shown(tmp_path):
+    project = Project(tmp_path, "- {include_tasks: all.yml, when: inventory_hostname == 'pve1'}", ("pve1", "pve2"))
+    project.write("hooks/all.yml", INDIRECT_SECRETS)
+    project.write("hooks/pve1.pem", encrypted(SECRETS["copied"]))
+    project.write("hooks/loop.j2", "{% for host in ['pve1'] %}{{ lookup('file', host ~ '.pem') }}{% endfor %}")
+    project.write("hooks/open.txt", "public")
+    project.write("host_vars/pve2.yml", "preshared: !vault |\n  " + encrypted(SECRETS["inline"]).replace("\n", "\n  "))
+    task = {"name": "Sealed", "copy": {"content": SECRETS["included"], "dest": "{{ home }}/d"}}
+    project.write("hooks/sealed.yml", encrypted(json.dumps([task])))
+    result = project.passed()
+    assert [one["subject"] for one in result.lines if one["old"]] == ['"Open"']
+    assert len(result.lines) == 7
+    assert "7f3a91bc" not in json.dumps(result.lines) + result.output
+
+
+def test_an_approval_of_a_plain_module_holds_without_pipelining_and_with_another_verbosity(tmp_path):
+    project = Project(tmp_path, '- {file: {path: "{{ home }}/made", state: directory}}')
+    project.write("plan.json", json.dumps(project.passed().lines))
+    project.passed("-v", "-e", "pve_plan_approved=plan.json", deploy=True)
+    assert (tmp_path / "pve1/made").is_dir()
+
+
+def test_an_approval_covers_link_targets_delegates_and_scripts_in_any_directory(tmp_path):
+    tasks = f"""
+    - {{name: Link, file: {{src: "/{{{{ choice }}}}", dest: {tmp_path}/link, state: link, force: true}}}}
+    - {{name: Delegated, copy: {{content: a, dest: {tmp_path}/a}}, delegate_to: "{{{{ choice }}}}", run_once: true}}
+    - {{name: Script, script: "{{{{ inventory_dir }}}}/script.sh --now"}}
+    - {{name: Copy, copy: {{src: "{{{{ inventory_dir }}}}/same", dest: {tmp_path}/b}}}}
+    """
+
+    def plan(directory, choice):
+        project = Project(tmp_path / directory, tasks, hosts=("pve1", "pve2"))
+        project.write("script.sh", f"echo {choice}")
+        project.write("same", "same")
+        return [one for one in project.passed("-e", f"choice={choice}").lines if one["host"] == "pve1"]
+
+    approved = plan("first", "pve1")
+    assert approval.unapproved(plan("second", "pve1"), approved) == []
+    refused = approval.unapproved(plan("third", "pve2"), approved)
+    assert [one["change"].split('"')[1] for one in refused] == ["Link", "Delegated", "Script"]
+
+
+@pytest.mark.parametrize(
+    "task",
+    [
+        "{command: echo ready, register: answer, until: answer.stdout == 'ready', retries: 1, delay: 0}",
+        "{command: 'true', async: 10}",
+        "{command: 'true', async: 10, ignore_errors: true}",
+        "{fail: {msg: python3-apt must be installed to use check mode.}}",
+    ],
+)
+def test_a_task_that_only_fails_because_of_check_mode_is_unpredicted(tmp_path, task):
+    assert [one["kind"] for one in Project(tmp_path, f"- {task}").passed().lines] == ["unknown"]
+
+
+def test_a_task_whose_creates_exists_has_no_line(tmp_path):
+    tasks = """
+    - {script: {cmd: site.yml, creates: "{{ home }}"}}
+    - {script: {cmd: site.yml, removes: "{{ home }}/gone"}}
+    - {unarchive: {src: site.yml, dest: "{{ home }}", creates: "{{ home }}"}}
+    """
+    assert Project(tmp_path, tasks).passed().lines == []
+
+
+def test_imported_roles_dependencies_and_included_handlers_are_only_simulated(tmp_path):
+    project = Project(tmp_path, "- {import_role: {name: own}}")
+    write = '- {{name: {0}, copy: {{content: a, dest: "{{{{ home }}}}/{0}"}}{1}}}'
+    project.write("roles/own/meta/main.yml", "dependencies: [base]")
+    project.write("roles/base/tasks/main.yml", write.format("Dependency", ""))
+    project.write("roles/own/tasks/main.yml", write.format("Imported", ", notify: topic"))
+    project.write("roles/own/handlers/main.yml", "- {include_tasks: more.yml, listen: topic}")
+    project.write("roles/own/tasks/more.yml", write.format("Handler", ""))
+    assert [one["subject"] for one in project.passed().lines] == ['"Dependency"', '"Imported"', '"Handler"']
+    assert not list((tmp_path / "pve1").iterdir())

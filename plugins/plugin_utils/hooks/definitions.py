@@ -12,7 +12,7 @@ from typing import Any
 from ansible.playbook.task import Task
 
 from ..validation.raw import is_vaulted
-from .vaults import texts_in
+from .vaults import is_vault, texts_in
 
 _SOURCES = ("src", "file", "dir")
 # Their free-form argument names a file
@@ -34,11 +34,14 @@ def module_of(task: Task) -> str:
 def texts(task: Task) -> list[str]:
     """Return the texts of its arguments, and of its own loop and those that have included it."""
     values = [task.args, task.loop]
+    paths = [task.get_path()]
     include = task.get_first_parent_include()
     while include is not None and hook_of(include):
         values.append(include.loop)
+        paths.append(include.get_path())
         include = include.get_first_parent_include()
-    return [*texts_in(values), *([_ENCRYPTED] if is_vaulted(values) else [])]
+    encrypted = is_vaulted(values) or any(is_vault(path.rpartition(":")[0]) for path in paths)
+    return [*texts_in(values), *([_ENCRYPTED] if encrypted else [])]
 
 
 def sources(task: Task) -> Iterator[str]:
@@ -47,7 +50,7 @@ def sources(task: Task) -> Iterator[str]:
         yield from texts_in([task.args.get(name) for name in _SOURCES])
     if module_of(task) in _READ_A_FILE:
         command = str(task.args.get("_raw_params") or task.args.get("cmd") or "")
-        yield command if "{{" in command else command.partition(" ")[0]
+        yield command
     if task.loop_with in ("file", "template"):
         yield from texts_in(task.loop)
 

@@ -8,10 +8,13 @@ from __future__ import annotations
 
 import difflib
 import json
+import re
 from collections.abc import Iterator, Mapping
 
 # Ansible sets these instead of the content
 _WITHOUT_CONTENT = ("src_binary", "dst_binary", "src_larger", "dst_larger")
+# apt counts all pending updates of the host, which change with each refresh of the package lists
+_OTHER_UPDATES = re.compile(r" and \d+ not upgraded\.$")
 
 
 def changed_lines(diff: object) -> tuple[list[str], list[str]]:
@@ -29,7 +32,7 @@ def changed_lines(diff: object) -> tuple[list[str], list[str]]:
             if tag != "equal":
                 removed += before[start:end]
                 added += after[new_start:new_end]
-        added += _lines(part.get("prepared"))
+        added += [_OTHER_UPDATES.sub("", line) for line in _lines(part.get("prepared"))]
     return removed, added
 
 

@@ -24,11 +24,27 @@ from .vaults import is_vault, texts_in, vaulted_variables
 _EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
 _WORD = re.compile(r"[A-Za-z_]\w*")
 _QUOTED = re.compile(r"""['"]([^'"\n]+)['"]""")
+_FILE_LOOKUP = re.compile(r"""\b(?:lookup|query|q)\(\s*['"](?:ansible\.\w+\.)?(?:file|template)['"]\s*,""")
+_STRING_OR_PUNCTUATION = re.compile(r"""'[^']*'|"[^"]*"|[][(){},]""")
 # They lead to all variables. The names that are used with them are followed instead.
 _ALL_VARIABLES = ("hostvars", "vars")
 # Filters and lookups
 _OF_SECRETS = ("password_hash", "unvault", "hashi_vault")
 _LARGEST_TEMPLATE = 1 << 20
+
+
+def _terms_of_file_lookups(expression: str) -> Iterator[str]:
+    """Yield the expressions for the names of the files."""
+    for lookup in _FILE_LOOKUP.finditer(expression):
+        start, depth = lookup.end(), 0
+        for token in _STRING_OR_PUNCTUATION.finditer(expression, start):
+            if depth == 0 and token[0] in (",", ")"):
+                term, start = expression[start : token.start()].strip(), token.end()
+                if term and not re.match(r"\w+\s*=", term):
+                    yield term
+                if token[0] == ")":
+                    break
+            depth += (token[0] in ("(", "[", "{")) - (token[0] in (")", "]", "}"))
 
 
 class Tracer:
@@ -37,14 +53,17 @@ class Tracer:
         self._secret_names = {*definition.secret_names, *vaulted_variables(variables, loader)}
         self._texts = list(definition.texts)
         self._followed = set(_ALL_VARIABLES)
+        self._other_hosts: list[Mapping[str, Any]] = []
         self._files: dict[str, None] = {}
         self._vaults: list[str] = []
         self._secret = False
 
     def trace(self) -> Inputs:
         for source in self._definition.sources:
-            for path in self._find(self._rendered(source)):
-                self._follow_source(path)
+            for text in self._rendered(source):
+                # the name of a script is followed by its arguments
+                for path in list(self._find(text)) or self._find(text.partition(" ")[0]):
+                    self._follow_source(path)
         # only these identify the task. A lookup may read a file that differs between controllers.
         sources = list(self._files)
         while self._texts:
@@ -53,16 +72,33 @@ class Tracer:
         return Inputs(self._definition.number, self._secret, sources, list(self._names_in_vaults()))
 
     def _follow_expression(self, expression: str) -> None:
-        for word in _WORD.findall(expression):
+        words = _WORD.findall(expression)
+        if "hostvars" in words and not self._other_hosts:
+            words += self._followed - set(_ALL_VARIABLES)
+            self._add_other_hosts()
+        for word in words:
             if word not in self._followed:
                 self._followed.add(word)
                 self._follow_name(word)
-        for name in _QUOTED.findall(expression):
+        names = _QUOTED.findall(expression)
+        for term in _terms_of_file_lookups(expression):
+            # a name that only the template knows may be that of an encrypted file
+            rendered = self._rendered(f"{{{{ {term} }}}}")
+            self._secret = self._secret or not rendered
+            names += rendered
+        for name in names:
             for path in self._find(name):
                 self._follow_file(path)
 
+    def _add_other_hosts(self) -> None:
+        """All names have to be followed again."""
+        hostvars = self._variables["hostvars"]
+        self._other_hosts = [hostvars.raw_get(name) for name in self._variables["groups"]["all"]]
+        self._secret_names.update(vaulted_variables(self._variables, self._loader))
+        self._followed = set(_ALL_VARIABLES)
+
     def _follow_name(self, name: str) -> None:
-        value = self._variables.get(name)
+        value = [variables.get(name) for variables in (self._variables, *self._other_hosts)]
         if name in self._secret_names or name in _OF_SECRETS or looks_secret(name) or is_vaulted(value):
             self._secret = True
         else:
@@ -95,15 +131,14 @@ class Tracer:
                 if os.path.exists(path):
                     yield path
 
-    def _rendered(self, source: str) -> str:
+    def _rendered(self, source: str) -> list[str]:
         if "{{" not in source and "{%" not in source:
-            return source
+            return [source]
         templar = template.Templar(loader=self._loader, variables=self._variables)
         try:
-            return str(templar.template(getattr(template, "trust_as_template", str)(source)))
+            return list(texts_in(templar.template(getattr(template, "trust_as_template", str)(source))))
         except AnsibleError:
-            # the task will fail in the same way
-            return ""
+            return []
 
     def _names_in_vaults(self) -> Iterator[str]:
         """The task may be C(include_vars)."""

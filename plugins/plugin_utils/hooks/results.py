@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import json
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -20,14 +21,17 @@ from .journal import Outcome
 Data = Mapping[str, Any]
 _PATHS = ("dest", "path", "name")
 _LONGEST_LABEL = 60
+# How script and unarchive say that their work is done
+_DONE = re.compile(r"^skipped, since |, matching (creates|removes) option$")
 
 
 @dataclass(frozen=True)
 class Item:
-    """One round of a task: its templated arguments, and its result."""
+    """One round of a task: its templated arguments, its result, and the host that it is delegated to."""
 
     arguments: Data
     result: Data
+    delegate: str = ""
 
 
 def checksum(value: object, files: Sequence[str] = ()) -> str:
@@ -45,28 +49,39 @@ def _constant(value: object) -> object:
 
 
 def lacks_check_mode(result: Data) -> bool:
-    """Return whether the module has skipped the task, and not a condition or an empty loop."""
+    """Return whether the module has skipped the task, and not a condition, C(creates) or an empty loop."""
+    if _DONE.search(str(result.get("msg", ""))):
+        return False
     return bool(result.get("skipped")) and not result.keys() & {"skip_reason", "skipped_reason", "results"}
 
 
-def add_details(outcome: Outcome, items: Sequence[Item], *, looped: bool) -> None:
+def add_details(outcome: Outcome, items: Sequence[Item], *, looped: bool, has_sources: bool) -> None:
     """Add the diffs, and checksums of the arguments. An item keeps its number when others are done."""
     for number, item in enumerate(items, 1):
         result = item.result
         if not (result.get("changed") or result.get("failed") or lacks_check_mode(result)):
             continue
         suffix = f" (item {number})" if looped else ""
-        outcome.checksums[f"checksum of the arguments{suffix}"] = checksum(_comparable(item.arguments))
+        arguments = _comparable(item.arguments, has_sources=has_sources)
+        outcome.checksums[f"checksum of the arguments{suffix}"] = checksum([arguments, item.delegate])
         if result.get("changed"):
-            title = _title(item) + suffix
+            title = _title(item) + (f" on {item.delegate}" if item.delegate else "") + suffix
             outcome.old[title], outcome.new[title] = diffs.changed_lines(result.get("diff"))
         if result.get("failed") and not outcome.reason:
             outcome.reason = " ".join(str(result.get("msg", "")).split())
 
 
-def _comparable(arguments: Data) -> dict[str, object]:
-    """C(src) may contain the directory of the project, which differs in each job of AWX."""
-    return {name: value for name, value in arguments.items() if name != "src" and not looks_secret(name)}
+def _comparable(arguments: Data, *, has_sources: bool) -> dict[str, object]:
+    """Of a file on the controller, only the name counts, because the directory of the project may differ in each job."""
+    # Ansible adds its own to those of a module, such as the verbosity and a random temporary directory
+    kept = {
+        name: value for name, value in arguments.items() if not (name.startswith("_ansible_") or looks_secret(name))
+    }
+    for name in kept.keys() & {"src"} if has_sources else ():
+        kept[name] = re.sub(r"^.*/(?=.)", "", str(kept[name]))
+    for name in kept.keys() & {"cmd", "_raw_params"} if has_sources else ():
+        kept[name] = re.sub(r"^\S*/", "", str(kept[name]))
+    return kept
 
 
 def _title(item: Item) -> str:
