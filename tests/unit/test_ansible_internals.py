@@ -82,12 +82,14 @@ def test_a_fact_can_be_taken_back():
 
 def test_playbooks_load_the_callback_of_hooks(tmp_path):
     """Ansible does not promise to look for plugins beside the playbooks of a collection."""
+    loader = Path("playbooks/callback_plugins/baremetal_proxmox_hooks.py")
     imported = {"ansible.builtin.import_playbook": "baremetal.proxmox.record"}
     (tmp_path / "play.yml").write_text(json.dumps([imported]))
     for playbook in ("baremetal.proxmox.record", str(tmp_path / "play.yml")):
         command = ["ansible-playbook", "-vvvv", playbook]
         done = subprocess.run(command, input="", capture_output=True, text=True, timeout=120, check=False)
-        assert "Loading callback plugin baremetal.proxmox.hooks" in done.stdout + done.stderr
+        loaded = re.search(r"Loading callback plugin baremetal.proxmox.hooks .* from (\S+)", done.stdout + done.stderr)
+        assert Path(loaded[1]).name == loader.name
 
 
 def test_task_knows_whether_it_is_rescued():

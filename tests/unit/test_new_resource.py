@@ -32,6 +32,8 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.gather import re
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.all import RESOURCES
 
 class Api:
+    exclusion = None
+
     class client:
         version = (9, 2)
 

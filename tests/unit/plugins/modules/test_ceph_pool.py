@@ -569,7 +569,9 @@ def test_an_inventory_has_the_pools_of_daemons_with_their_own_rule(
     manager = {**MGR, "options": {"pg_num_min": 1}}
     pools = [{**one, "crush_rule": rule} for one in (manager, FS, VM)]
     cluster = world([STORAGES], [], **{"osd dump": {"pools": pools}})
-    api = SimpleNamespace(command=cluster.ceph.command, get=lambda _path: [], client=SimpleNamespace(version=(9, 2)))
+    api = SimpleNamespace(
+        command=cluster.ceph.command, get=lambda _path: [], client=SimpleNamespace(version=(9, 2)), exclusion=None
+    )
     monkeypatch.setattr(gathering, "of", lambda _part: [CephPool()])
     config = gathering.read(api, "ceph", gathering.Found()).variables["pve_ceph_pools"]
     assert [one["name"] for one in config] == names
