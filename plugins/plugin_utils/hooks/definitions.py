@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -34,14 +35,21 @@ def module_of(task: Task) -> str:
 def texts(task: Task) -> list[str]:
     """Return the texts of its arguments, and of its own loop and those that have included it."""
     values = [task.args, task.loop]
-    paths = [task.get_path()]
+    paths = [task.get_path().rpartition(":")[0], hook_of(task)["tasks"]]
     include = task.get_first_parent_include()
     while include is not None and hook_of(include):
         values.append(include.loop)
-        paths.append(include.get_path())
+        paths += _files_of(include)
         include = include.get_first_parent_include()
-    encrypted = is_vaulted(values) or any(is_vault(path.rpartition(":")[0]) for path in paths)
+    encrypted = is_vaulted(values) or any(map(is_vault, paths))
     return [*texts_in(values), *([_ENCRYPTED] if encrypted else [])]
+
+
+def _files_of(include: Task) -> Iterator[str]:
+    """Yield its own file, and the one that it names. Before ansible-core 2.19, a task in JSON does not know its file."""
+    yield include.get_path().rpartition(":")[0]
+    if name := include.args.get("_raw_params") or include.args.get("file"):
+        yield from (os.path.join(directory, str(name)) for directory in include.get_search_path())
 
 
 def sources(task: Task) -> Iterator[str]:
