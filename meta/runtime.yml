@@ -271,6 +271,8 @@ plugin_routing:
       action_plugin: baremetal.proxmox.node_module
     notification_test:
       action_plugin: baremetal.proxmox.node_module
+    old_kernels:
+      action_plugin: baremetal.proxmox.node_module
     packages:
       action_plugin: baremetal.proxmox.node_module
     pbs_acl:

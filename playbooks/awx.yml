@@ -1,5 +1,5 @@
 ---
-# Creates a project with its inventory, job templates and a workflow in AWX, see docs/awx.md. Requires the collection awx.awx.
+# Creates a project with its inventory, job templates and workflows in AWX, see docs/awx.md. Requires the collection awx.awx.
 - name: Configure AWX
   hosts: localhost
   connection: local
@@ -36,6 +36,7 @@
       - name: recover a backup server
         playbook: backup_server_recovery
         job: {ask_job_type_on_launch: true, ask_limit_on_launch: true}
+      - {name: preview the upgrade, playbook: upgrade, job: {job_type: check, ask_limit_on_launch: true}}
       - {name: upgrade, playbook: upgrade, job: {ask_job_type_on_launch: true, ask_limit_on_launch: true}}
       - name: upgrade to Proxmox VE 9
         playbook: upgrade
@@ -43,6 +44,14 @@
       - {name: upgrade Ceph, playbook: ceph_upgrade, job: {ask_job_type_on_launch: true}}
       - {name: shut down, playbook: shutdown, job: {ask_job_type_on_launch: true}}
       - {name: start up, playbook: startup, job: {ask_job_type_on_launch: true}}
+    awx_workflows:
+      - {name: "plan, approve, deploy", questions: site, first: plan, approval: Deploy these changes, last: deploy}
+      - name: preview, approve, upgrade
+        questions: upgrade
+        first: preview the upgrade
+        approval: Install these versions
+        last: upgrade
+        job: {ask_limit_on_launch: true}
   tasks:
     - name: Check the variables
       ansible.builtin.assert:
@@ -166,42 +175,67 @@
         label: "{{ item.name }}"
       when: item.template in awx_templates | map(attribute='name')
 
-    - name: Create the workflow
-      awx.awx.workflow_job_template: "{{ __awx_options }}"
-      vars:
-        __awx_options: "{{ lookup('baremetal.proxmox.awx_template', __awx_job, endpoint='workflow_job_templates') }}"
-        __awx_job:
-          name: "{{ awx_project }}: plan, approve, deploy"
-          organization: "{{ awx_organization }}"
-          inventory: "{{ awx_inventory }}"
-          survey_enabled: true
-          survey_spec: "{{ awx_surveys.site }}"
+    - name: Create the workflows whose templates are listed
+      when: "[item.first, item.last] is subset(awx_templates | map(attribute='name') | list)"
+      block:
+        - name: Create the workflows
+          awx.awx.workflow_job_template: "{{ __awx_options }}"
+          loop: "{{ awx_workflows }}"
+          loop_control:
+            label: "{{ item.name }}"
+          vars:
+            __awx_options: >-
+              {{ lookup('baremetal.proxmox.awx_template', __awx_job | combine(item.job | default({})),
+                        endpoint='workflow_job_templates') }}
+            __awx_job:
+              name: "{{ awx_project }}: {{ item.name }}"
+              organization: "{{ awx_organization }}"
+              inventory: "{{ awx_inventory }}"
+              survey_enabled: true
+              survey_spec: "{{ awx_surveys[item.questions] }}"
 
-    # As workflow_nodes of the task above, the approval would change in every run
-    - name: Create the steps of the workflow
-      awx.awx.workflow_job_template_node:
-        workflow_job_template: "{{ awx_project }}: plan, approve, deploy"
-        organization: "{{ awx_organization }}"
-        lookup_organization: "{{ awx_organization }}"
-        identifier: "{{ item.name }}"
-        unified_job_template: "{{ item.template | default(omit) }}"
-        approval_node: "{{ item.approval | default(omit) }}"
-      loop:
-        - {name: plan, template: "{{ awx_project }}: plan"}
-        - {name: approve, approval: {name: Deploy these changes}}
-        - {name: deploy, template: "{{ awx_project }}: deploy"}
-      loop_control:
-        label: "{{ item.name }}"
+        # As workflow_nodes of the task above, the approval would change in every run
+        - name: Create the steps that make the changes
+          awx.awx.workflow_job_template_node:
+            workflow_job_template: "{{ awx_project }}: {{ item.name }}"
+            organization: "{{ awx_organization }}"
+            lookup_organization: "{{ awx_organization }}"
+            identifier: "{{ item.last }}"
+            unified_job_template: "{{ awx_project }}: {{ item.last }}"
+          loop: "{{ awx_workflows }}"
+          loop_control:
+            label: "{{ item.name }}"
 
-    # The module cannot create an approval and link it in one call
-    - name: Link the steps of the workflow
-      awx.awx.workflow_job_template_node:
-        workflow_job_template: "{{ awx_project }}: plan, approve, deploy"
-        organization: "{{ awx_organization }}"
-        identifier: "{{ item.name }}"
-        success_nodes: ["{{ item.next }}"]
-      loop:
-        - {name: approve, next: deploy}
-        - {name: plan, next: approve}
-      loop_control:
-        label: "{{ item.name }}"
+        - name: Create the approvals
+          awx.awx.workflow_job_template_node:
+            workflow_job_template: "{{ awx_project }}: {{ item.name }}"
+            organization: "{{ awx_organization }}"
+            lookup_organization: "{{ awx_organization }}"
+            identifier: approve
+            approval_node: {name: "{{ item.approval }}"}
+          loop: "{{ awx_workflows }}"
+          loop_control:
+            label: "{{ item.name }}"
+
+        # The module cannot create an approval and link it in one call
+        - name: Link the approvals
+          awx.awx.workflow_job_template_node:
+            workflow_job_template: "{{ awx_project }}: {{ item.name }}"
+            organization: "{{ awx_organization }}"
+            identifier: approve
+            success_nodes: ["{{ item.last }}"]
+          loop: "{{ awx_workflows }}"
+          loop_control:
+            label: "{{ item.name }}"
+
+        - name: Create the steps that show the changes
+          awx.awx.workflow_job_template_node:
+            workflow_job_template: "{{ awx_project }}: {{ item.name }}"
+            organization: "{{ awx_organization }}"
+            lookup_organization: "{{ awx_organization }}"
+            identifier: "{{ item.first }}"
+            unified_job_template: "{{ awx_project }}: {{ item.first }}"
+            success_nodes: [approve]
+          loop: "{{ awx_workflows }}"
+          loop_control:
+            label: "{{ item.name }}"

@@ -1,5 +1,7 @@
 ---
 # Upgrades all nodes, one after another, and then the backup servers. The guests of a node run on the others in the meantime.
+# pve_plan_file: with --check, write the versions to this JSON file on the controller
+# pve_plan_approved: install the versions in such a file
 - name: Validate
   ansible.builtin.import_playbook: validate.yml
 
@@ -45,15 +47,52 @@
       changed_when: false
       when: __pve_upgrade_left.active
 
-    - name: Download the packages on all nodes
-      baremetal.proxmox.step: {name: upgrade.download}
-
     - name: Remember the object gateways outside of the cluster
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: [__pve_gateways]
       loop: "{{ query('baremetal.proxmox.decided', 'upgrade.gateways') }}"
       changed_when: false
+
+- name: Fix the versions
+  # Avoids a warning if the inventory has no backup server
+  hosts: >-
+    {{ (query('ansible.builtin.inventory_hostnames', pve_hosts | default('pve'))
+        + query('ansible.builtin.inventory_hostnames', pbs_hosts | default('pbs' if 'pbs' in groups else 'all:!all'))
+        + groups.__pve_gateways | default([]))
+       | unique | join(',') or 'all:!all' }}
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: ansible.builtin.linear
+  tags: [upgrade]
+  tasks:
+    # One that is off does not hold up the nodes, and is asked again on its turn
+    - name: Look for updates on the backup servers and object gateways
+      baremetal.proxmox.step: {name: upgrade.others}
+      check_mode: true
+      ignore_unreachable: true
+      # It would also apply to an ignored host
+      any_errors_fatal: false
+      register: __pve_upgrade_others
+
+    - name: Stop if one of them cannot be upgraded
+      baremetal.proxmox.step: {name: upgrade_plan.failures}
+      run_once: true
+
+    - name: Compare the versions of the nodes
+      baremetal.proxmox.step: {name: upgrade_plan.differences}
+      run_once: true
+
+    - name: Download the packages on all hosts
+      baremetal.proxmox.step: {name: upgrade.download}
+      register: __pve_upgrade_download
+
+    - name: Show and save the plan
+      ansible.builtin.include_role:
+        name: baremetal.proxmox.pve_upgrade
+        tasks_from: plan
+      when: ansible_check_mode
 
 - name: Upgrade the nodes
   # First that of an interrupted upgrade: the cluster cannot spare another node until it is back
@@ -130,10 +169,7 @@
   tags: [upgrade]
   tasks:
     - name: Upgrade the object gateway
-      ansible.builtin.apt:
-        name: radosgw
-        state: latest  # noqa: package-latest
-        update_cache: true
+      baremetal.proxmox.step: {name: upgrade.gateway}
       notify: Restart the object gateway
   handlers:
     - name: Restart the object gateway

@@ -16,7 +16,7 @@ _DEFAULT = re.compile(r" Defaults to ((?:(?!\. ).)+)\.$")
 # A module belongs to the area with the longest pattern that matches
 AREAS = {
     "Bare machines": "bmc install_*",
-    "Hosts": "node_* apt_repositories host_connection packages subscription",
+    "Hosts": "node_* apt_repositories host_connection old_kernels packages subscription",
     "Networking": "node_network* sdn",
     "Cluster": "cluster* datacenter_* hardware_mapping metric_server node_options notification_* usage_info",
     "Certificates": "acme_* certificate",

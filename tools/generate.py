@@ -418,7 +418,7 @@ def argument_specs(resources: Sequence[Any]) -> dict[str, str]:
 
 # Variables to ask for, by playbook or by the survey that a template names. AWX ignores all others at a launch.
 QUESTIONS = {
-    "upgrade": ("pve_upgrade_reboot", "pve_upgrade_quorum", "pve_upgrade_patience"),
+    "upgrade": ("pve_upgrade_reboot", "pve_upgrade_quorum", "pve_upgrade_patience", "pve_upgrade_remove_kernels"),
     "plan": ("pve_plan_fail",),
     "site": ("ceph_allow_wipe", "pve_ceph_health_timeout"),
     "verify": ("pve_verify_notifications",),

@@ -29,13 +29,23 @@ awx_surveys:
         variable: pve_upgrade_patience
         required: false
         type: integer
+      - question_name: pve_upgrade_remove_kernels
+        question_description: Remove old Proxmox kernels from nodes and backup servers after their upgrade. The running,
+          the pinned and the two newest kernels always stay, see M(baremetal.proxmox.old_kernels). Without an answer, the
+          inventory decides.
+        variable: pve_upgrade_remove_kernels
+        required: false
+        type: multiplechoice
+        choices:
+          - 'true'
+          - 'false'
   plan:
     name: ''
     description: ''
     spec:
       - question_name: pve_plan_fail
-        question_description: Whether plan.yml fails if there is something to do, so that ansible-playbook exits with 2.
-          Without an answer, the inventory decides.
+        question_description: Whether plan.yml and upgrade.yml --check fail if there is something to do, so that ansible-playbook
+          exits with 2. Without an answer, the inventory decides.
         variable: pve_plan_fail
         required: false
         type: multiplechoice

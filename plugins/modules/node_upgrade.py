@@ -15,6 +15,7 @@ description:
   - Downloads the package lists, and upgrades all packages, as C(apt-get dist-upgrade) does. Modified configuration files
     are kept.
   - With O(release), also upgrades Debian and Proxmox to their next release.
+  - With O(versions), installs the versions that an earlier call has returned, whatever has been published since.
   - Returns why the node has to be rebooted, if so. The module does not reboot it.
   - If an earlier installation was interrupted, or is still running, the module finishes it first.
   - Before a new kernel or udev, and if a reboot is due, it pins the names of the NICs as M(baremetal.proxmox.packages)
@@ -54,11 +55,56 @@ options:
     version_added: 0.3.0
   download_only:
     description:
-      - Only download the packages, and return only RV(downloaded). With O(release), the sources of the node stay as they
-        are.
+      - Only download the packages, and return only RV(downloaded) and RV(cached). With O(release), the sources of the node
+        stay as they are.
+      - With O(versions), the packages and their lists are also kept in C(/var/cache/baremetal-proxmox-upgrade) until they
+        are installed, so the installation needs no mirror.
     type: bool
     default: false
     version_added: 0.5.0
+  finish_only:
+    description: Only finish an interrupted installation. With O(versions), its missing dependencies get these versions.
+    type: bool
+    default: false
+    version_added: 0.6.0
+  versions:
+    description:
+      - The versions to install, as RV(versions) has them. By default, the latest ones.
+      - The module fails before it installs anything if a version is not available, if apt would keep it back, or if apt
+        would install or remove anything else.
+      - A package that is held, pinned to an older version, or already newer keeps its version, with a warning.
+      - A listed package that is not installed is only installed if another one needs it.
+    type: list
+    elements: dict
+    version_added: 0.6.0
+    suboptions:
+      release:
+        description: Code name of the Debian release. An upgrade with O(release) has one entry for each of the two releases.
+        type: str
+        required: true
+      packages:
+        description: The version of each package after the upgrade.
+        type: dict
+        required: true
+      previous:
+        description:
+          - The earlier version of each package that changes, or null for a new one, which then has to be available.
+          - A package that is not in O(versions[].packages) may be removed.
+        type: dict
+        default: {}
+  unlisted:
+    description: With V(upgrade), packages that O(versions) does not list get their latest version, and may be added or
+      removed.
+    type: str
+    choices: [keep, upgrade]
+    default: keep
+    version_added: 0.6.0
+  only:
+    description: Install or upgrade only these packages and what they need. RV(reboot_required) is then empty.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
   timeout:
     description: Seconds to wait for other installations.
     type: int
@@ -75,6 +121,15 @@ EXAMPLES = r"""
 - name: Reboot the node if necessary
   ansible.builtin.reboot:
   when: upgrade.reboot_required | length > 0
+
+- name: Preview the upgrade
+  baremetal.proxmox.node_upgrade:
+  check_mode: true
+  register: preview
+
+- name: Install exactly what was previewed
+  baremetal.proxmox.node_upgrade:
+    versions: "{{ preview.versions }}"
 
 - name: Tell what stands against Proxmox VE 9
   baremetal.proxmox.node_upgrade:
@@ -96,6 +151,18 @@ downloaded:
   type: list
   elements: str
   version_added: 0.5.0
+cached:
+  description: Whether the files stay on the node. They do not if Proxmox's check asks for their space, or after an interruption.
+  returned: with O(download_only)
+  type: bool
+  version_added: 0.6.0
+versions:
+  description: All packages after the upgrade, in the format of O(versions).
+  returned: success
+  type: list
+  elements: dict
+  sample: [{release: trixie, packages: {jq: 1.7.1-6, pve-manager: 9.2.11}, previous: {pve-manager: 9.2.10}}]
+  version_added: 0.6.0
 removed:
   description: Removed packages.
   returned: success

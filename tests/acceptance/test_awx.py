@@ -89,13 +89,20 @@ def test_templates_and_their_workflow(awx: Awx, collections: Path) -> None:
     assert json.loads(templates["Proxmox: restore guests"]["extra_vars"]) == {"pve_restore_site": False}
     assert json.loads(templates["Proxmox: restore the whole site"]["extra_vars"]) == {"pve_restore_confirm": ""}
     assert "inventory_sources" not in awx.items
-    nodes = {row["identifier"]: row for row in awx.items["workflow_job_template_nodes"].values()}
-    following = {name: awx.related.get(row["related"]["success_nodes"], []) for name, row in nodes.items()}
-    assert following == {
-        "plan": [{"id": nodes["approve"]["id"]}],
-        "approve": [{"id": nodes["deploy"]["id"]}],
-        "deploy": [],
-    }
+    assert templates["Proxmox: preview the upgrade"]["job_type"] == "check"
+    workflows = {row["name"]: row["id"] for row in awx.items["workflow_job_templates"].values()}
+    for workflow, first, last in (
+        ("plan, approve, deploy", "plan", "deploy"),
+        ("preview, approve, upgrade", "preview the upgrade", "upgrade"),
+    ):
+        rows = awx.items["workflow_job_template_nodes"].values()
+        nodes = {
+            row["identifier"]: row for row in rows if row["workflow_job_template"] == workflows[f"Proxmox: {workflow}"]
+        }
+        following = {name: awx.related.get(row["related"]["success_nodes"], []) for name, row in nodes.items()}
+        assert following == {first: [{"id": nodes["approve"]["id"]}], "approve": [{"id": nodes[last]["id"]}], last: []}
+        for name in (first, last):
+            assert nodes[name]["unified_job_template"] == templates[f"Proxmox: {name}"]["id"]
 
 
 def test_inventory_from_the_project_and_a_second_run(awx: Awx, collections: Path) -> None:

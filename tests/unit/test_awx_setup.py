@@ -51,7 +51,8 @@ def calls(module: str, **given: object) -> Iterator[dict[str, Any]]:
     loader = DataLoader()
     (play,) = loader.load_from_file(str(ROOT / "playbooks/awx.yml"), **TRUSTED)
     surveys = loader.load_from_file(str(ROOT / "playbooks/vars/awx_surveys.yml"))
-    (task,) = (one for one in play["tasks"] if module in one)
+    tasks = [inner for task in play["tasks"] for inner in task.get("block", [task])]
+    (task,) = (one for one in tasks if module in one)
     variables = {
         **play["vars"],
         **surveys,
@@ -80,6 +81,8 @@ def test_templates_offer_what_the_manual_describes() -> None:
     assert "pve_power_skip" in questions(found["start up"])
     for name in ("upgrade", "upgrade to Proxmox VE 9"):
         assert found[name]["ask_job_type_on_launch"] and found[name]["ask_limit_on_launch"]
+    assert found["preview the upgrade"]["job_type"] == "check"
+    assert "ask_job_type_on_launch" not in found["preview the upgrade"]
     assert found["restore the whole site"]["extra_vars"] == {"pve_restore_confirm": ""}
     assert "pve_restore_confirm" in questions(found["restore the whole site"])
 
@@ -111,7 +114,8 @@ def test_inventory_sync_finds_the_collection_of_the_image() -> None:
 def test_own_questions_stay_and_ours_are_added(awx, enabled):
     changed = {"variable": "pve_ceph_health_timeout", "type": "integer", "default": 5}
     awx["deploy"] = awx["plan, approve, deploy"] = {"survey_enabled": enabled, "survey": {"spec": [OWN, changed]}}
-    for job in (templates()["deploy"], *calls("awx.awx.workflow_job_template")):
+    deployment, _upgrade = calls("awx.awx.workflow_job_template")
+    for job in (templates()["deploy"], deployment):
         assert job["survey_spec"]["spec"][:2] == [OWN, changed]
         assert (questions(job)[2:], job["survey_enabled"]) == (["ceph_allow_wipe"], enabled)
 

@@ -8,7 +8,7 @@ PLUGINS = Path(__file__).parents[2] / "plugins"
 # From the top. A package may import those after it. Above all are the plugins, which import no other plugins.
 CONTROLLER = (
     "shipping history plan phases hooks patch validation gather verify accept report preflight install guests"
-    " alerts backups certificates ceph cluster network host disks common"
+    " alerts backups certificates ceph cluster network host disks updates common"
 )
 NODE = (
     "operations accept gather node_loss alerts health security power maintenance restores recovery certificates"

@@ -6,65 +6,62 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING, Any
 
 from ..core.effects import Change, Declared
-from ..core.errors import ProxmoxError
-from ..core.wait import Deadline
 from ..node.commands import Command
-from ..node.machine import Machine
 from ..node.packages import UPDATE, UPGRADE, Apt
-from .release import RELEASES, TRY, Switch, begun
+from .release import TRY, Switch, begun
+from .updates import stock
+from .updates.installation import Installation
+from .updates.offers import list_needed
 
 if TYPE_CHECKING:
     from ..core.options import Options
 
 _CLEAN = Command(("apt-get", "clean"))
-# 'URL' FILE SIZE CHECKSUM
-_NEEDED = re.compile(r"^'[^']+' (\S+)", re.MULTILINE)
 
 
-def converge(module: Options, machine: Machine) -> dict[str, Any]:
-    apt, files = Apt(machine, Deadline(module.params["timeout"])), []
+def converge(module: Options, installation: Installation) -> dict[str, Any]:
+    apt, kept = installation.apt, False
+    files: list[str] = []
     # an interrupted upgrade has to be finished first
-    if not (machine.dpkg_unfinished() or begun(machine)):
-        files = _fetch(apt, (), check=module.check_mode)
-        if module.params["release"]:
-            files += _of_next_release(module, apt)
+    if not (apt.machine.dpkg_unfinished() or begun(apt.machine)):
+        switch = installation.find_switch()
+        files, of_next_release = installation.download(switch) or _fetch_latest(apt, switch, check=module.check_mode)
+        files += of_next_release
+        kept = True
+        if switch and of_next_release and not module.check_mode and _lacks_space(switch, module.params["accept"]):
+            apt.check("cannot empty its cache", _CLEAN)
+            stock.discard(apt.machine)
+            kept = False
+            module.warn(
+                "The packages will be downloaded again, because Proxmox's check asks for the space that they take."
+            )
     result = {
         "changed": bool(files),
         "downloaded": files,
+        "cached": kept,
         "diff": {"before": {}, "after": dict.fromkeys(files, "cached")},
     }
     return Declared(result, Change("download", "1 package" if len(files) == 1 else f"{len(files)} packages"))
 
 
+def _fetch_latest(apt: Apt, switch: Switch | None, *, check: bool) -> tuple[list[str], list[str]]:
+    """The next release uses a copy of the sources."""
+    files = _fetch(apt, (), check=check)
+    if switch is None:
+        return files, []
+    with switch.trial():
+        return files, _fetch(apt, TRY, check=check)
+
+
 def _fetch(apt: Apt, options: tuple[str, ...], *, check: bool) -> list[str]:
     """Return the files that the cache was lacking."""
     apt.update(Command((*UPDATE.words, *options)))
-    output = apt.run(Command((*UPGRADE.words, "--print-uris", *options)))
-    if output.rc:
-        raise ProxmoxError("apt cannot plan the download.", stderr=output.stdout[-4000:])
-    files: list[str] = _NEEDED.findall(output.stdout)
+    files = list_needed(apt, Command((*UPGRADE.words, "--print-uris", *options)))
     if files and not check:
         apt.check("cannot download the packages", Command((*UPGRADE.words, "--download-only", *options)))
-    return files
-
-
-def _of_next_release(module: Options, apt: Apt) -> list[str]:
-    """It uses a copy of the sources."""
-    switch = Switch(apt.machine, RELEASES[module.params["release"]])
-    if not switch.due:
-        return []
-    try:
-        switch.prepare()
-        files = _fetch(apt, TRY, check=module.check_mode)
-    finally:
-        switch.clean()
-    if files and not module.check_mode and _lacks_space(switch, module.params["accept"]):
-        apt.check("cannot empty its cache", _CLEAN)
-        module.warn("The packages will be downloaded again, because Proxmox's check asks for the space that they take.")
     return files
 
 

@@ -31,10 +31,10 @@ _PROXMOX = re.compile(r"/debian/(pve|pbs|pbs-client|ceph-\w+)$")
 # Until the upgrade is complete, Proxmox's check complains about what it has done so far
 _MARK = f"{MARKS}/release"
 # apt reads it without root privileges
-_TRIAL = "/var/cache/baremetal-proxmox"
+TRIAL = "/var/cache/baremetal-proxmox"
 TRY = (
-    *("-o", f"Dir::Etc::SourceList={_TRIAL}/sources.list", "-o", f"Dir::Etc::SourceParts={_TRIAL}/sources.list.d"),
-    *("-o", f"Dir::State::Lists={_TRIAL}/lists", "-o", "Dir::Cache::PkgCache=", "-o", "Dir::Cache::SrcPkgCache="),
+    *("-o", f"Dir::Etc::SourceList={TRIAL}/sources.list", "-o", f"Dir::Etc::SourceParts={TRIAL}/sources.list.d"),
+    *("-o", f"Dir::State::Lists={TRIAL}/lists", "-o", "Dir::Cache::PkgCache=", "-o", "Dir::Cache::SrcPkgCache="),
 )
 
 # What the playbook does itself, or what does not matter before it. The package proxmox-backup only brings a kernel.
@@ -97,6 +97,11 @@ def begun(machine: Machine) -> str | None:
     return machine.read(_MARK)
 
 
+def running_release(machine: Machine) -> str:
+    found = re.search(r'^VERSION_CODENAME="?([a-z]+)', machine.read("/etc/os-release") or "", re.MULTILINE)
+    return found[1] if found else "unknown"
+
+
 class Switch:
     """The way of one machine to C(release). C(due): whether it still has to go it."""
 
@@ -150,16 +155,24 @@ class Switch:
     def prepare(self) -> None:
         """A directory where apt can plan the upgrade."""
         self.clean()
-        parts = self.machine.path(f"{_TRIAL}/sources.list.d")
+        parts = self.machine.path(f"{TRIAL}/sources.list.d")
         parts.mkdir(parents=True)
-        self.machine.path(f"{_TRIAL}/lists").mkdir()
+        self.machine.path(f"{TRIAL}/lists").mkdir()
         for path in self.sources.parts:
             name = path.rpartition("/")[2]
             target = parts.parent / name if name == "sources.list" else parts / name
             write(target, self.sources.text(path), 0o644)
 
+    @contextlib.contextmanager
+    def trial(self) -> Iterator[None]:
+        try:
+            self.prepare()
+            yield
+        finally:
+            self.clean()
+
     def clean(self) -> None:
-        shutil.rmtree(self.machine.path(_TRIAL), ignore_errors=True)
+        shutil.rmtree(self.machine.path(TRIAL), ignore_errors=True)
 
     def begin(self) -> None:
         """First the names of the NICs: another release of systemd may give others."""

@@ -12,26 +12,27 @@ from __future__ import annotations
 import contextlib
 import os
 import re
+import tempfile
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ..cluster import qdevice
 from ..cluster.corosync import parse_conf
 from ..cluster.membership import LOCAL_CONF
-from ..core.changes import judge
+from ..core import identifiers
 from ..core.effects import Change, Declared
-from ..core.errors import ProxmoxError, Timeout
-from ..core.findings import listed
-from ..core.history import recording
+from ..core.errors import InputError, ProxmoxError, Timeout
 from ..core.wait import Deadline
 from ..lease.lock import held
-from ..node import ceph_record, grub_devices, kernel_pin, nic_pins, secure_boot
-from ..node.commands import SYSTEMCTL, Command
+from ..node import ceph_record, debian_versions, kernel_pin, nic_pins, secure_boot
+from ..node.commands import SYSTEMCTL
 from ..node.machine import Machine, require_root
-from ..node.packages import RENAMES_NICS, UPDATE, UPGRADE, Apt, booted_unfinished
+from ..node.packages import Apt, booted_unfinished
 from . import downloads
-from .release import RELEASES, TRY, Switch, begun
+from .release import RELEASES, begun
+from .updates import versions
+from .updates.installation import Installation
 
 if TYPE_CHECKING:
     from ..core.options import Options
@@ -41,58 +42,67 @@ ARGUMENTS: dict[str, Any] = {
     "accept": {"type": "list", "elements": "str", "default": []},
     "kernel": {"type": "str"},
     "download_only": {"type": "bool", "default": False},
+    "finish_only": {"type": "bool", "default": False},
+    "versions": {"type": "list", "elements": "dict", "options": versions.OPTIONS},
+    "unlisted": {"type": "str", "choices": ["keep", "upgrade"], "default": "keep"},
+    "only": {"type": "list", "elements": "str", "default": []},
     "timeout": {"type": "int", "default": 1800},
 }
 
-# Also if an installation was interrupted
-SIMULATE = Command(("apt-get", "--simulate", "--fix-broken", "dist-upgrade"))
-TRY_UPDATE = Command((*UPDATE.words, *TRY))
-TRY_SIMULATE = Command((*SIMULATE.words, *TRY))
-# Inst pve-manager [9.2.10] (9.2.11 Proxmox:stable [all]), Remv name [version]
-_STEP = re.compile(r"^(Inst|Remv) (\S+)(?: \[([^\]]+)\])?(?: \((\S+))?", re.MULTILINE)
 # They are only loaded at boot
 _BOOTED = re.compile(r"((proxmox|pve)-kernel-\d.*|linux-image-\d.*|(intel|amd64)-microcode)(:\w+)?")
 _MICROCODE = re.compile(r"(intel|amd64)-microcode(:\w+)?")
 _INFO = "/var/lib/dpkg/info"
 _QDEVICE = "corosync-qdevice"
-_NEVER = {"proxmox-ve", "proxmox-backup-server"}
 
 
 def converge(module: Options) -> dict[str, Any]:
     require_root()
     machine = Machine()
-    with contextlib.nullcontext() if module.check_mode else held(machine, f"upgrade of {machine.hostname}"):
+    for name in module.params["only"]:
+        identifiers.require("only", name, debian_versions.NAME, "a package name")
+    if module.params["only"] and module.params["release"]:
+        raise InputError("only: single packages cannot be upgraded to another release.")
+    # the cluster's services may not run until an interrupted installation is finished
+    is_locked = not (module.check_mode or module.params["finish_only"])
+    with (
+        held(machine, f"upgrade of {machine.hostname}") if is_locked else contextlib.nullcontext(),
+        tempfile.TemporaryDirectory(prefix="baremetal-proxmox-") as scratch,
+    ):
+        installation = Installation(module, Apt(machine, Deadline(module.params["timeout"])), Path(scratch))
+        if module.params["finish_only"]:
+            finished = machine.dpkg_unfinished() if module.check_mode else installation.finish()
+            return Declared({"changed": finished}, Change("finish", "interrupted package installations"))
         if module.params["download_only"]:
-            return downloads.converge(module, machine)
-        return _converge(module, machine)
+            return downloads.converge(module, installation)
+        return _converge(module, machine, installation)
 
 
-def _converge(module: Options, machine: Machine) -> dict[str, Any]:
+def _converge(module: Options, machine: Machine, installation: Installation) -> dict[str, Any]:
     ceph_record.require_finished(machine)
     _require_pin(machine, module.params["kernel"])
     unfinished = machine.dpkg_unfinished() or bool(begun(machine))
-    apt = Apt(machine, Deadline(module.params["timeout"]))
     if not module.check_mode:
-        apt.finish()
-    switching = begun(machine)
-    plan = PackageChanges([], []) if switching else _upgrade(apt, check=module.check_mode)
-    if module.params["release"] or switching:
-        plan = _next_release(module, machine, apt) or plan
+        installation.finish()
+    plan = installation.upgrade()
     if not module.check_mode and (unfinished or any(one["name"] == _QDEVICE for one in plan.packages)):
         _start_qdevice(machine)
-    reasons = list(reboot_reasons(machine))
-    if module.check_mode:
+    # a machine of which only some packages are upgraded is not ours to reboot
+    is_whole = not module.params["only"]
+    reasons = list(reboot_reasons(machine)) if is_whole else []
+    if module.check_mode and is_whole:
         reasons += [f"{one['name']} {one['to']}" for one in plan.packages if _is_booted(machine, one["name"])]
     # a kernel that somebody else has installed is just as new
     pinned = nic_pins.pin(machine, check=module.check_mode) if reasons else []
     changed = bool(plan.packages or plan.removed or unfinished or pinned)
-    if not module.check_mode:
+    if is_whole and not module.check_mode:
         secure_boot.require_bootable(machine, changed=changed)
     result = {
         "changed": changed,
         "unfinished": unfinished,
         "packages": plan.packages,
         "removed": plan.removed,
+        "versions": [entry.as_dict() for entry in installation.reached],
         "reboot_required": reasons,
         "diff": {
             "before": {one["name"]: one["from"] for one in plan.packages} | dict.fromkeys(plan.removed, "installed"),
@@ -134,69 +144,6 @@ def _is_booted(machine: Machine, package: str) -> bool:
         return False
     pin = kernel_pin.pinned(machine)
     return not pin or bool(_MICROCODE.fullmatch(package)) or kernel_pin.is_package_of(package, pin)
-
-
-@dataclass(frozen=True)
-class PackageChanges:
-    packages: list[dict[str, Any]]
-    removed: list[str]
-
-
-def _upgrade(apt: Apt, *, check: bool) -> PackageChanges:
-    # also in check mode, or the answer would be old
-    apt.update()
-    plan = _planned(apt, SIMULATE)
-    ceph_record.require_same_release(apt.machine, plan.packages)
-    if plan.packages and not check:
-        if any(RENAMES_NICS.fullmatch(one["name"]) for one in plan.packages):
-            nic_pins.pin(apt.machine)
-        recording.announce("upgrade the packages")
-        apt.check("cannot upgrade the packages", UPGRADE)
-    return plan
-
-
-def _next_release(module: Options, machine: Machine, apt: Apt) -> PackageChanges | None:
-    """None if the machine already has it."""
-    switch = Switch(machine, RELEASES[begun(machine) or module.params["release"]])
-    if not switch.due:
-        return None
-    accept = [text for text in module.params["accept"] if text.strip()]
-    judge(module, switch.findings(accept, check_mode=module.check_mode))
-    try:
-        switch.prepare()
-        apt.update(TRY_UPDATE)
-        plan = _planned(apt, TRY_SIMULATE)
-    finally:
-        switch.clean()
-    if not module.check_mode:
-        switch.begin()
-        apt.update()
-        recording.announce("upgrade the packages")
-        apt.check("cannot upgrade the packages", UPGRADE)
-        switch.require_boot_loader(accept)
-        switch.end()
-    return plan
-
-
-def _planned(apt: Apt, command: Command) -> PackageChanges:
-    output = apt.run(command)
-    if output.rc:
-        raise ProxmoxError("apt cannot plan the upgrade.", stderr=output.stdout[-4000:])
-    steps = _STEP.findall(output.stdout)
-    packages = [{"name": name, "from": old or None, "to": new} for verb, name, old, new in steps if verb == "Inst"]
-    removed = [name for verb, name, _old, _new in steps if verb == "Remv"]
-    needed = {secure_boot.PACKAGE} if secure_boot.enabled(apt.machine) else set()
-    if pin := kernel_pin.pinned(apt.machine):
-        needed |= {name for name in removed if kernel_pin.is_package_of(name, pin)}
-    if own := (_NEVER | needed).intersection(removed):
-        raise ProxmoxError(
-            f"The upgrade would remove {listed(sorted(own))} and {len(removed) - len(own)} other packages.",
-            hint="Check the repositories below /etc/apt on this host.",
-        )
-    secure_boot.require_kernel(apt.machine, packages)
-    if any(one["name"] == grub_devices.PACKAGE for one in packages):
-        grub_devices.require_upgradable(apt.machine)
-    return PackageChanges(packages, removed)
 
 
 def reboot_reasons(machine: Machine) -> Iterator[str]:

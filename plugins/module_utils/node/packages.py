@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from ..core import identifiers, wording
@@ -103,7 +103,7 @@ class Apt:
         found: Output = self.deadline.until("another package installation to finish", attempt, interval=2)
         return found
 
-    def finish(self) -> bool:
+    def finish(self, repair: Callable[[], Command] = lambda: FIX) -> bool:
         """Configures what an interrupted installation left unpacked. Returns whether there was anything."""
         if booted_unfinished(self.machine):
             self.machine.path(_BOOTED_UNFINISHED).parent.mkdir(exist_ok=True)
@@ -115,7 +115,7 @@ class Apt:
             raise _failure("cannot finish an interrupted installation", output)
         # dpkg was interrupted before it unpacked all dependencies
         if output.rc:
-            self.check("cannot install missing dependencies", FIX)
+            self.check("cannot install missing dependencies", repair())
         return bool(output.stdout.strip())
 
     def update(self, command: Command = UPDATE, *, subscribed: bool = True) -> None:

@@ -30,4 +30,5 @@ NAMES = {
     "node_recover",
     "node_remove",
     "node_upgrade",
+    "old_kernels",
 }

@@ -9,18 +9,94 @@ from __future__ import annotations
 from typing import Any
 
 from ...module_utils.core.effects import INTERRUPTS, Change
+from ...module_utils.core.findings import listed
+from ..updates import saved_plan
+from ..validation.raw import plain
 from . import debian, gate
-from .context import Host
+from .context import Data, Host
 from .model import Call, Note, Phase, Work
 
 PHASE = Phase("upgrade", run_by="playbooks/upgrade.yml")
 SERVER = Phase("server_upgrade", hosts="servers", run_by="playbooks/upgrade.yml")
 _FOUND, _EMPTIED, _DONE = "__pve_upgrade_found", "__pve_upgrade_emptied", "__pve_upgrade_done"
+_VARIABLES = {
+    saved_plan.NODE: ("pve_upgrade", "pve_host_kernel"),
+    saved_plan.SERVER: ("pbs_server_upgrade", "pbs_server_kernel"),
+}
 
 
-def _packages(host: Host, role: str, kernel: str, **more: bool) -> Work:
-    release = {"release": "trixie"} if f"{role}_to" in host.values else {}
-    yield Call({**release, "accept": host.values[f"{role}_accept"], **host.values.pick(kernel=kernel), **more})
+def role_of(host: Host) -> str:
+    if host.name in host.run.nodes:
+        return saved_plan.NODE
+    if host.name in host.run.variables["groups"].get("__pve_gateways", ()):
+        return saved_plan.GATEWAY
+    return saved_plan.SERVER if host.name in host.run.servers else saved_plan.NODE
+
+
+def found(host: Host) -> Data:
+    """Return what the host has to install. Empty if it has not been asked, or has not answered."""
+    for result in (host.result(_FOUND), host.answer("upgrade.others")):
+        if "packages" in result:
+            return result
+    return {}
+
+
+def _read_approved(host: Host) -> saved_plan.SavedPlan | None:
+    """The artifact comes first: it is what the approver saw, also if the preview was limited by a file."""
+    if saved_plan.ARTIFACT in host.run.variables:
+        text = str(plain(host.run.variables[saved_plan.ARTIFACT])).removeprefix(saved_plan.ARTIFACT_PREFIX)
+        return saved_plan.SavedPlan.from_text(text, saved_plan.ARTIFACT)
+    if saved_plan.VARIABLE in host.run.variables:
+        return saved_plan.SavedPlan.from_file(host.values.get(saved_plan.VARIABLE, ""))
+    # a variable of the nodes' group also binds the other hosts
+    for name in host.run.nodes[:1]:
+        if path := host.run.host(name).values.get(saved_plan.VARIABLE):
+            return saved_plan.SavedPlan.from_file(path)
+    return None
+
+
+def _options(host: Host, role: str) -> dict[str, Any]:
+    if role == saved_plan.GATEWAY:
+        return {"only": ["radosgw"]}
+    prefix, kernel = _VARIABLES[role]
+    release = {"release": "trixie"} if f"{prefix}_to" in host.values else {}
+    return {**release, "accept": host.values[f"{prefix}_accept"], **host.values.pick(kernel=kernel)}
+
+
+def _search(host: Host, role: str) -> Work:
+    """For the latest versions, or for the approved ones."""
+    options = _options(host, role)
+    if approved := _read_approved(host):
+        options["versions"] = [entry.as_dict() for entry in approved.for_host(host.name, role).versions]
+        options["unlisted"] = host.values["pve_upgrade_unlisted"]
+        if host.name not in approved.hosts[role]:
+            yield Note(
+                f"{host.name} is not in the approved plan, and gets the versions of {listed(approved.hosts[role])}"
+            )
+    yield Call(options)
+
+
+def _fixed(host: Host, role: str, **more: bool) -> Work:
+    """For the versions that the search has found."""
+    yield Call({**_options(host, role), "versions": found(host)["versions"], **more})
+
+
+def _kernel_options(host: Host, role: str) -> dict[str, Any] | None:
+    """Return None unless old kernels are to be removed."""
+    if not host.values["pve_upgrade_remove_kernels"] or role == saved_plan.GATEWAY:
+        return None
+    approved = _read_approved(host)
+    return {"only": list(approved.for_host(host.name, role).kernels)} if approved else {}
+
+
+def _downloads_early(host: Host) -> bool:
+    """Not while the guests of an interrupted upgrade wait for their node."""
+    interrupted = host.run.variables["groups"].get("__pve_interrupted")
+    return bool(found(host).get("packages")) and not (interrupted or host.run.check_mode)
+
+
+def would_reboot(host: Host) -> bool:
+    return bool(found(host).get("reboot_required")) and _automatic(host)
 
 
 def _limits(host: Host) -> dict[str, Any]:
@@ -38,23 +114,43 @@ def _automatic(host: Host) -> bool:
 
 
 def _has_packages(host: Host) -> bool:
-    return bool(host.result(_FOUND)["packages"] or host.result(_FOUND)["unfinished"])
+    return bool(found(host)["packages"] or found(host)["unfinished"])
 
 
 def _reasons(host: Host) -> list[str]:
-    return list((host.result(_DONE) or host.result(_FOUND))["reboot_required"])
+    return list((host.result(_DONE) or found(host))["reboot_required"])
 
 
 @PHASE.decision
 def gateways(host: Host) -> list[str]:
-    """Those outside of the cluster."""
-    return [name for name in host.values["pve_ceph_rgw"] if name not in host.run.nodes]
+    """Those outside of the cluster. A backup server gets all its updates anyway."""
+    return [name for name in host.values["pve_ceph_rgw"] if name not in (*host.run.nodes, *host.run.servers)]
 
 
 @PHASE.step("node_upgrade", reads=True)
 def look(host: Host) -> Work:
     """In check mode."""
-    return _packages(host, "pve_upgrade", "pve_host_kernel")
+    return _search(host, saved_plan.NODE)
+
+
+@PHASE.step("node_upgrade")
+def finish(host: Host) -> Work:
+    if found(host)["unfinished"]:
+        yield from _fixed(host, saved_plan.NODE, finish_only=True)
+
+
+@PHASE.step("node_upgrade", reads=True)
+def others(host: Host) -> Work:
+    """In check mode, on backup servers and object gateways."""
+    if role_of(host) != saved_plan.NODE:
+        yield from _search(host, role_of(host))
+
+
+@PHASE.step("old_kernels", reads=True)
+def kernel_forecast(host: Host) -> Work:
+    options = _kernel_options(host, role_of(host)) if found(host) else None
+    if options is not None:
+        yield Call({**options, "versions": found(host)["versions"], "rebooted": would_reboot(host)})
 
 
 @PHASE.step("guest_backup", once=True)
@@ -67,11 +163,16 @@ def backups(host: Host) -> Work:
 
 @PHASE.step("node_upgrade")
 def download(host: Host) -> Work:
-    """Not while the guests of an interrupted upgrade wait for their node."""
-    interrupted = host.run.variables["groups"].get("__pve_interrupted")
-    if host.result(_FOUND)["packages"] and not (interrupted or host.run.check_mode):
-        return _packages(host, "pve_upgrade", "pve_host_kernel", download_only=True)
-    return ()
+    if _downloads_early(host):
+        yield from _fixed(host, role_of(host), download_only=True)
+
+
+@PHASE.step("node_upgrade")
+def confirm(host: Host) -> Work:
+    """Before the drain, because hours may have passed. It only needs the mirror if the packages are not on the node yet."""
+    gave_way = host.answer("upgrade.download").get("cached") is False
+    if found(host)["packages"] and not (gave_way or host.run.check_mode):
+        yield from _fixed(host, saved_plan.NODE, download_only=True)
 
 
 @PHASE.step("packages")
@@ -100,7 +201,7 @@ def drain(host: Host) -> Work:
 
 @PHASE.step("node_upgrade")
 def packages(host: Host) -> Work:
-    return look(host)
+    return _fixed(host, saved_plan.NODE)
 
 
 @PHASE.decision
@@ -135,6 +236,22 @@ def restore(host: Host) -> Work:
     yield _maintenance(host, state="absent")
 
 
+@PHASE.step("old_kernels")
+def kernels(host: Host) -> Work:
+    """After the reboot, which has shown that the new kernel works. Check mode has the forecast instead."""
+    options = _kernel_options(host, role_of(host))
+    if options is not None and not (host.run.check_mode and host.answer("upgrade.kernel_forecast")):
+        yield Call(options)
+
+
+@PHASE.step("node_upgrade")
+def gateway(host: Host) -> Work:
+    if not found(host):
+        yield from _search(host, saved_plan.GATEWAY)
+    elif _has_packages(host):
+        yield from _fixed(host, saved_plan.GATEWAY)
+
+
 @PHASE.step()
 def pending(host: Host) -> Work:
     kept = (host.result(_EMPTIED) or host.answer("upgrade.obstacles")).get("kept")
@@ -145,18 +262,19 @@ def pending(host: Host) -> Work:
 
 @SERVER.step("node_upgrade", reads=True)
 def updates(host: Host) -> Work:
-    """In check mode."""
-    return _packages(host, "pbs_server_upgrade", "pbs_server_kernel")
+    """In check mode, unless the server has answered before the nodes were upgraded."""
+    if "packages" not in host.answer("upgrade.others"):
+        yield from _search(host, saved_plan.SERVER)
 
 
 @SERVER.decision
 def outdated(host: Host) -> bool:
-    return _has_packages(host) or bool(host.result(_FOUND)["reboot_required"])
+    return _has_packages(host) or bool(found(host)["reboot_required"])
 
 
 @SERVER.step("node_upgrade")
 def install(host: Host) -> Work:
-    return updates(host)
+    return _fixed(host, saved_plan.SERVER)
 
 
 @SERVER.step("ansible.builtin.reboot")

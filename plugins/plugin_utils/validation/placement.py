@@ -31,7 +31,7 @@ _SPARE = re.compile(r"^\.|~$|\.(bak|dist|example|md|off|old|orig|rej|sample|swp|
 # Backup servers, gateways and other machines read these, too
 _OF_ANY_HOST = re.compile(
     r"pve_(install|power|gather|preflight|base|alerts|security|network_confirm)_.*|pve_ceph_rgw_(?!users|buckets|remove).*"
-    r"|pve_upgrade_reboot|pve_host_address|pve_read_timeout|pve_task_hooks|pve_verify_known"
+    r"|pve_upgrade_(reboot|unlisted|remove_kernels)|pve_host_address|pve_read_timeout|pve_task_hooks|pve_verify_known"
     r"|pve_inventory_name|pve_untracked"
 )
 # install.yml reads these on any machine

@@ -17,3 +17,6 @@
 
     - name: Reboot the backup server
       baremetal.proxmox.step: {name: server_upgrade.restart}
+
+- name: Remove old kernels
+  baremetal.proxmox.step: {name: upgrade.kernels}

@@ -1,5 +1,7 @@
 ---
 pve_upgrade_accept: []
+pve_upgrade_unlisted: keep
+pve_upgrade_remove_kernels: false
 pve_upgrade_guests: {}
 pve_upgrade_quorum: true
 pve_upgrade_reboot: auto

@@ -17,6 +17,21 @@ argument_specs:
         description: >-
           C(pve8to9) findings to ignore. Each entry is a substring of the message, such as V(VM.Monitor). See
           O(baremetal.proxmox.node_upgrade#module:accept).
+      pve_upgrade_unlisted:
+        type: str
+        choices: [keep, upgrade]
+        default: keep
+        version_added: 0.6.0
+        description: >-
+          What happens to packages that C(pve_plan_approved) does not list. With V(upgrade), they get their latest version, and
+          apt may add or remove them.
+      pve_upgrade_remove_kernels:
+        type: bool
+        default: false
+        version_added: 0.6.0
+        description: >-
+          Remove old Proxmox kernels from nodes and backup servers after their upgrade. The running, the pinned and the two
+          newest kernels always stay, see M(baremetal.proxmox.old_kernels).
       pve_upgrade_guests:
         type: dict
         default: {}

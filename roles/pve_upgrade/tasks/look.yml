@@ -1,13 +1,16 @@
 ---
 - name: Look for updates
-  baremetal.proxmox.step: {name: upgrade.look}
-  check_mode: true
-  register: __pve_upgrade_found
+  ansible.builtin.import_tasks: search.yml
 
 # Before anything asks the API, which may not run until then
 - name: Finish an interrupted installation
-  baremetal.proxmox.packages:
-  when: __pve_upgrade_found.unfinished
+  baremetal.proxmox.step: {name: upgrade.finish}
 
 - name: Install the Python libraries for the API
   baremetal.proxmox.step: {name: upgrade.libraries}
+  register: __pve_upgrade_libraries
+
+# They have to move to the next release, too
+- name: Include the new libraries in the upgrade
+  ansible.builtin.include_tasks: search.yml
+  when: __pve_upgrade_libraries is changed and not ansible_check_mode

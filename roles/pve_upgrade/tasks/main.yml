@@ -12,6 +12,9 @@
 - name: Upgrade the node
   when: lookup('baremetal.proxmox.due', 'upgrade.wanted')
   block:
+    - name: Check that the node has the planned packages
+      baremetal.proxmox.step: {name: upgrade.confirm}
+
     - name: Move the guests to other nodes
       baremetal.proxmox.step: {name: upgrade.drain}
       register: __pve_upgrade_emptied
@@ -38,6 +41,9 @@
 
 - name: Bring the guests back
   baremetal.proxmox.step: {name: upgrade.restore}
+
+- name: Remove old kernels
+  baremetal.proxmox.step: {name: upgrade.kernels}
 
 - name: Show that a reboot is due
   baremetal.proxmox.step: {name: upgrade.pending}

@@ -19,16 +19,18 @@ argument_specs:
         description: Group or host pattern of the backup servers. Set it with C(-e), like C(pve_hosts).
       pve_plan_file:
         type: str
-        description: File on the controller to which C(plan.yml) writes its plan as JSON.
+        description: File on the controller to which C(plan.yml) or C(upgrade.yml --check) writes its plan as JSON.
       pve_plan_approved:
         type: str
         description: >-
           An approved plan file from C(plan.yml). C(site.yml) stops before its first change if it would do anything that is
-          not in this plan.
+          not in this plan. For C(upgrade.yml), a file from C(upgrade.yml --check) with the versions to install.
       pve_plan_fail:
         type: bool
         default: false
-        description: Whether C(plan.yml) fails if there is something to do, so that C(ansible-playbook) exits with 2.
+        description: >-
+          Whether C(plan.yml) and C(upgrade.yml --check) fail if there is something to do, so that C(ansible-playbook) exits
+          with 2.
       pve_inventory_name:
         type: str
         version_added: 0.5.0

@@ -9,7 +9,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import upgrade
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.updates import offers
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.updates.simulation import Base
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import apt_discs, grub_devices, packages
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
@@ -105,4 +106,4 @@ def test_earlier_failure_gets_its_cause(machine):
 def test_node_upgrade_stops_before_it_upgrades_grub(machine):
     machine.cli.expected = [Call(UPDATE), Call(f"{SIMULATE} --fix-broken dist-upgrade", stdout=NEW_GRUB), debconf()]
     with pytest.raises(ProxmoxError, match="grub-pc/install_devices"):
-        upgrade._upgrade(packages.Apt(machine, Deadline(1)), check=False)
+        offers.latest(packages.Apt(machine, Deadline(1)), Base.of(machine))

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import upgrade
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import release, upgrade
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.plugins.modules import node_upgrade as module
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.cluster.world import Call, FakeCli
@@ -317,6 +317,6 @@ def test_download_of_the_next_release_leaves_the_sources(machine, monkeypatch):
     sources = "deb http://mirror/debian bookworm main\n"
     write(machine, "/etc/apt/sources.list", sources)
     commands = (UPDATE, f"{APT} dist-upgrade --print-uris")
-    calls = [*map(Call, commands), *(Call(" ".join([one, *upgrade.TRY])) for one in commands)]
+    calls = [*map(Call, commands), *(Call(" ".join([one, *release.TRY])) for one in commands)]
     assert not run(machine, monkeypatch, *calls, download_only=True, release="trixie")["failed"]
     assert machine.path("/etc/apt/sources.list").read_text() == sources

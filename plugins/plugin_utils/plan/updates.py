@@ -1,0 +1,138 @@
+# Copyright (c) 2026, the baremetal.proxmox authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The plan of upgrade.yml: what it has found on all hosts, as a page, a file and an artifact."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ...module_utils.core.effects import Change
+from ...module_utils.core.findings import listed
+from ...module_utils.maintenance.updates.versions import Versions
+from ..common import awx
+from ..phases import upgrade
+from ..phases.context import Host, Run
+from ..phases.model import Call, Phase, Problem, Work
+from ..updates import saved_plan
+from .page import for_approval, page
+
+PHASE = Phase("upgrade_plan", run_by="playbooks/upgrade.yml")
+_MOST_DIFFERENCES = 5
+
+
+def _line(host: Host, step: str, change: Change, **more: object) -> dict[str, Any]:
+    place = {"step": "upgrade", "id": step, "host": host.name, "role": upgrade.role_of(host)}
+    return {**place, **change.as_dict(), "kind": "change", **more}
+
+
+def _versions(host: Host) -> list[Versions]:
+    return [Versions.parse(entry, host.name) for entry in upgrade.found(host).get("versions", ())]
+
+
+def _changes(host: Host) -> Iterator[dict[str, Any]]:
+    for entry in _versions(host):
+        old = {name: version for name, version in sorted(entry.previous.items()) if version is not None}
+        new = {name: entry.packages[name] for name in sorted(entry.previous) if name in entry.packages}
+        if entry.previous:
+            change = Change("update", f"the packages of Debian {entry.release}", old=old, new=new)
+            yield _line(host, saved_plan.PACKAGES, change, release=entry.release)
+    if upgrade.found(host).get("unfinished"):
+        yield _line(host, "upgrade.finish", Change("finish", "the interrupted upgrade"))
+    if upgrade.would_reboot(host):
+        yield _line(host, "upgrade.reboot", Change("reboot", ""))
+    if kernels := host.answer("upgrade.kernel_forecast").get("removed"):
+        yield _line(host, saved_plan.KERNELS, Change("remove", "old kernels", old=kernels, summary=listed(kernels)))
+
+
+def _list_changes(run: Run) -> list[Any]:
+    return [line for name in run.play for line in _changes(run.host(name))]
+
+
+def _list_unchanged(run: Run) -> list[dict[str, Any]]:
+    """They take another cluster to the same versions, even if it is further behind. Equal hosts share a line."""
+    lines: dict[str, dict[str, Any]] = {}
+    for host in map(run.host, run.play):
+        for entry in _versions(host):
+            kept = {name: version for name, version in sorted(entry.packages.items()) if name not in entry.previous}
+            change = Change("note", f"the other packages of Debian {entry.release}", new=kept)
+            line = _line(host, saved_plan.UNCHANGED, change, kind="unknown", release=entry.release, hosts=[])
+            key = json.dumps([line["role"], entry.release, kept])
+            lines.setdefault(key, line)["hosts"].append(host.name)
+    return list(lines.values())
+
+
+def _list_lines(run: Run) -> list[Any]:
+    return [*_list_changes(run), *_list_unchanged(run)]
+
+
+def _summarize(changes: Sequence[Any]) -> str:
+    hosts = dict.fromkeys(line["host"] for line in changes)
+    return f"upgrade.yml would change {listed(hosts)}." if hosts else "No host has updates."
+
+
+@PHASE.step(reads=True)
+def failures(host: Host) -> Work:
+    """The task that asks backup servers and gateways lets the other hosts go on."""
+    run = host.run
+    dropped = [name for name in run.variables["ansible_play_hosts_all"] if name not in run.play]
+    if names := [name for name in dropped if run.host(name).answer("upgrade.others").get("failed")]:
+        yield Problem(f"{listed(names)} cannot be upgraded, so no host is. Fix the error above, or use --limit.")
+
+
+@PHASE.step(reads=True)
+def differences(host: Host) -> Work:
+    """A release may appear while the nodes refresh their lists, or their mirrors may differ."""
+    final = {}
+    changing: set[str] = set()
+    for name in host.run.play:
+        if name in host.run.nodes and (entries := _versions(host.run.host(name))):
+            final[name] = entries[-1].packages
+            changing.update(entries[-1].previous)
+    texts = []
+    for package in sorted(changing):
+        nodes: dict[str, list[str]] = {}
+        for name, packages in final.items():
+            if package in packages:
+                nodes.setdefault(packages[package], []).append(name)
+        if len(nodes) > 1:
+            places = "; ".join(f"{version} on {listed(names)}" for version, names in nodes.items())
+            texts.append(f"{package} ({places})")
+    if texts:
+        rest = f" and {len(texts) - _MOST_DIFFERENCES} more" if texts[_MOST_DIFFERENCES:] else ""
+        warning = f"The nodes will have different versions of {listed(texts[:_MOST_DIFFERENCES])}{rest}."
+        yield Call(returns={"warnings": [f"{warning} Check their repositories, holds and pins."]})
+
+
+@PHASE.decision
+def messages(host: Host) -> list[dict[str, object]]:
+    """A terminal shows the end of a message, and AWX only its beginning."""
+    changes = _list_changes(host.run)
+    if awx.has_events(host.run.variables):
+        parts = awx.events(for_approval(changes, _summarize(changes)))
+    else:
+        parts = [[*page(changes), _summarize(changes)]]
+    return [{"label": f"{number} of {len(parts)}", "lines": part} for number, part in enumerate(parts, 1)]
+
+
+@PHASE.step("ansible.builtin.copy", reads=True)
+def file(host: Host) -> Work:
+    if path := host.values.get("pve_plan_file"):
+        content = json.dumps(_list_lines(host.run), indent=4, sort_keys=True) + "\n"
+        # Ansible would take the directory of the playbook
+        yield Call({"content": content, "dest": os.path.realpath(os.path.expanduser(path)), "mode": "0644"})
+
+
+@PHASE.decision
+def returned(host: Host) -> dict[str, str]:
+    return {saved_plan.ARTIFACT: saved_plan.ARTIFACT_PREFIX + json.dumps(_list_lines(host.run))}
+
+
+@PHASE.step(reads=True)
+def verdict(host: Host) -> Work:
+    if host.values.get("pve_plan_fail") and (changes := _list_changes(host.run)):
+        yield Problem(f"pve_plan_fail: {_summarize(changes)}")
