@@ -8,9 +8,12 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible.utils.display import Display
+
 from ...module_utils.core.effects import INTERRUPTS, Change
+from ...module_utils.core.errors import InputError
 from ...module_utils.core.findings import listed
-from ..updates import saved_plan
+from ..updates import request, saved_plan
 from ..validation.raw import plain
 from . import debian, gate
 from .context import Data, Host
@@ -46,13 +49,22 @@ def _read_approved(host: Host) -> saved_plan.SavedPlan | None:
     if saved_plan.ARTIFACT in host.run.variables:
         text = str(plain(host.run.variables[saved_plan.ARTIFACT])).removeprefix(saved_plan.ARTIFACT_PREFIX)
         return saved_plan.SavedPlan.from_text(text, saved_plan.ARTIFACT)
-    if saved_plan.VARIABLE in host.run.variables:
+    if request.is_extra(saved_plan.VARIABLE, host.run.loader):
         return saved_plan.SavedPlan.from_file(host.values.get(saved_plan.VARIABLE, ""))
     # a variable of the nodes' group also binds the other hosts
-    for name in host.run.nodes[:1]:
-        if path := host.run.host(name).values.get(saved_plan.VARIABLE):
-            return saved_plan.SavedPlan.from_file(path)
+    for source in (host, *map(host.run.host, host.run.nodes[:1])):
+        if path := source.values.get(saved_plan.VARIABLE):
+            return _read_from_inventory(path)
     return None
+
+
+def _read_from_inventory(path: str) -> saved_plan.SavedPlan | None:
+    """An inventory may name the plan of site.yml, which does not hold up an upgrade."""
+    try:
+        return saved_plan.SavedPlan.from_file(path)
+    except InputError as error:
+        Display().warning(f"{error} The inventory sets that variable, so upgrade.yml goes on without an approval.")
+        return None
 
 
 def _options(host: Host, role: str) -> dict[str, Any]:

@@ -18,7 +18,7 @@ from ..common import awx
 from ..phases import upgrade
 from ..phases.context import Host, Run
 from ..phases.model import Call, Phase, Problem, Work
-from ..updates import saved_plan
+from ..updates import request, saved_plan
 from .page import for_approval, page
 
 PHASE = Phase("upgrade_plan", run_by="playbooks/upgrade.yml")
@@ -121,7 +121,8 @@ def messages(host: Host) -> list[dict[str, object]]:
 
 @PHASE.step("ansible.builtin.copy", reads=True)
 def file(host: Host) -> Work:
-    if path := host.values.get("pve_plan_file"):
+    path = host.values.get("pve_plan_file")
+    if path and request.is_extra("pve_plan_file", host.run.loader):
         content = json.dumps(_list_lines(host.run), indent=4, sort_keys=True) + "\n"
         # Ansible would take the directory of the playbook
         yield Call({"content": content, "dest": os.path.realpath(os.path.expanduser(path)), "mode": "0644"})
@@ -134,5 +135,6 @@ def returned(host: Host) -> dict[str, str]:
 
 @PHASE.step(reads=True)
 def verdict(host: Host) -> Work:
-    if host.values.get("pve_plan_fail") and (changes := _list_changes(host.run)):
+    wanted = host.values.get("pve_plan_fail") and request.is_extra("pve_plan_fail", host.run.loader)
+    if wanted and (changes := _list_changes(host.run)):
         yield Problem(f"pve_plan_fail: {_summarize(changes)}")

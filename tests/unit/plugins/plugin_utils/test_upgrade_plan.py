@@ -17,6 +17,7 @@ from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context i
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.registry import STEPS
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import approval, tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan.lines import line
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.updates import request
 from awx_job import ROOT, WORKFLOW, handed_over, launch
 
 KERNEL = "proxmox-kernel-6.8.12-9-pve-signed"
@@ -45,11 +46,21 @@ class HostVariables(dict):
     raw_get = dict.__getitem__
 
 
+EXTRA_VARIABLES = {}
+
+
+@pytest.fixture(autouse=True)
+def fixture_extra_variables(monkeypatch):
+    monkeypatch.setattr(request, "load_extra_vars", lambda _loader: EXTRA_VARIABLES)
+
+
 def run(own, hosts, *, check_mode=False, **extra):
     """The names of the hosts tell their groups."""
     groups = {group: [name for name in hosts if name.startswith(group)] for group in ("pve", "pbs")}
     groups["__pve_gateways"] = [name for name in hosts if name.startswith("s3")]
     groups |= extra.pop("groups", {})
+    EXTRA_VARIABLES.clear()
+    EXTRA_VARIABLES.update(extra)
     every = {name: {"inventory_hostname": name, "groups": groups, **given, **extra} for name, given in hosts.items()}
     variables = {**every[own], "hostvars": HostVariables(every), "ansible_play_hosts": list(hosts)}
     return Run(variables, DataLoader(), check_mode=check_mode)
@@ -70,6 +81,19 @@ def test_each_host_gets_its_own_versions(saved):
     for name, step, result in (("pve1", "look", FIRST), ("pve2", "look", SECOND), ("pbs1", "others", SERVER)):
         (call,) = calls(f"upgrade.{step}", name, {key: {} for key in TEST_CLUSTER}, pve_plan_approved=saved)
         assert call == {"accept": [], "versions": result["versions"], "unlisted": "keep"}
+
+
+@pytest.mark.parametrize("content", [None, [], [SITE_LINE]])
+def test_variables_of_the_inventory_stay_those_of_site_yml(tmp_path, content, capsys):
+    file = tmp_path / "plan.json"
+    if content is not None:
+        file.write_text(json.dumps(content))
+    variables = {"pve_plan_approved": str(file), "pve_plan_file": str(file), "pve_plan_fail": True}
+    (call,) = calls("upgrade.look", "pve1", {"pve1": variables})
+    assert ("versions" in call, "without an approval" in " ".join(capsys.readouterr().err.split())) == (False, True)
+    previewed = {"pve1": {**TEST_CLUSTER["pve1"], **variables}}
+    assert calls("upgrade_plan.file", "pve1", previewed) == []
+    assert tasks.task(run("pve1", previewed), "upgrade_plan.verdict").problems == []
 
 
 def test_other_host_gets_the_newest_versions_of_its_role(saved):
