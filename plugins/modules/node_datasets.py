@@ -55,7 +55,7 @@ options:
     elements: str
     default: []
   imported_pools:
-    description: Pools that an earlier task may import. Until then, check mode cannot compare their datasets.
+    description: Pools that an earlier task may import. While one is missing, its datasets are skipped with a warning.
     type: list
     elements: str
     default: []

@@ -130,6 +130,12 @@ options:
       - Also imports the pools that are not in O(config), if a storage of this node uses them, and they pass the same checks.
     type: str
     version_added: 0.6.0
+  take_back_pools:
+    description: Further ZFS pools to import with O(take_back_from), if they pass the same checks.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
 author:
   - The baremetal.proxmox authors (@baremetal-proxmox)
 """

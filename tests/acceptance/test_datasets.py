@@ -166,7 +166,11 @@ def test_login_with_mutual_chap(site: Site) -> None:
     converge(site, "node_iscsi", LOGIN)
     assert session_secrets(site) == [FIRST, FIRST]
     assert (
-        shell(site, 'find /etc /var /usr/local -type f -perm /044 -size -99M -exec grep -lF "$1" {} + | cat', FIRST)
+        shell(
+            site,
+            'find /etc /var/lib/iscsi /var/log /usr/local -type f -perm /044 -exec grep -lF "$1" {} + | cat',
+            FIRST,
+        )
         == ""
     )
 

@@ -42,6 +42,7 @@ def _arguments(spec: dict[str, Any]) -> dict[str, Any]:
 DATASTORE_ARGUMENTS, STORAGE_ARGUMENTS = map(_arguments, (DATASTORE_SPEC, STORAGE_SPEC))
 STORAGE_ARGUMENTS |= {name: {"type": "list", "elements": "str", "default": []} for name in CONSENTS}
 STORAGE_ARGUMENTS["take_back_from"] = {"type": "str"}
+STORAGE_ARGUMENTS["take_back_pools"] = {"type": "list", "elements": "str", "default": []}
 
 # Rows of GET /storage by name
 Storages = Mapping[str, Mapping[str, Any]]
@@ -57,9 +58,17 @@ class DiskPlan:
 
 
 def plan(
-    api: Api | None, disks: Disks, wanted: Sequence[FileSystem], known: Storages | None = None, reinstalled: str = ""
+    api: Api | None,
+    disks: Disks,
+    wanted: Sequence[FileSystem],
+    known: Storages | None = None,
+    reinstalled: str = "",
+    pools: Sequence[str] = (),
 ) -> DiskPlan:
-    """C(api) is None before the installation. C(reinstalled): the node's name. Raises C(Refused) with every finding."""
+    """C(api) is None before the installation. C(reinstalled): the node's name. Raises C(Refused) with every finding.
+
+    C(pools): further ZFS pools that a reinstalled node takes back.
+    """
     refuse([one.inside("config") for one in check(wanted)])
     existing = _existing(api, wanted)
     steps: list[zpool.AnyStep | TakeBackStep | takeover.Mount | mount_unit.Start] = []
@@ -93,7 +102,7 @@ def plan(
     findings = [one.inside("config") for one in [*findings, *_other_type(wanted, known or {})]]
     refuse([one for one in findings if not one.warning])
     if api and reinstalled:
-        for other in _unlisted_pools(api, disks, wanted, reinstalled):
+        for other in _unlisted_pools(api, disks, wanted, reinstalled, pools):
             (findings if isinstance(other, Finding) else steps).append(other)
     return DiskPlan(missing, steps, findings)
 
@@ -110,12 +119,12 @@ def _survivors(
 
 
 def _unlisted_pools(
-    api: Api, disks: Disks, wanted: Sequence[FileSystem], node: str
+    api: Api, disks: Disks, wanted: Sequence[FileSystem], node: str, named: Sequence[str]
 ) -> Iterator[TakeBackStep | Finding]:
     from . import take_back
 
     settled = {*_names("zfs", _rows(api, "zfs")), *(one.name for one in wanted if one.kind == "zfs")}
-    return take_back.unlisted_pools(disks, api.get("/storage"), node, settled)
+    return take_back.unlisted_pools(disks, api.get("/storage"), node, settled, named)
 
 
 def create(api: Api, disks: Disks, missing: Sequence[FileSystem]) -> None:
@@ -261,7 +270,8 @@ def _converge(module: Options, connect: Callable[[], Client], machine: Machine |
         present = Disks(machine or Machine())
         wanted = [FileSystem.from_config(one, module.params) for one in module.params["config"]]
         known = storages(api, wanted)
-        planned = plan(api, present, wanted, known, module.params.get("take_back_from") or "")
+        reinstalled, pools = module.params.get("take_back_from") or "", module.params.get("take_back_pools") or ()
+        planned = plan(api, present, wanted, known, reinstalled, pools)
         for warning in planned.warnings:
             module.warn(f"{warning}.")
         # the installer has made a storage in the pool that the node boots from

@@ -82,11 +82,15 @@ def plan(disks: Disks, one: FileSystem, node: str, *, exists: bool) -> list[Step
 
 
 def unlisted_pools(
-    disks: Disks, storages: Iterable[Mapping[str, Any]], node: str, settled: Collection[str]
+    disks: Disks, storages: Iterable[Mapping[str, Any]], node: str, settled: Collection[str], named: Iterable[str] = ()
 ) -> Iterator[Step | Finding]:
-    """The pools that storages of this node use, except those in C(settled). One that cannot be imported is a warning."""
-    users = {
-        str(row["pool"]).partition("/")[0]: row["storage"]
+    """The pools that are C(named) or that storages of this node use, except those in C(settled).
+
+    One that cannot be imported is a warning.
+    """
+    users = dict.fromkeys(named, "a declared dataset")
+    users |= {
+        str(row["pool"]).partition("/")[0]: f"storage {row['storage']}"
         for row in storages
         if row["type"] == "zfspool" and not row.get("disable") and node in str(row.get("nodes") or node).split(",")
     }
@@ -99,7 +103,7 @@ def unlisted_pools(
         for entry in found:
             if isinstance(entry, Finding):
                 problem = f"its ZFS pool {name} is not imported: {entry.problem}"
-                yield Finding(f"storage {users[name]}", problem, "See 'zpool import'", warning=True)
+                yield Finding(users[name], problem, "See 'zpool import'", warning=True)
             else:
                 yield entry
 

@@ -51,7 +51,7 @@ options:
   new_pools:
     description: Pools that an earlier task creates. Check mode takes them as empty if they do not exist.
   imported_pools:
-    description: Pools that an earlier task may import. Until then, check mode cannot compare their datasets.
+    description: Pools that an earlier task may import. While one is missing, its datasets are skipped with a warning.
   removed_storages:
     description: Storages that an earlier task removes. Check mode ignores them.
   storages:

@@ -99,6 +99,9 @@ options:
       - Refuses a pool or volume group that another host has used last, and a LUN of a SAN that does not record this name.
       - Also imports the pools that are not in O(config), if a storage of this node uses them, and they pass the same checks.
     version_added: 0.6.0
+  take_back_pools:
+    description: Further ZFS pools to import with O(take_back_from), if they pass the same checks.
+    version_added: 0.6.0
 """
     examples = """
 - name: Create a mirror for guests

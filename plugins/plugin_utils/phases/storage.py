@@ -50,6 +50,13 @@ def _with_state(host: Host, variable: str, *, absent: bool) -> list[Data]:
     return [one for one in host.values[variable] if (one.get("state") == "absent") == absent]
 
 
+def _pools_to_take_back(host: Host) -> list[str]:
+    """A reinstalled node needs the pools of its datasets, even if no storage uses them."""
+    if not rejoining.is_rejoining(host):
+        return []
+    return sorted({one["name"].partition("/")[0] for one in _with_state(host, "pve_storage_datasets", absent=False)})
+
+
 @PHASE.step("node_iscsi")
 def logins(host: Host) -> Work:
     if config := _with_state(host, "pve_storage_iscsi_logins", absent=False):
@@ -61,6 +68,8 @@ def survey(host: Host) -> Work:
     """In check mode."""
     options = {name: pools for name in CONSENTS if (pools := host.values[f"pve_storage_{name}"])}
     options |= take_back(host)
+    if pools := _pools_to_take_back(host):
+        options["take_back_pools"] = pools
     # a reinstalled node may have pools that only the cluster knows
     if host.values["pve_storage_local"] or "take_back_from" in options:
         yield Call({"config": host.values["pve_storage_local"], **options})
@@ -94,12 +103,12 @@ def datasets(host: Host) -> Work:
 
 def _expected_pools(host: Host) -> Data:
     """In check mode, the step for the disks has neither created nor imported its pools."""
+    taken_back = _pools_to_take_back(host)
     if not host.run.check_mode:
-        return {}
+        # a lost pool must not keep the guests on other storages from coming back
+        return {"imported_pools": taken_back} if taken_back and _is_before_guests(host) else {}
     pools = [one["name"] for one in host.values["pve_storage_local"] if one["type"] == "zfs"]
-    imported = {*host.values["pve_storage_allow_import"], *host.values["pve_storage_force_import"]}
-    if rejoining.is_rejoining(host):
-        imported |= {one["name"].partition("/")[0] for one in host.values["pve_storage_datasets"]}
+    imported = {*host.values["pve_storage_allow_import"], *host.values["pve_storage_force_import"], *taken_back}
     return {"new_pools": pools, "imported_pools": sorted(imported)}
 
 
@@ -132,16 +141,16 @@ def _removed_storages(host: Host) -> Data:
     return {"removed_storages": [Storage().canonical(one).get("storage") for one in removed]}
 
 
-def _may_remove(host: Host) -> bool:
+def _is_before_guests(host: Host) -> bool:
     """Ahead of a restore, no storage is removed, and the guests that may need a dataset are not back yet."""
-    return not host.run.variables.get("__pve_before_guests")
+    return bool(host.run.variables.get("__pve_before_guests"))
 
 
 @PHASE.step("node_datasets", leaf=True)
 def absent_datasets(host: Host) -> Work:
     """After the storages and guests that the same run removes."""
     config = _with_state(host, "pve_storage_datasets", absent=True)
-    if config and _may_remove(host):
+    if config and not _is_before_guests(host):
         allowed = host.values["pve_storage_datasets_remove"]
         yield Call({"config": config, "allow_remove": allowed, **_removed_storages(host)})
 
@@ -150,5 +159,5 @@ def absent_datasets(host: Host) -> Work:
 def absent_logins(host: Host) -> Work:
     """After the storages, because Proxmox VE logs in again as long as one uses the target."""
     config = _with_state(host, "pve_storage_iscsi_logins", absent=True)
-    if config and _may_remove(host):
+    if config and not _is_before_guests(host):
         yield Call({"config": config, **_removed_storages(host)})

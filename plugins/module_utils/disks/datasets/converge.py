@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from ...core.changes import judge, refuse
@@ -35,7 +36,7 @@ def converge(module: AnsibleModule, machine: Machine) -> dict[str, Any]:
     params = module.params
     items, findings = declared.parse(params["config"])
     refuse([one.inside("config") for one in findings])
-    expected = Expectations()
+    expected = Expectations(imported_pools=params["imported_pools"])
     if module.check_mode:
         expected = Expectations(params["new_pools"], params["imported_pools"], params["removed_storages"])
     plan = plan_datasets(machine, items, params["allow_remove"], expected)
@@ -43,6 +44,9 @@ def converge(module: AnsibleModule, machine: Machine) -> dict[str, Any]:
     if module.check_mode:
         findings += needs.check_storages(machine, plan, params["storages"], expected.imported_pools)
         findings += needs.check_bind_mounts(machine, plan, params["bind_mounts"])
+    else:
+        # only the pools that were to be imported are pending without naming what is absent
+        findings = [replace(one, warning=True) if one.pending and not one.absent else one for one in findings]
     judge(module, findings)
 
     result = outcome.describe_result(plan.steps)

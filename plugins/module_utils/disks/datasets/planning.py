@@ -25,7 +25,7 @@ _RESTRICTIONS = {("readonly", "on"), ("exec", "off"), ("devices", "off"), ("volm
 
 @dataclass(frozen=True)
 class Expectations:
-    """What earlier steps of a run will have done. Only a check has to be told."""
+    """What earlier steps of a run will have done, or have tried."""
 
     new_pools: Collection[str] = ()
     imported_pools: Collection[str] = ()

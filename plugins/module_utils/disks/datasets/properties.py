@@ -71,7 +71,7 @@ def read_declared(name: str, value: object) -> str | None:
             raise Invalid("cannot be reset")
         return None if is_inheritable(name) else _DEFAULTS.get(name, "none")
     if isinstance(value, (dict, list)) or not str(value).isprintable():
-        raise expected("one line of text", value)
+        raise Invalid("expected one line of text")
     if _USER.fullmatch(name):
         if isinstance(value, (bool, float)):
             raise expected("a string", value, "Put it in quotes, because YAML does not keep its spelling")

@@ -68,20 +68,31 @@ def _plan_login(machine: Machine, plan: Plan, login: Login, old: Stored | None, 
     if silent:
         plan.has_gaps = True
         finding = login.finding("portals", f"no answer from {listed(silent)}", "Check the network and the target")
-        # an earlier step may set up the network. A login that has worked must not block the rest of the run.
         is_connected = bool(connects) or any(one.portal in login.portals for one in sessions)
+        # an earlier step may set up the network. A login that has worked must not block the rest of the run.
         is_untested = old != new and not is_connected
         plan.findings.append(replace(finding, pending=is_untested, warning=not is_untested))
-    for portal in old.portals if old else ():
-        dropped = [one for one in sessions if one.portal == portal and portal not in login.portals]
-        if use := _find_use(machine, dropped):
-            problem = f"the session with {portal} stays until the next boot, because {use}"
-            plan.findings.append(login.finding("portals", problem, warning=True))
-        else:
-            ends += dropped
+    if old:
+        ends += _drop_portals(machine, plan, login, old, sessions)
     plan.findings += _warn_of_other_portals(machine, login, old, sessions)
     if old != new or connects:
         plan.steps.append(Configure(login.target, old, new, tuple(connects), tuple(ends)))
+
+
+def _drop_portals(
+    machine: Machine, plan: Plan, login: Login, old: Stored, sessions: Sequence[Session]
+) -> list[Session]:
+    """Return the idle sessions with the portals that are no longer listed."""
+    idle = []
+    for session in sessions:
+        if session.portal in login.portals or session.portal not in old.portals:
+            continue
+        if use := usage.find_use(machine, session):
+            problem = f"the session with {session.portal} stays until the next boot, because {use}"
+            plan.findings.append(login.finding("portals", problem, warning=True))
+        else:
+            idle.append(session)
+    return idle
 
 
 def _complete_credentials(

@@ -49,9 +49,10 @@ class Session:
 
 
 def format_portal(address: str, port: object) -> str:
-    if ":" in address:
+    try:
         return f"[{ipaddress.IPv6Address(address)}]:{port}"
-    return f"{address}:{port}"
+    except ValueError:
+        return f"{address}:{port}"
 
 
 def is_reachable(portal: str) -> bool:
@@ -65,10 +66,10 @@ def is_reachable(portal: str) -> bool:
 
 
 def _read(path: Path) -> str:
-    """A session or a record may vanish at any time."""
+    """A session or a record may vanish at any time, and the driver of an adapter may refuse an attribute."""
     try:
         return path.read_text(encoding="utf-8", errors="surrogateescape")
-    except (FileNotFoundError, IsADirectoryError):
+    except OSError:
         return ""
 
 
@@ -175,7 +176,7 @@ def _iscsiadm(arguments: Sequence[str]) -> tuple[int, str]:
 
 def log_in_to_all(root: Path, iscsiadm: Iscsiadm) -> Iterator[str]:
     """Yield a message for each portal that stays without a session."""
-    for target, login in json.loads(_read(root / CONFIG) or "{}").items():
+    for target, login in json.loads((root / CONFIG).read_bytes()).items():
         for portal in login["portals"]:
             if any((one.target, one.portal) == (target, portal) for one in list_sessions(root)):
                 continue

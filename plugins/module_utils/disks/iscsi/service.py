@@ -31,11 +31,13 @@ Description=Log in to the iSCSI targets of /{runner.CONFIG}
 Wants=network-online.target remote-fs-pre.target
 After=network-online.target iscsid.service open-iscsi.service
 Before=remote-fs-pre.target pve-storage.target pve-guests.service
+ConditionPathExists=/{runner.CONFIG}
 StartLimitIntervalSec=0
 
 [Service]
 Type=oneshot
 ExecStart={PROGRAM}
+ExecStartPost=-udevadm settle
 Restart=on-failure
 RestartSec=30
 

@@ -87,7 +87,9 @@ def test_recovery_creates_before_its_guests_and_removes_nothing():
     variables = {**BOTH, "__pve_before_guests": True, "__pve_recover_situation": {"rejoining": ["pve1"]}}
     steps = ["logins", "datasets", "absent_datasets", "absent_logins"]
     assert [len(calls(f"storage.{step}", **variables)) for step in steps] == [1, 1, 0, 0]
-    assert checked("storage.datasets", **variables)[0]["imported_pools"] == ["tank"]
+    assert checked("storage.survey", **variables)[0]["take_back_pools"] == ["tank"]
+    assert calls("storage.datasets", **variables)[0]["imported_pools"] == ["tank"]
+    assert calls("storage.datasets", **{**variables, "__pve_before_guests": False}) == [{"config": [DATASET]}]
 
 
 def test_check_mode_knows_what_earlier_steps_would_do():

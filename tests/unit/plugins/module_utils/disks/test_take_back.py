@@ -238,6 +238,14 @@ def test_pool_without_a_storage_here_stays(api, disks, change):
     assert applied(api, disks) == []
 
 
+@pytest.mark.parametrize("host, steps, warnings", [("pve3", 1, 0), ("pve2", 0, 1)])
+def test_pool_of_a_declared_dataset_needs_no_storage(api, disks, host, steps, warnings):
+    disks.put("A", {**ZFS, "host": host})
+    assert converge.plan(api, disks, [], reinstalled="pve3").steps == []
+    planned = converge.plan(api, disks, [], reinstalled="pve3", pools=["tank", "lost"])
+    assert (len(planned.steps), len(planned.warnings)) == (steps, warnings)
+
+
 def test_unlisted_pool_of_another_host_is_a_warning(api, disks):
     api.storages = [STORAGE]
     disks.put("A", {**ZFS, "host": "pve2"})
