@@ -11,7 +11,7 @@ import posixpath
 from collections.abc import Collection, Iterator
 
 from ...node.machine import Machine
-from .declared import is_within
+from .declared import Wanted, is_within, parent_of
 from .tree import Dataset, Tree
 from .users import Users
 
@@ -39,6 +39,17 @@ def describe_obstacles(users: Users, present: Tree, before: Tree, after: Tree) -
                 yield f"would take {name} away from {old.place}, but {reasons[0]}"
         if new.place and (hidden := _find_hidden(users.machine, present, after, new, moved)):
             yield f"mounting {name} on {new.place} would hide {hidden}"
+
+
+def list_remounted(tree: Tree, item: Wanted) -> list[Dataset]:
+    """Return the datasets that "zfs inherit mountpoint" unmounts, even if their directories stay the same."""
+    if item.values.get("mountpoint", "") is not None:
+        return []
+    inheriting = [item.name]
+    for dataset in tree.below(item.name):
+        if not dataset.has_own_mountpoint and parent_of(dataset.name) in inheriting:
+            inheriting.append(dataset.name)
+    return [dataset for dataset in tree.below(item.name) if dataset.name in inheriting and dataset.is_mounted]
 
 
 def list_mounts_in(tree: Tree, directory: str, ignored: Collection[str]) -> list[str]:

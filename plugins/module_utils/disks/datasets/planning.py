@@ -143,6 +143,7 @@ def _schedule(plan: Plan, users: Users, waiting: list[Create | Update]) -> None:
         option = "properties.mountpoint" if "mountpoint" in step.item.values else ""
         hint = "Choose another mountpoint, or move what is in the way first"
         plan.findings += [step.item.finding(option, problem, hint) for problem in obstacles[:1]]
+        plan.findings += _warn_of_next_boot(users, plan.future, step.item)
         after = plan.future.after(step.item)
         plan.steps.append(_with_effects(step, plan.future, after) if isinstance(step, Update) else step)
         plan.future = after
@@ -157,14 +158,32 @@ def _choose_next(plan: Plan, users: Users, waiting: Sequence[Create | Update]) -
             continue
         obstacles = list(mounting.describe_obstacles(users, plan.present, plan.future, plan.future.after(step.item)))
         if not obstacles:
+            obstacles = list(_describe_remounts(users, plan.future, step.item))
+        if not obstacles:
             return step, []
         blocked.append((step, obstacles))
     return blocked[0]
 
 
+def _describe_remounts(users: Users, tree: Tree, item: Wanted) -> Iterator[str]:
+    after = tree.after(item)
+    for dataset in mounting.list_remounted(tree, item):
+        if after.datasets[dataset.name].place == dataset.place:
+            yield from (f"would unmount {dataset.name}, but {reason}" for reason in users.describe(dataset))
+
+
+def _warn_of_next_boot(users: Users, tree: Tree, item: Wanted) -> Iterator[Finding]:
+    dataset = tree.datasets.get(item.name)
+    if dataset and dataset.place and item.values.get("canmount") == "noauto":
+        for reason in list(users.describe(dataset))[:1]:
+            problem = f"{item.name} will not be mounted at the next boot, but {reason}"
+            yield item.finding("properties.canmount", problem, warning=True)
+
+
 def _with_effects(step: Update, before: Tree, after: Tree) -> Update:
     moved = mounting.list_moved(before, after)
     unmounts = any(before.datasets[name].is_mounted for name in moved)
+    unmounts = unmounts or bool(mounting.list_remounted(before, step.item))
     restricts = bool(_RESTRICTIONS & step.item.values.items())
     return replace(
         step,
@@ -202,6 +221,8 @@ def _describe_dependents(tree: Tree, users: Users, dataset: Dataset) -> Iterator
     for other in tree.datasets.values():
         if other.origin.startswith(f"{dataset.name}@"):
             yield f"{other.name} is a clone of it"
+    if dataset.is_mounted and dataset.mountpoint == "legacy":
+        yield f"it is mounted on {dataset.place}, and ZFS does not unmount a legacy mount"
     if dataset.is_mounted:
         for mount in mounting.list_mounts_in(tree, dataset.place, [dataset.name]):
             yield f"{mount} is mounted inside it"

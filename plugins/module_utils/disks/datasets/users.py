@@ -9,7 +9,7 @@ from __future__ import annotations
 import functools
 import os
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 
 from ...node.machine import Machine
@@ -28,20 +28,32 @@ _HOST_PATH = re.compile(
 )
 # Where a directory storage keeps volumes, if the dataset is one of its directories or holds it (PVE/Storage/Plugin.pm)
 _VOLUME_FILES = ("*-*-*", "[0-9]*/*", "images/[0-9]*/*", "*/images/[0-9]*/*")
+_CONTENT_DIRECTORIES = ("images", "private", "template", "dump", "snippets", "import")
+_RECURSIVE_BIND = re.compile(r"^lxc\.mount\.entry\s*[:=]\s*(/\S*)\s.*\brbind\b", re.MULTILINE)
 
 
 @dataclass(frozen=True)
 class Use:
-    """C(dataset) is only set for a storage of the type zfspool, which expects it on C(path)."""
+    """C(dataset) is only set for a storage of the type zfspool, which expects it on C(path).
+
+    C(is_recursive): the user also sees what is mounted below the path. The bind mount of a container does not (PVE/LXC.pm).
+    """
 
     user: str
     path: str
     dataset: str = ""
+    is_recursive: bool = False
 
 
 def list_host_paths(config: str) -> list[str]:
     """Return the paths of the host that the configuration of a guest names."""
     return [os.path.normpath(disk or raw) for disk, raw in _HOST_PATH.findall(config)]
+
+
+def _list_content_directories(options: Mapping[str, str]) -> list[str]:
+    """C(content-dirs) has pairs such as backup=/vzdump, whose paths are relative to the storage (PVE/Storage/Plugin.pm)."""
+    own = re.findall(r"=([^,;\s]+)", options.get("content-dirs", ""))
+    return [os.path.normpath(f"{options['path']}/{name}") for name in (*_CONTENT_DIRECTORIES, *own)]
 
 
 class Users:
@@ -61,7 +73,8 @@ class Users:
             if use.dataset:
                 is_affected = use.dataset == dataset.name and use.path != destination
             else:
-                is_affected = self._leads_into(use.path, dataset)
+                is_below = use.is_recursive and is_within(dataset.place, use.path)
+                is_affected = is_below or self._leads_into(use.path, dataset)
             if is_affected:
                 yield f"{use.user} uses {use.dataset or use.path}"
         if file := self._find_volume_file(dataset):
@@ -69,7 +82,7 @@ class Users:
 
     def _leads_into(self, path: str, dataset: Dataset) -> bool:
         if dataset.is_volume:
-            return bool(re.fullmatch(rf"/dev/zvol/{re.escape(dataset.name)}(-part\d+)?", path))
+            return self._is_device_of(path, dataset)
         if not dataset.place:
             return False
         if is_within(path, dataset.place):
@@ -78,6 +91,16 @@ class Users:
         if path.startswith("/mnt/pve/"):
             return False
         return is_within(os.path.realpath(self.machine.path(path)), str(self.machine.path(dataset.place)))
+
+    def _is_device_of(self, path: str, volume: Dataset) -> bool:
+        """The name below /dev/zvol is a link to a device such as /dev/zd16, which has other links, too."""
+        link = f"/dev/zvol/{volume.name}"
+        if re.fullmatch(rf"{re.escape(link)}(-part\d+)?", path):
+            return True
+        if not path.startswith("/dev/"):
+            return False
+        device = os.path.realpath(self.machine.path(link))
+        return bool(re.fullmatch(rf"{re.escape(device)}(p\d+)?", os.path.realpath(self.machine.path(path))))
 
     def _find_volume_file(self, dataset: Dataset) -> str:
         if not (dataset.is_mounted and dataset.place):
@@ -98,8 +121,9 @@ class Users:
                 uses.append(Use(user, os.path.normpath(options.get("mountpoint") or f"/{dataset}"), dataset))
             elif options.get("path"):
                 uses.append(Use(user, options["path"]))
+                uses += [Use(user, path, is_recursive=True) for path in _list_content_directories(options)]
         for datastore in storage_file.read_sections(self.machine, DATASTORES):
-            uses.append(Use(f"the datastore {datastore.name}", datastore.options.get("path", "")))
+            uses.append(Use(f"the datastore {datastore.name}", datastore.options.get("path", ""), is_recursive=True))
         return [*uses, *self._list_mappings(), *self._list_guests()]
 
     def _list_mappings(self) -> Iterator[Use]:
@@ -111,11 +135,12 @@ class Users:
             elif line.strip().startswith("map "):
                 keys = dict(pair.partition("=")[::2] for pair in line.strip().removeprefix("map ").split(","))
                 if keys.get("node") == self.machine.hostname:
-                    yield Use(f"the directory mapping {name}", keys.get("path", ""))
+                    yield Use(f"the directory mapping {name}", keys.get("path", ""), is_recursive=True)
 
     def _list_guests(self) -> Iterator[Use]:
         for kind, directory in GUESTS.items():
             for file in self.machine.listdir(directory):
                 config = self.machine.read(f"{directory}/{file}") or ""
+                recursive = set(map(os.path.normpath, _RECURSIVE_BIND.findall(config)))
                 for path in dict.fromkeys(list_host_paths(config)):
-                    yield Use(f"the {kind} {file.removesuffix('.conf')}", path)
+                    yield Use(f"the {kind} {file.removesuffix('.conf')}", path, is_recursive=path in recursive)

@@ -233,6 +233,10 @@ USERS = [
     (STORAGES, "zfspool: guests\n\tpool tank/a\n", "the storage guests"),
     ("/etc/proxmox-backup/datastore.cfg", "datastore: store\n\tpath /tank/a\n", "the datastore store"),
     ("/etc/pve/mapping/directory.cfg", "share\n\tmap node=pve1,path=/tank/a\n", "the directory mapping share"),
+    (CONTAINER, "lxc.mount.entry: /tank media none rbind 0 0\n", "the container 140 uses /tank"),
+    (STORAGES, "dir: files\n\tpath /tank\n\tcontent-dirs backup=/a\n", "the storage files"),
+    ("/etc/proxmox-backup/datastore.cfg", "datastore: store\n\tpath /tank\n", "the datastore store"),
+    ("/etc/pve/mapping/directory.cfg", "share\n\tmap node=pve1,path=/tank\n", "the directory mapping share"),
     ("/tank/a/images/100/vm-100-disk-0.qcow2", "", "vm-100-disk-0.qcow2 is the volume of a guest"),
 ]
 
@@ -245,6 +249,43 @@ USERS = [
 def test_used_dataset_stays(host, file, text, user, config):
     host.write(file, text)
     assert user in host.refusal(config, allow_remove=["tank/a"])
+
+
+def test_dataset_with_the_backups_of_a_storage_stays(host):
+    host.add("tank/dump")
+    host.write(STORAGES, "dir: files\n\tpath /tank\n")
+    gone = {"name": "tank/dump", "state": "absent"}
+    assert "the storage files uses /tank/dump" in host.refusal(gone, allow_remove=["tank/dump"])
+    assert host.converge(item(mountpoint="/srv")) == ["zfs set mountpoint=/srv tank/a"]
+
+
+def test_inheriting_the_same_directory_unmounts(host):
+    host.add("tank/a", mountpoint="/tank/a")
+    assert [line["effects"] for line in host.plan(item(mountpoint=None))] == [["interrupts"]]
+    host.add("tank/a/subvol-100-disk-0")
+    assert "would unmount tank/a/subvol-100-disk-0" in host.refusal(item(mountpoint=None))
+
+
+def test_used_dataset_that_is_no_longer_mounted_at_boot_gets_a_warning(host):
+    host.write(STORAGES, "dir: files\n\tpath /tank/a\n")
+    assert "will not be mounted at the next boot" in str(host.module(item(canmount="noauto"))["warnings"])
+
+
+@pytest.mark.parametrize(("device", "is_used"), [("/dev/zd16", True), ("/dev/zd16p1", True), ("/dev/zd160", False)])
+def test_volume_is_in_use_under_any_name(host, device, is_used):
+    host.add("tank/a", volsize="1G")
+    host.machine.path("/dev/zvol/tank").mkdir(parents=True)
+    host.machine.path("/dev/zvol/tank/a").symlink_to("../../zd16")
+    host.write("/etc/pve/local/qemu-server/100.conf", f"scsi1: {device},size=1G\n")
+    assert host.module(GONE, allow_remove=["tank/a"])["failed"] is is_used
+
+
+def test_mounted_legacy_dataset_is_not_destroyed(host):
+    host.add("tank/a", mountpoint="legacy")
+    host.write("/proc/self/mounts", "tank /tank zfs rw 0 0\ntank/a /srv zfs rw 0 0\n")
+    get = host.get
+    host.get = lambda name, key: ("-", "yes") if key == "mounted" else get(name, key)
+    assert "legacy mount" in host.refusal(GONE, allow_remove=["tank/a"])
 
 
 def test_bind_mount_through_a_link_counts(host):
