@@ -134,12 +134,12 @@ def test_backup_server_only_holds_up_the_nodes_if_it_answers_with_an_error(rack)
     site, turn = Site(rack), "Bring the guests back"
     arguments = ("--limit", "pve1,pbs1", "--timeout", "3")
     site.run("pve1", ["rm", "-f", "/etc/apt/sources.list.d/probe.list"])
-    site.run("pbs1", ["sh", "-c", "echo 'deb http://10.99.0.1:9/debian trixie main' > /etc/apt/sources.list.d/down.list"])
+    site.run(
+        "pbs1", ["sh", "-c", "echo 'deb http://10.99.0.1:9/debian trixie main' > /etc/apt/sources.list.d/down.list"]
+    )
     refused = upgrade(site, *arguments)
     refused.assert_refused("pbs1")
     assert turn not in refused.output
     rack.cut("pbs1")
     run = upgrade(site, *arguments)
     assert turn in run.output and run.recap["pbs1"]["unreachable"], run.output
-
-
