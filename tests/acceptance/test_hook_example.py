@@ -81,15 +81,18 @@ def test_plan_approval_and_run(site, hook):
 def test_drift_is_reported_repaired_and_recorded(site, hook):
     site.run("pve2", ["sed", "-i", "s/daily/weekly/", "/etc/systemd/system/log-disk-usage.timer"])
     site.run("pve3", ["umount", "/mnt/media"])
-    assert deploy(site, hook).code != 0
+    hook.with_name("plan.json").write_text("[]")
+    assert "the approved plan does not have" in deploy(site, hook).output
     assert site.play(*with_hook(hook), "-e", "pve_plan_fail=true", playbook="plan.yml").code == 2
     assert plan(site, hook) == {"pve2": ["Install its timer"], "pve3": ["Mount it"]}
     run = deploy(site, hook)
     assert run.code == 0, run.output
     assert plan(site, hook) == {}
-    history = site.play(playbook="history.yml").output
+    history = site.play(playbook="history.yml").output.replace('\\"', '"')
     print(history)
-    assert all(text in history for text in ('run "Install its timer"', "log-disk-usage.timer", 'run "Mount it"'))
+    assert all(
+        text in history for text in ('pve2: run "Install its timer"', "log-disk-usage.timer", 'pve3: run "Mount it"')
+    )
 
 
 def test_a_failure_in_the_hook_ends_the_record_of_the_run(site, hook):
