@@ -60,7 +60,9 @@ def test_the_plan_for_a_removed_qdevice_is_what_the_run_does(made: Site, tmp_pat
     before, planned = site.run("pve1", ["cat", "/etc/pve/corosync.conf"]), plan()
     assert planned == [("pve1", "set up the QDevice")]
     assert site.run("pve1", ["cat", "/etc/pve/corosync.conf"]) == before
-    assert plan_lines.of_run(site.converge(*QDEVICE, "-e", f"pve_plan_approved={file}").output) == planned
+    assert plan_lines.of_run(site.converge(*QDEVICE, "-e", f"pve_plan_approved={file}").output) == plan_lines.as_shown(
+        planned
+    )
     assert votes(site) == (3, 3, "Yes")
     assert plan() == []
 
