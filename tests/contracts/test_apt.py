@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph.upgrade import local as ceph_release_local
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors import ProxmoxError, Timeout
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core.wait import Deadline
-from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance import upgrade
+from ansible_collections.baremetal.proxmox.plugins.module_utils.maintenance.updates import simulation
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node import ceph_keys, commands, packages
 from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine import Machine
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.node import fake_apt
@@ -119,7 +119,7 @@ def test_upgrade_plan(apt):
     offer(apt, "pve-manager", "9.2.11", "Depends: ifupdown2", "Conflicts: os-prober")
     offer(apt, "ifupdown2", "3.3.0-1")
     apt.update()
-    plan = upgrade._planned(apt, upgrade.SIMULATE)
+    plan = simulation.simulate(apt, simulation.SIMULATE)
     steps = [("ifupdown2", None, "3.3.0-1"), ("pve-manager", "9.2.10", "9.2.11")]
     assert ([tuple(one.values()) for one in plan.packages], plan.removed) == (steps, ["os-prober"])
     written = [*(fake_apt.inst(*step) for step in steps), fake_apt.remv("os-prober", "1.81")]
@@ -134,8 +134,9 @@ def test_upgrade_that_removes_proxmox(apt):
     )
     with pytest.raises(ProxmoxError, match="would remove proxmox-ve"):
         ceph_release_local.Packages(apt.machine, 19).upgrade(apt)
+    apt.update()
     with pytest.raises(ProxmoxError, match="would remove proxmox-ve"):
-        upgrade._upgrade(apt, check=False)
+        simulation.require_harmless(apt.machine, simulation.simulate(apt, simulation.SIMULATE))
     assert apt.machine.packages(["proxmox-ve"]) == {"proxmox-ve": "8.4.0"}
 
 
