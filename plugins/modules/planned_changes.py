@@ -72,6 +72,7 @@ options:
     type: list
     elements: str
     default: []
+    version_added: 0.6.0
   return_warnings:
     description: Return warnings as RV(warned) instead of showing them, so that those of many hosts can be shown together.
     type: bool

@@ -98,6 +98,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
+        version_added: 0.6.0
         description: >-
           ZFS datasets of this node, in any of its pools. Datasets and properties that are not listed stay as they are.
         options:
@@ -119,11 +120,13 @@ argument_specs:
         type: list
         elements: str
         default: []
+        version_added: 0.6.0
         description: Absent datasets of O(pve_storage_datasets) that may be destroyed with their data and snapshots.
       pve_storage_iscsi_logins:
         type: list
         elements: dict
         default: []
+        version_added: 0.6.0
         description: iSCSI targets that this node logs in to, now and at every boot. Targets that are not listed stay as they are.
         options:
           target:
