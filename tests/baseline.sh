@@ -1,6 +1,6 @@
 #!/bin/bash
-# What an expert would type to get the cluster of `make demo`, by ssh, and in parallel wherever Proxmox VE allows it. No checks,
-# no second run. make bench compares site.yml with it.
+# What an expert would type to get the cluster and the guests of `make demo`, by ssh, and in parallel wherever Proxmox VE allows
+# it. No checks, no health monitor, no second run. make bench compares site.yml with it.
 # Usage: RACK_NAME=NAME tests/baseline.sh, on a bare rack
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -10,13 +10,15 @@ found = json.load(sys.stdin)
 hosts, common = found["_meta"]["hostvars"], found["all"]["vars"]
 print("ssh=(ssh -i", common["ansible_ssh_private_key_file"], common["ansible_ssh_common_args"],
       "-o ControlMaster=auto -o ControlPersist=60 -o", "ControlPath=" + common["ansible_control_path_dir"] + "/%C)")
+print("identity=" + shlex.quote(common["ansible_ssh_private_key_file"]))
 print("mirror=" + shlex.quote(common["rack_repository_url"]))
 for kind in ("management", "storage", "cluster"):
     print(f"declare -A {kind}=(" + " ".join(f"[{name}]=" + one["rack_networks"][kind] for name, one in hosts.items()) + ")")
 ')"
 nodes=(pve1 pve2 pve3)
 on() { local host=$1; shift; "${ssh[@]}" "root@${management[$host]}" "$@"; }
-all() { local jobs=() host; for host in "${nodes[@]}"; do on "$host" "${@//HOST/$host}" & jobs+=($!); done; for job in "${jobs[@]}"; do wait "$job"; done; }
+finish() { local job; for job in "$@"; do wait "$job"; done; }
+all() { local jobs=() host; for host in "${nodes[@]}"; do on "$host" "${@//HOST/$host}" & jobs+=($!); done; finish "${jobs[@]}"; }
 # await SECONDS_BETWEEN HOST COMMAND
 await() {
   local end=$((SECONDS + 300)) said
@@ -71,7 +73,7 @@ for host in "${nodes[@]}"; do
   own=${interfaces/CLUSTER/${cluster[$host]}}; own=${own/STORAGE/${storage[$host]}}; own=${own/MANAGEMENT/${management[$host]}}
   on "$host" "cat > /etc/network/interfaces; ifreload -a" <<< "${own/GATEWAY/${management[$host]%.*}.1}" & network+=($!)
 done
-for job in "${network[@]}"; do wait "$job"; done
+finish "${network[@]}"
 step network
 
 names=$(for host in "${nodes[@]}"; do echo "${management[$host]} $host"; done)
@@ -79,7 +81,7 @@ all "$install; sed -i '/^127.0.1.1/d' /etc/hosts; echo '$names' >> /etc/hosts
   echo '$source/pve trixie pve-no-subscription' > /etc/apt/sources.list.d/pve.list
   echo '$source/ceph-squid trixie no-subscription' > /etc/apt/sources.list.d/ceph.list
   apt-get update; apt-get full-upgrade -y
-  apt-get install -y proxmox-ve postfix open-iscsi chrony ceph ceph-common ceph-fuse ceph-mds ceph-volume gdisk nvme-cli
+  apt-get install -y proxmox-ve postfix open-iscsi chrony unattended-upgrades ceph ceph-common ceph-fuse ceph-mds ceph-volume gdisk nvme-cli
   rm -f /etc/apt/sources.list.d/pve-enterprise.sources
   ln -sf /usr/share/zoneinfo/Europe/Vienna /etc/localtime
   echo 'server ${management[pve1]%.*}.1 iburst' > /etc/chrony/sources.d/rack.sources; systemctl restart chrony
@@ -99,10 +101,46 @@ done
 rm "$key" "$key.pub"
 step cluster
 
+all "mkdir -p /srv/backup /srv/guests; echo '$(< "$identity.pub")' > /root/guests.pub"
+on pve1 "pvesm add dir guests --path /srv/guests --content images,rootdir"
+
+subnet=${management[pve1]%.*}
+card() { echo "name=eth0,bridge=vmbr0,ip=$subnet.$1/24,gw=$subnet.1"; }
+# container NODE VMID NAME LAST_BYTE [COMMANDS_IN_IT]
+container() {
+  on "$1" "pct create $2 local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst --hostname $3 --rootfs guests:2 --memory 256 \
+    --net0 $(card "$4") --ssh-public-keys /root/guests.pub --unprivileged 1 --features nesting=1 --onboot 1 --start 1" >/dev/null
+  [ -n "${5-}" ] || return 0
+  await 0.5 "$1" "pct exec $2 -- apt-get update -o APT::Update::Error-Mode=any"
+  on "$1" "pct exec $2 -- env DEBIAN_FRONTEND=noninteractive sh -e >/tmp/guest$2.log 2>&1" <<< "$5"
+}
+# resolver OWN_BYTE PEER_BYTE PRIORITY
+resolver() {
+  echo "apt-get install -y unbound keepalived </dev/null
+    printf '%s\n' 'vrrp_instance dns {' 'state BACKUP' nopreempt 'interface eth0' 'virtual_router_id 110' 'priority $3' \
+      'unicast_src_ip $subnet.$1' 'unicast_peer {' $subnet.$2 '}' 'virtual_ipaddress {' $subnet.110 '}' '}' \
+      > /etc/keepalived/keepalived.conf
+    systemctl restart keepalived"
+}
+template_and_clone() {
+  container pve3 900 golden 130 'apt-get install -y tree </dev/null'
+  on pve3 "set -e; pct shutdown 900; pct template 900; pct clone 900 124 --hostname wiki --full 1
+    pct set 124 --net0 $(card 124); pct start 124" >/dev/null
+}
+container pve1 120 dns1 120 "$(resolver 120 121 200)" & guests=($!)
+container pve2 121 dns2 121 "$(resolver 121 120 150)" & guests+=($!)
+container pve3 122 proxy 122 & guests+=($!)
+container pve1 123 git 123 & guests+=($!)
+container pve2 125 metrics 125 & guests+=($!)
+template_and_clone & guests+=($!)
+on pve2 "qm create 130 --name build --cores 2 --memory 1024 --scsi0 guests:8 --net0 virtio,bridge=vmbr0 --tags build" \
+  >/dev/null & guests+=($!)
+
 tables() {
-  on pve1 "mkdir -p /srv/backup /srv/guests; exec >/tmp/tables.log 2>&1; set -e
+  on pve3 "set -e; disk=/dev/disk/by-id/scsi-0RACK_DISK_pve3-disk3; mkfs.ext4 -q \$disk; mkdir -p /mnt/pve/scratch
+    mount \$disk /mnt/pve/scratch; pvesm add dir scratch --path /mnt/pve/scratch --is_mountpoint 1 --nodes pve3"
+  on pve1 "exec >/tmp/tables.log 2>&1; set -e
     pvesm add dir backup --path /srv/backup --content backup --prune-backups keep-daily=7,keep-weekly=4
-    pvesm add dir guests --path /srv/guests --content images,rootdir
     pveum role add Operator --privs VM.Audit,VM.Console,VM.PowerMgmt,VM.Backup
     pveum role add Terraform --privs Datastore.AllocateSpace,Datastore.Audit,VM.Allocate,VM.Audit,VM.Clone,VM.PowerMgmt
     pveum group add operators; pveum user add alice@pve --groups operators; pveum user add terraform@pve
@@ -115,7 +153,7 @@ tables() {
     pvesh create /cluster/notifications/endpoints/sendmail --name operators --mailto ops@example.org
     pvesh create /cluster/notifications/matchers --name trouble --match-severity warning,error --target operators
     for node in pve1 pve2 pve3; do pvesh set /nodes/\$node/config --description rack; done
-    for guest in 110 111; do qm create \$guest --name vm\$guest --memory 128; done
+    for guest in 110 111; do qm create \$guest --name vm\$guest --memory 128 --net0 virtio,bridge=vmbr0; done
     for guest in 110 111; do pvesh create /cluster/ha/resources --sid vm:\$guest --state stopped --max_restart 2; done
     pvesh create /cluster/ha/rules --rule front --type node-affinity --resources vm:110 --nodes pve1,pve2
     pvesh create /cluster/ha/rules --rule separate --type resource-affinity --resources vm:110,vm:111 --affinity negative"
@@ -139,11 +177,14 @@ on pve1 "pveceph pool create vms --pg_num 32 --pg_autoscale_mode on --add_storag
   pveceph fs create --name cephfs --pg_num 16 --add-storage 1" >/dev/null
 step 'pools and file systems'
 
-wait $tables
-wait $backup
+finish $tables $backup
+on pve1 "qm set 110 --scsi0 vms:0.0625; qm set 111 --scsi0 vms:0.0625" >/dev/null
 on pve1 "pvesm add pbs pbs --server ${storage[pbs1]} --datastore store1 --username 'rack@pbs!pbs' --password $(on pbs1 cat /root/token) \
     --fingerprint $(on pbs1 cat /root/fingerprint) --encryption-key autogen >/dev/null
   pvesh create /cluster/backup --id nightly --storage pbs --all 1 --schedule 'mon..sat 21:00'
   pvesh create /cluster/backup --id weekly --storage pbs --all 1 --schedule 'sun 23:00' --mode stop"
+finish "${guests[@]}"
+await 0.5 pve1 "ping -c 1 -W 1 $subnet.110 && ping -c 1 -W 1 $subnet.124"
+step guests
 await 0.5 pve1 'health=$(ceph health); echo "$health"; [[ $health = HEALTH_OK* ]]'
 step HEALTH_OK
