@@ -120,7 +120,8 @@ class ActionModule(RecordsSteps):
             action.intent = "; ".join(map(str, call.changes or ()))
         if isinstance(action, SendsBundle):
             task.args = subjects.reduced(step.module, task.args)
-            action.send_only(step.module, subjects.code(step.module, task.args))
+            keep_bytecode = not task.check_mode and tasks.is_of_site(step, variables)
+            action.send_only(step.module, subjects.code(step.module, task.args), keep_bytecode=keep_bytecode)
         try:
             if isinstance(action, Recorded) or step.reads or (own and step.part_of):
                 answer = dict(action.run(task_vars=variables))

@@ -77,6 +77,7 @@ from ..module_utils.ceph import connection
 from ..module_utils.ceph.connection import Ceph
 from ..module_utils.ceph.health import REQUIREMENTS, CephWait, checks, key_advice
 from ..module_utils.core.errors import Timeout
+from ..module_utils.core.prepared import PreparedModule
 from ..module_utils.core.wait import Deadline
 
 
@@ -102,7 +103,7 @@ def wait(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
 
 def run(connect: Callable[[AnsibleModule], Ceph | None] = Ceph.from_module) -> None:
     names = {"type": "list", "elements": "str", "default": []}
-    module = AnsibleModule(
+    module = PreparedModule(
         argument_spec={
             "accept": names,
             "require": {**names, "choices": list(REQUIREMENTS)},

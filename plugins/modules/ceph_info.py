@@ -62,6 +62,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.ceph import info
 from ..module_utils.core import errors
+from ..module_utils.core.prepared import PreparedModule
 from ..module_utils.node.machine import Machine
 
 if TYPE_CHECKING:
@@ -84,7 +85,7 @@ def gather(module: AnsibleModule) -> dict[str, object]:
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec={"timeout": {"type": "int", "default": 15}}, supports_check_mode=True)
+    module = PreparedModule(argument_spec={"timeout": {"type": "int", "default": 15}}, supports_check_mode=True)
     errors.run(module, gather)
 
 

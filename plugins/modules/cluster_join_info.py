@@ -96,6 +96,7 @@ from ..module_utils.api.session import local_ticket
 from ..module_utils.cluster.membership import read_membership
 from ..module_utils.cluster.peer import join_info
 from ..module_utils.core import errors
+from ..module_utils.core.prepared import PreparedModule
 from ..module_utils.node.machine import Machine, require_root
 
 
@@ -112,7 +113,7 @@ def main_info(module: AnsibleModule) -> dict[str, Any]:
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = PreparedModule(
         argument_spec={"joining": {"type": "list", "elements": "str", "default": []}}, supports_check_mode=True
     )
     errors.run(module, main_info)

@@ -253,6 +253,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.core import errors
+from ..module_utils.core.prepared import PreparedModule
 from ..module_utils.node.hardware.devices import Devices
 from ..module_utils.node.hardware.facts import PARTS, read_facts
 from ..module_utils.node.machine import Machine, require_root
@@ -266,7 +267,7 @@ def main_facts(module: AnsibleModule) -> dict[str, Any]:
 
 def main() -> None:
     parts = list(PARTS)
-    module = AnsibleModule(
+    module = PreparedModule(
         argument_spec={"gather": {"type": "list", "elements": "str", "choices": parts, "default": parts}},
         supports_check_mode=True,
     )

@@ -461,6 +461,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.cluster.membership import await_quorum, cluster_info, corosync_status
 from ..module_utils.core import errors
+from ..module_utils.core.prepared import PreparedModule
 from ..module_utils.lease import losses
 from ..module_utils.lease.record import Record
 from ..module_utils.node import ceph_keys, fstab, notify_worker, secure_boot, shutdown_record
@@ -583,7 +584,7 @@ def _api(module: AnsibleModule, machine: Machine, asked: set[str]) -> dict[str, 
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = PreparedModule(
         argument_spec={
             "gather": {
                 "type": "list",

@@ -83,6 +83,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.api.backup_storage import login_state
 from ..module_utils.api.client import Client, local_session
 from ..module_utils.core import errors
+from ..module_utils.core.prepared import PreparedModule
 
 CONFIG_SPEC = {
     "storage": {"type": "str", "required": True},
@@ -94,7 +95,7 @@ CONFIG_SPEC = {
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = PreparedModule(
         argument_spec={"config": {"type": "list", "elements": "dict", "required": True, "options": CONFIG_SPEC}},
         supports_check_mode=True,
     )

@@ -23,9 +23,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 from urllib.parse import quote
 
-from ansible.module_utils.basic import AnsibleModule
-
 from .parsers import tidied
+from .prepared import PreparedModule
 from .url_secrets import STARS, is_url_key, mask_text, mask_values, stars, webhook_secrets
 
 HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
@@ -39,16 +38,6 @@ _BEFORE, _AFTER = rf"[^{_END}]*", rf"(?:[^{_END}.]|\.(?=[^{_END}]))*"
 _VALUE = r"""((?i:\b(?:password|passphrase|secret|token|key)\s+)|(?<=['"`=:/@,])){}(?=['"`=:/@,;&.\s]|$)"""
 
 Spec = Mapping[str, Mapping[str, Any]]
-
-
-class PreparedModule(AnsibleModule):
-    def _load_params(self) -> None:
-        """Ansible has no public hook between reading the options and checking and logging them."""
-        super()._load_params()
-        self.prepare()
-
-    def prepare(self) -> None:
-        """Adjust C(params), which are still as the user wrote them."""
 
 
 class Module(PreparedModule):

@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 from ansible.module_utils.basic import AnsibleModule
 
 from . import masking
+from .prepared import PreparedModule
 
 Result = Mapping[str, Any]
 
@@ -58,7 +59,7 @@ class Operation(ABC):
         options = self.module_options()
         if self.has_secrets:
             return masking.Module(no_log=True, **options)
-        return AnsibleModule(**options)
+        return PreparedModule(**options)
 
     def run(self) -> None:
         # a comparison is sent without it (shipping/subjects.py)

@@ -13,6 +13,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..core import masking
 from ..core.operation import Operation
+from ..core.prepared import PreparedModule
 
 
 class TakesVmids(Operation):
@@ -23,7 +24,7 @@ class TakesVmids(Operation):
     def make_module(self) -> AnsibleModule:
         shared = self.shared
 
-        class Expanding(masking.PreparedModule):
+        class Expanding(PreparedModule):
             def prepare(self) -> None:
                 if self.params.get("guests") is not None:
                     defaults = {name: self.params[name] for name in shared if self.params.get(name) is not None}

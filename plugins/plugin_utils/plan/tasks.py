@@ -37,6 +37,11 @@ class Task:
     notes: list[str]
 
 
+def is_of_site(step: Step, variables: Data) -> bool:
+    """Return whether site.yml runs the step. plan.yml has the same comparison and checks."""
+    return bool(variables.get(SITE) or step.phase is comparison.PHASE) and not variables.get("__pve_planning")
+
+
 def _is_left_out(run: Run, phase: Phase) -> bool:
     """By a run of site.yml or guest.yml that is limited to guests. Other playbooks must not skip their steps."""
     if not selection.excludes(run.own, phase):

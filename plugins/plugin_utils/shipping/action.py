@@ -19,27 +19,28 @@ from ..common.turns import TakesTurns
 from ..common.untrusted_results import WithoutFacts
 from ..history.actions import Recorded
 from . import bundle
+from .launcher import BUNDLE, NOT_UNPACKED
 
 
 class SendsBundle(ActionBase):
-    _bundle = ""
+    _bundle: Mapping[str, object] | None = None
 
-    def send_only(self, module: str, files: Mapping[str, str]) -> None:
+    def send_only(self, module: str, files: Mapping[str, str], *, keep_bytecode: bool) -> None:
         """Without this call, Ansible sends the module with all that it could import."""
-        file = bundle.write(Path(constants.DEFAULT_LOCAL_TMP, "bundles"), module, files)
-        self._shared_loader_obj.module_loader.add_directory(str(file.parent))
-        self._bundle = file.stem
+        launcher = bundle.write_launcher(Path(constants.DEFAULT_LOCAL_TMP, "launcher"))
+        self._shared_loader_obj.module_loader.add_directory(str(launcher.parent))
+        self._bundle = bundle.pack(module, files, keep_bytecode=keep_bytecode)
 
-    def _configure_module(self, module_name: str, *args: Any, **kwargs: Any) -> Any:
+    def _configure_module(self, module_name: str, module_args: Mapping[str, Any], *args: Any, **kwargs: Any) -> Any:
         """The arguments are complete by now, so the module has its usual name in messages and in the journal."""
         if self._bundle and module_name == self._task.action:
-            module_name = f"ansible.legacy.{self._bundle}"
-        return super()._configure_module(module_name, *args, **kwargs)
+            module_name, module_args = f"ansible.legacy.{bundle.LAUNCHER}", {**module_args, BUNDLE: self._bundle}
+        return super()._configure_module(module_name, module_args, *args, **kwargs)
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         result = super()._execute_module(*args, **kwargs)
-        if self._bundle and result.get(bundle.NOT_UNPACKED):
-            self._bundle = ""
+        if self._bundle and result.get(NOT_UNPACKED):
+            self._bundle = None
             result = super()._execute_module(*args, **kwargs)
         return dict(result)
 

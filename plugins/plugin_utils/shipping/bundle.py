@@ -2,77 +2,39 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Writes a module with the files that it needs as one file, which Ansible runs like any module of a C(library).
+"""Packs a module with the files that it needs as an option for C(launcher.py), which Ansible runs like a module of a C(library).
 
-On the host, it unpacks them into a temporary directory: Python compiles a file there once, and one in a ZIP file twice.
+Ansible parses all that a module imports, once for each name of a module. With one launcher, it does that once in a run.
 """
 
 from __future__ import annotations
 
-import hashlib
+import base64
+import json
 import os
+import zlib
 from collections.abc import Mapping
 from pathlib import Path
 
-from . import sources
-
-# The key in the result of a host that has no space for the files. Nothing has run then.
-NOT_UNPACKED = "not_unpacked"
+LAUNCHER = "baremetal_proxmox_launcher"
 # Ansible names a module's ZIP file after this part of its path
 _LIBRARY = "ansible_collections/baremetal/proxmox/plugins/modules"
-_TEMPLATE = """#!/usr/bin/python
-import atexit
-import json
-import os
-import runpy
-import shutil
-import sys
-import tempfile
-
-SOURCES = {files}
+# Twice as fast as the default, and a tenth larger
+_COMPRESSION = 3
 
 
-def shipped_by_ansible():
-    {imports}
+def pack(module: str, files: Mapping[str, str], *, keep_bytecode: bool) -> dict[str, object]:
+    """It holds code only, no arguments."""
+    packed = zlib.compress(json.dumps(files).encode(), _COMPRESSION)
+    return {"module": module, "files": base64.b64encode(packed).decode(), "keep_bytecode": keep_bytecode}
 
 
-def unpack():
-    directory = tempfile.mkdtemp(prefix="ansible_baremetal_proxmox_")
-    atexit.register(shutil.rmtree, directory, ignore_errors=True)
-    for name, text in SOURCES.items():
-        path = os.path.join(directory, "baremetal_proxmox", *name.split(".")) + ".py"
-        os.makedirs(os.path.dirname(path), exist_ok=True)
-        with open(path, "w", encoding="utf-8") as file:
-            file.write(text)
-    return directory
-
-
-try:
-    sys.path.insert(0, unpack())
-except OSError as error:
-    print(json.dumps(dict(failed=True, msg=str(error), {not_unpacked}=True)))
-    sys.exit(1)
-sys.dont_write_bytecode = True
-runpy.run_module("baremetal_proxmox.modules.{module}", run_name="__main__")
-"""
-
-
-def text(module: str, files: Mapping[str, str]) -> str:
-    """Return the source of the bundle. It holds code only, no arguments."""
-    imports = "\n    ".join(sources.ansible_imports(files.values()))
-    packed = {"__init__": "", **files}
-    return _TEMPLATE.format(module=module, files=ascii(packed), imports=imports, not_unpacked=NOT_UNPACKED)
-
-
-def write(directory: Path, module: str, files: Mapping[str, str]) -> Path:
-    """Return the file, whose name follows from its content. Several workers may write the same one."""
-    content = "\0".join([_TEMPLATE, *files, *files.values()]).encode()
-    name = f"{module}_{hashlib.sha256(content).hexdigest()[:16]}"
-    # a directory for each, because Ansible lists a library only once
-    file = directory / name / _LIBRARY / f"{name}.py"
+def write_launcher(directory: Path) -> Path:
+    """Return the file. Several workers may write it at once."""
+    file = directory / _LIBRARY / f"{LAUNCHER}.py"
     if not file.exists():
         file.parent.mkdir(parents=True, exist_ok=True)
         partial = directory / f"{os.getpid()}.part"
-        partial.write_text(text(module, files), encoding="ascii")
+        partial.write_bytes(b"#!/usr/bin/python\n" + Path(__file__).with_name("launcher.py").read_bytes())
         partial.replace(file)
     return file

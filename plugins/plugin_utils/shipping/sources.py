@@ -18,7 +18,6 @@ _PLUGINS = Path(__file__).parents[2]
 # Only imported under TYPE_CHECKING
 TYPES = "module_utils.node.answer"
 _OWN_IMPORT = re.compile(r"from (\.+)([\w.]*) import (\([^)]*\)|.*)")
-_ANSIBLE_IMPORT = re.compile(r"from ansible\.module_utils[\w.]* import (?:\([^)]*\)|.*)")
 _DOCUMENTATION = re.compile(
     r'(\n(?:DOCUMENTATION|EXAMPLES|RETURN|    (?:documentation|examples|returns)) = )r?"""(.*?)"""', re.DOTALL
 )
@@ -52,11 +51,6 @@ def imports(name: str, text: str) -> Iterator[str]:
             continue
         for member in re.findall(r"\w+", re.sub(r"#.*| as \w+", "", members)):
             yield f"{place}.{member}"
-
-
-def ansible_imports(texts: Iterable[str]) -> list[str]:
-    """Return the statements that import Ansible's own module_utils."""
-    return sorted({statement for text in texts for statement in _ANSIBLE_IMPORT.findall(text)})
 
 
 def without_documentation(text: str) -> str:
