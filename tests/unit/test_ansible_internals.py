@@ -118,7 +118,7 @@ def test_step_sends_a_bundle_and_the_whole_module_if_that_does_not_fit(tmp_path)
     python = tmp_path / "python"
     python.write_text(
         f"""#!/bin/sh
-grep -o 'plugins.modules.node_info[_0-9a-f]*' | head -1 >> {tmp_path}/sent
+grep -o -E 'plugins.modules.(node_info|baremetal_proxmox_launcher)' | head -1 >> {tmp_path}/sent
 [ "$(wc -l < {tmp_path}/sent)" = 1 ] && echo '{{"failed": true, "not_unpacked": true}}' || echo '{{"node": {{}}}}'
 """
     )
@@ -133,7 +133,7 @@ grep -o 'plugins.modules.node_info[_0-9a-f]*' | head -1 >> {tmp_path}/sent
     command = ["ansible-playbook", str(tmp_path / "play.yml")]
     done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert re.fullmatch(r"\S+node_info_\w{16}\n\S+node_info\n", (tmp_path / "sent").read_text())
+    assert re.fullmatch(r"\S+_launcher\n\S+node_info\n", (tmp_path / "sent").read_text())
 
 
 def test_neither_python_nor_ansible_is_patched():

@@ -11,18 +11,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...cluster.membership import parse_json
 from ...guests.guest import Guest
 from ...guests.values import get_switch
-from ...node.machine import Machine
 from ..rows.guests import Down
 from .states import STARTS, last_power_task
 from .survey import Survey
-
-
-def may_have_offline_nodes(machine: Machine) -> bool:
-    members = parse_json(machine.read("/etc/pve/.members")).get("nodelist") or {}
-    return not all(one.get("online") for one in members.values())
 
 
 def read(survey: Survey) -> Iterator[Down]:

@@ -24,7 +24,7 @@ _survey = lru_cache(maxsize=1)(Survey)
 @SOURCES.add("guests-down", Down, on=Machines.CLUSTER)
 def down_with_nodes(probe: Probe) -> Readings:
     # without the API, because the watch takes this reading in each round
-    if down.may_have_offline_nodes(probe.machine):
+    if probe.may_have_offline_nodes:
         yield from down.read(_survey(probe))
 
 

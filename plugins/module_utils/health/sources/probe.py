@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, cast
 from ...api import status
 from ...api.client import Client
 from ...api.product import BACKUP_SERVER, VIRTUAL_ENVIRONMENT, Product
+from ...cluster.membership import parse_json
 from ...core.errors import ProxmoxError
 from ...node.machine import Machine
 from .. import capacity
@@ -94,10 +95,20 @@ class Probe:
         """Return one of the parts of node_info that come from the API."""
         return cast("NodeInfo", status.READERS[part](self.client, self.name))
 
+    @property
+    def may_have_offline_nodes(self) -> bool:
+        members = parse_json(self.machine.read("/etc/pve/.members")).get("nodelist") or {}
+        return not all(one.get("online") for one in members.values())
+
     @cached_property
     def resources(self) -> list[capacity.Row]:
-        """The last status of an offline node's guests is still in them."""
-        return list(self.client.get("/cluster/resources"))
+        """The last status of an offline node's guests is still in them.
+
+        Only the watch needs the rows of storages, and those of nodes only matter if one is offline.
+        """
+        if self.is_watch or self.may_have_offline_nodes:
+            return list(self.client.get("/cluster/resources"))
+        return list(self.client.get("/cluster/resources", type="vm"))
 
     @cached_property
     def definitions(self) -> dict[str, Data]:

@@ -5,18 +5,14 @@
 """A host gets all the code that its call needs, and little else."""
 
 import ast
-import json
-import os
-import resource
-import subprocess
-import sys
+import re
 from pathlib import Path
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.alerts import watch_setup
 from ansible_collections.baremetal.proxmox.plugins.module_utils.operations import planned
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources import batch
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import bundle, sources, subjects
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import launcher, sources, subjects
 
 PLUGINS = Path(sources.__file__).parents[2]
 # Roughly what the hosts of the demo compare, apart from its first node
@@ -75,18 +71,18 @@ def test_text_search_finds_the_same_imports_as_python():
     # a bundle has none of them
     assert {file.read_text() for file in files if file.stem == "__init__"} == {""}
     texts = {".".join(file.relative_to(PLUGINS).with_suffix("").parts): file.read_text() for file in files}
+    shipped = set(re.findall(r"(?m)^ *(?:from|import) (ansible\S+)", Path(launcher.__file__).read_text()))
     for name, whole in texts.items():
         text = sources.without_documentation(whole)
         assert text.count("\n") == whole.count("\n")
-        own, of_ansible = set(), set()
+        own = set()
         for node in statements(ast.parse(text)):
             if isinstance(node, ast.ImportFrom) and node.level:
                 place = ".".join(filter(None, [*name.split(".")[: -node.level], node.module]))
                 own |= {place} if place in texts else {f"{place}.{one.name}" for one in node.names}
             elif isinstance(node, (ast.Import, ast.ImportFrom)) and ast.unparse(node).split()[1].startswith("ansible"):
-                of_ansible.add(ast.unparse(node))
+                assert ast.unparse(node).split()[1] in shipped, name
         assert set(sources.imports(name, text)) == own <= texts.keys(), name
-        assert {ast.unparse(ast.parse(one)) for one in sources.ansible_imports([text])} == of_ansible, name
 
 
 def test_programs_that_modules_install_arrive_unchanged():
@@ -96,34 +92,3 @@ def test_programs_that_modules_install_arrive_unchanged():
     for path in (*watch, "node/file_backup_runner.py", "network/guard.py"):
         name = path.removesuffix(".py").replace("/", ".")
         assert files[f"module_utils.{name}"] == (PLUGINS / "module_utils" / path).read_text()
-
-
-def test_changed_code_gets_another_name(tmp_path):
-    """Ansible knows a module by its name."""
-    first, same, other = (bundle.write(tmp_path, "vm", {"modules.vm": text}) for text in ("a", "a", "b"))
-    assert first == same and first.name != other.name
-
-
-def run_bundle(tmp_path, **options):
-    file = bundle.write(tmp_path, "planned_changes", plan_code())
-    (tmp_path / "host").mkdir()
-    done = subprocess.run(
-        [sys.executable, str(file)],
-        input=json.dumps({"ANSIBLE_MODULE_ARGS": {"steps": [{"step": "one", "work": ["paint it"]}]}}),
-        env={**os.environ, "TMPDIR": str(tmp_path / "host"), "PYTHONDONTWRITEBYTECODE": "1"},
-        capture_output=True,
-        text=True,
-        check=False,
-        **options,
-    )
-    assert (done.stderr, list((tmp_path / "host").iterdir())) == ("", [])
-    return json.loads(done.stdout)
-
-
-def test_bundle_runs_and_leaves_nothing(tmp_path):
-    assert [line["change"] for line in run_bundle(tmp_path)["planned"]] == ["paint it"]
-
-
-def test_host_without_space_says_so_and_keeps_nothing(tmp_path):
-    result = run_bundle(tmp_path, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (1000, 1000)))
-    assert result["failed"] and result[bundle.NOT_UNPACKED]
