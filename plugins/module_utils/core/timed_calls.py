@@ -13,12 +13,14 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
+import threading
 from collections.abc import Callable
 from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
 from typing import TypeVar
 
 Result = TypeVar("Result")
+_OF_THREAD = threading.local()
 
 
 class TimedCalls:
@@ -37,11 +39,15 @@ class TimedCalls:
     def call(self, function: Callable[..., Result], path: str | Path) -> Result:
         """The result of the function, which has to be importable. Raises its OSError, or TimeoutError."""
         pipe = self._pipe = self._pipe or self._start()
-        pipe.send((function, path))
-        if not pipe.poll(self.seconds):
+        try:
+            pipe.send((function, path))
+            if not pipe.poll(self.seconds):
+                raise TimeoutError
+            done, result = pipe.recv()
+        except BaseException:
+            # the next call would get a dead child, or the answer to this one
             self._abandon()
-            raise TimeoutError
-        done, result = pipe.recv()
+            raise
         if not done:
             raise result
         return result
@@ -61,6 +67,12 @@ class TimedCalls:
         self._pipe = None
         os.kill(self._child, signal.SIGKILL)
         os.waitpid(self._child, os.WNOHANG)
+
+
+def shared_calls(seconds: float) -> TimedCalls:
+    """Return the same one within a thread, because a fork takes as long as a hundred calls."""
+    known: dict[str, TimedCalls] = vars(_OF_THREAD)
+    return known.setdefault(f"{os.getpid()} {seconds}", TimedCalls(seconds))
 
 
 def _serve(pipe: Connection) -> None:

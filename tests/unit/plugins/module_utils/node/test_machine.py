@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import hashlib
 import os
+import signal
 import ssl
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -252,7 +254,7 @@ def test_a_cluster_file_system_that_died(machine: Machine, monkeypatch: pytest.M
 
 def test_a_cluster_file_system_that_hangs(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     """As with pmxcfs stopped by a signal: nobody writes to this FIFO."""
-    monkeypatch.setattr(machine._pmxcfs, "seconds", 0.2)
+    monkeypatch.setattr(node_machine, "PMXCFS_SECONDS", 0.2)
     machine.path("/etc/pve").mkdir(parents=True)
     os.mkfifo(machine.path("/etc/pve/.members"))
     with pytest.raises(
@@ -261,6 +263,26 @@ def test_a_cluster_file_system_that_hangs(machine: Machine, monkeypatch: pytest.
         machine.read("/etc/pve/.members")
     # AnsibleModule.add_path_info looks at the file that a result names in C(path), and would hang there
     assert not {"path", "dest"} & set(raised.value.fail_args())
+
+
+def child_of_call(_path):
+    return os.getpid()
+
+
+def test_machines_share_a_child_but_threads_do_not(tmp_path):
+    def child():
+        return Machine(tmp_path)._call(child_of_call, "/etc/pve/.members")
+
+    with ThreadPoolExecutor() as threads:
+        assert os.getpid() != child() == child() != threads.submit(child).result()
+
+
+def test_a_child_that_has_died_is_replaced(machine):
+    os.kill(machine._call(child_of_call, "/etc/pve/.members"), signal.SIGKILL)
+    with pytest.raises((EOFError, OSError)):
+        machine._call(child_of_call, "/etc/pve/.members")
+    write(machine, "/etc/pve/.members", "text")
+    assert machine.read("/etc/pve/.members") == "text"
 
 
 def test_an_error_that_is_no_absence_is_not_hidden(machine: Machine) -> None:
