@@ -188,6 +188,13 @@ def test_only_nftables_needs_these_rules(warnings, variables, rules):
     assert proposed(warnings, **variables, **NFTABLES, pve_firewall_rules=rules) == []
 
 
+def test_rules_that_separate_the_nodes_are_refused_unless_that_is_allowed(warnings, tmp_path):
+    variables = options(policy_out="DROP") | NFTABLES | {"pve_firewall_state": "overridden", "pve_firewall_rules": []}
+    assert proposed(warnings, **variables, pve_firewall_allow_lockout=True) == BETWEEN_NODES
+    errors = judge(tmp_path / "hosts", {"pve_firewall_allow_lockout": False}).errors
+    assert ["the firewall drops" in one for one in errors] == [True] * len(BETWEEN_NODES)
+
+
 def test_feature_rules_keep_nodes_with_nftables_together(warnings):
     variables = options(policy_out="DROP", policy_forward="DROP") | NFTABLES | {"pve_firewall_feature_rules": True}
     assert proposed(warnings, **variables) == []

@@ -24,7 +24,7 @@ from .. import features
 from ..inventory import Host, Inventory
 from ..resources import readable
 from . import addresses
-from .firewall import NODE_OPTIONS, OPTIONS, RULES_OF_CLUSTER, STATE
+from .firewall import LOCKOUT, NODE_OPTIONS, OPTIONS, RULES_OF_CLUSTER, STATE
 
 CONNTRACK_ZONE = "PREROUTING -i fwbr+ -j CT --zone 1"
 
@@ -62,9 +62,10 @@ def _finding(host: Host, firewall: Firewall, need: traffic.Need, gap: Gap) -> Fi
     stops_ceph = need.service == traffic.CEPH and host.get(STATE) != "merged" and _ignores_monitors(firewall)
     # with merged, the cluster may have rules that the inventory does not list. The modules see those.
     stops_cluster = need.only == "out" and host.get(STATE) != "merged" and host.get(RULES_OF_CLUSTER) is not None
+    is_refused = stops_ceph or (stops_cluster and not host.get(LOCKOUT))
     place = host.place(OPTIONS).inside("enable")
     problem = f"the firewall drops {need.feature}{gap.blocker}"
-    return place.finding(problem, hint, warning=not (stops_ceph or stops_cluster))
+    return place.finding(problem, hint, warning=not is_refused)
 
 
 def _ignores_monitors(firewall: Firewall) -> bool:
