@@ -149,10 +149,10 @@
                 loop_var: __pve_hook
                 label: "{{ __pve_hook.name }}"
 
-        - name: Run their handlers in check mode
+        - name: Run the handlers of the hooks in check mode
           ansible.builtin.meta: flush_handlers
 
-        - name: Collect their results
+        - name: Collect the results of the hooks
           baremetal.proxmox.step: {name: hook_preview.outcomes}
           register: __pve_hook_preview_outcomes
       rescue:

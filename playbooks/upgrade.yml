@@ -76,7 +76,7 @@
       any_errors_fatal: false
       register: __pve_upgrade_others
 
-    - name: Stop if one of them cannot be upgraded
+    - name: Stop if a backup server or gateway cannot be upgraded
       baremetal.proxmox.step: {name: upgrade_plan.failures}
       run_once: true
 

@@ -75,8 +75,8 @@ THEIRS = {
         "netif": {"net0": "name=eth0,bridge=vmbr0,ip=dhcp"},
     }
 }
-# 0.4.0
-RELEASE = "d2fa45c7"
+# 0.5.0
+RELEASE = "5655a062"
 ROUNDS = 5
 DRIFT = {
     "sysctl": "sed -i 's/= 600/= 601/' /etc/sysctl.d/zz-baremetal-proxmox.conf",
@@ -182,14 +182,14 @@ def many_guests(bench: Site) -> None:
     row("ratio run without changes, 500 guests / 50", f"{seconds[500] / seconds[50]:.2f}")
 
 
-def against_ping(bench: Site, what: str, drift: str = "") -> None:
+def against_ping(bench: Site, what: str, drift: str = "", playbook: str = "site.yml") -> None:
     """Pings and runs take turns, because the speed of a shared machine changes within minutes."""
     pings, runs = [], []
     for _time in range(ROUNDS):
         if drift:
             bench.run("pve1", ["sh", "-ec", drift])
         pings.append(timed(lambda: ansible(bench, "all", "-m", "ping")))
-        runs.append(timed(bench.converge))
+        runs.append(timed(lambda: bench.converge(playbook=playbook)))
     ping, seconds = statistics.median(pings), statistics.median(runs)
     row(f"ratio run {what} / ping ({seconds:.1f} s / {ping:.2f} s)", f"{seconds / ping:.1f}")
 
@@ -288,6 +288,7 @@ def main() -> None:
             seconds = min(timed(lambda: bench.play(playbook=f"{phase}.yml")) for _time in range(3))  # noqa: B023
             row(f"{phase}.yml alone, no change (best of three)", f"{seconds:.1f} s")
         against_ping(bench, "without changes")
+        against_ping(bench, "of plan.yml", playbook="plan.yml")
         against_release(bench)
         planned_hook(bench)
         for what, drift in DRIFT.items():

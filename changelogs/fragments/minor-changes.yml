@@ -1,6 +1,9 @@
 ---
 minor_changes:
   - >-
+    Runs need less CPU time on the controller and the hosts. ``site.yml`` keeps compiled code in
+    ``/run/baremetal-proxmox-bytecode`` on each host. ``plan.yml`` uses it, but does not write it.
+  - >-
     Health checks - find unconfigured packages, nodes with different versions, and volumes that no guest owns. They say why a
     storage is inactive, and ``verify.yml`` also shows its warnings when it fails.
   - >-
