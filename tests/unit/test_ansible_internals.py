@@ -136,6 +136,21 @@ grep -o -E 'plugins.modules.(node_info|baremetal_proxmox_launcher)' | head -1 >>
     assert re.fullmatch(r"\S+_launcher\n\S+node_info\n", (tmp_path / "sent").read_text())
 
 
+@pytest.mark.parametrize("delegated", [{}, {"delegate_to": "other"}], ids=["own", "delegated"])
+def test_step_starts_again_with_the_python_that_has_rados(tmp_path, delegated):
+    python = tmp_path / "python"
+    python.write_text("""#!/bin/sh\ncat > /dev/null\necho '{"failed": true, "other_python": true}'\n""")
+    python.chmod(0o755)
+    own = f"ansible_connection=local ansible_pipelining=true ansible_python_interpreter={python}"
+    (tmp_path / "hosts").write_text(f"first {own}\nother {own}\n")
+    step = {"baremetal.proxmox.step": {"name": "ceph.read"}, "register": "answer", **delegated}
+    play = {"hosts": "first", "gather_facts": False, "tasks": [{**step, "failed_when": "'node' not in answer"}]}
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    command = ["ansible-playbook", "-i", str(tmp_path / "hosts"), str(tmp_path / "play.yml")]
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
 def test_neither_python_nor_ansible_is_patched():
     patches = re.compile(r"meta_path|zipimport|\bgc\.|_low_level_execute_command")
     plugins = Path(__file__).parents[2] / "plugins"

@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
 PYTHON = "/usr/bin/python3"
+# The key in the result of a bundle that has to start again with PYTHON
+OTHER_PYTHON = "other_python"
 
 # As check_ceph_installed in PVE/Ceph/Tools.pm: dpkg unpacks the programs before the installation is complete.
 _PROGRAMS = ("/usr/bin/ceph", "/usr/bin/ceph-mon")
@@ -196,6 +198,10 @@ def _respawn(module: AnsibleModule) -> None:
             "Python on this node cannot connect to Ceph: no module named rados.",
             hint="Install the package python3-rados.",
         )
+    if __name__.startswith("baremetal_proxmox."):
+        # respawn_module blocks if the options exceed the buffer of a pipe, and a bundle is among them (shipping/action.py)
+        sys.stdout.write(json.dumps({"failed": True, "msg": f"This step needs {PYTHON}.", OTHER_PYTHON: True}))
+        raise SystemExit(1)
     respawn_module(PYTHON)
 
 

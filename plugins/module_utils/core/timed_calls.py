@@ -13,14 +13,12 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
-import threading
 from collections.abc import Callable
 from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
-from typing import TypeVar
+from typing import ClassVar, TypeVar
 
 Result = TypeVar("Result")
-_OF_THREAD = threading.local()
 
 
 class TimedCalls:
@@ -69,10 +67,26 @@ class TimedCalls:
         os.waitpid(self._child, os.WNOHANG)
 
 
-def shared_calls(seconds: float) -> TimedCalls:
-    """Return the same one within a thread, because a fork takes as long as a hundred calls."""
-    known: dict[str, TimedCalls] = vars(_OF_THREAD)
-    return known.setdefault(f"{os.getpid()} {seconds}", TimedCalls(seconds))
+class SharedCalls:
+    """Uses the child of an earlier one that is idle, because a fork takes as long as a hundred calls."""
+
+    # By process: a fork must not use the children of its parent
+    _idle: ClassVar[dict[int, list[TimedCalls]]] = {}
+
+    def __init__(self, seconds: float) -> None:
+        self.seconds = seconds
+
+    def call(self, function: Callable[..., Result], path: str | Path) -> Result:
+        idle = self._idle.setdefault(os.getpid(), [])
+        try:
+            calls = idle.pop()
+        except IndexError:
+            calls = TimedCalls(self.seconds)
+        calls.seconds = self.seconds
+        try:
+            return calls.call(function, path)
+        finally:
+            idle.append(calls)
 
 
 def _serve(pipe: Connection) -> None:

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from ..core.errors import CliError, InputError, NotInstalled, ProxmoxError
-from ..core.timed_calls import shared_calls
+from ..core.timed_calls import SharedCalls
 from . import commands
 from .certificates import fingerprint, served_file
 
@@ -90,6 +90,7 @@ class Machine:
     def __init__(self, root: str | Path = "/", cli: commands.Cli | None = None) -> None:
         self.root = Path(root)
         self.cli = cli or commands.Cli()
+        self._pmxcfs = SharedCalls(PMXCFS_SECONDS)
 
     def path(self, absolute: str) -> Path:
         return self.root / absolute.lstrip("/")
@@ -129,9 +130,9 @@ class Machine:
         if not absolute.startswith(THROUGH_PMXCFS):
             return function(self.path(absolute))
         try:
-            return shared_calls(PMXCFS_SECONDS).call(function, self.path(absolute))
+            return self._pmxcfs.call(function, self.path(absolute))
         except TimeoutError as error:
-            raise Hangs(absolute, PMXCFS_SECONDS) from error
+            raise Hangs(absolute, self._pmxcfs.seconds) from error
 
     @functools.cached_property
     def hostname(self) -> str:

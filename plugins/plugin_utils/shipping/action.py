@@ -13,17 +13,20 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 
+from ...module_utils.ceph.connection import OTHER_PYTHON, PYTHON
 from ..common.progress import ShowsProgress
 from ..common.runs import PartOfRun
 from ..common.turns import TakesTurns
 from ..common.untrusted_results import WithoutFacts
 from ..history.actions import Recorded
+from ..phases.context import Data
 from . import bundle
 from .launcher import BUNDLE, NOT_UNPACKED
 
 
 class SendsBundle(ActionBase):
-    _bundle: Mapping[str, object] | None = None
+    _bundle: Data | None = None
+    _needs_other_python = False
 
     def send_only(self, module: str, files: Mapping[str, str], *, keep_bytecode: bool) -> None:
         """Without this call, Ansible sends the module with all that it could import."""
@@ -31,18 +34,29 @@ class SendsBundle(ActionBase):
         self._shared_loader_obj.module_loader.add_directory(str(launcher.parent))
         self._bundle = bundle.pack(module, files, keep_bytecode=keep_bytecode)
 
-    def _configure_module(self, module_name: str, module_args: Mapping[str, Any], *args: Any, **kwargs: Any) -> Any:
+    def _configure_module(self, module_name: str, module_args: Data, task_vars: Data) -> Any:
         """The arguments are complete by now, so the module has its usual name in messages and in the journal."""
         if self._bundle and module_name == self._task.action:
             module_name, module_args = f"ansible.legacy.{bundle.LAUNCHER}", {**module_args, BUNDLE: self._bundle}
-        return super()._configure_module(module_name, module_args, *args, **kwargs)
+        if self._needs_other_python:
+            task_vars = _with_python(task_vars, PYTHON)
+        return super()._configure_module(module_name, module_args, task_vars)
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         result = super()._execute_module(*args, **kwargs)
+        if self._bundle and result.get(OTHER_PYTHON):
+            self._needs_other_python = True
+            result = super()._execute_module(*args, **kwargs)
         if self._bundle and result.get(NOT_UNPACKED):
             self._bundle = None
             result = super()._execute_module(*args, **kwargs)
         return dict(result)
+
+
+def _with_python(variables: Data, path: str) -> Data:
+    python = {"ansible_python_interpreter": path}
+    delegated = {host: {**own, **python} for host, own in variables.get("ansible_delegated_vars", {}).items()}
+    return {**variables, **python, "ansible_delegated_vars": delegated}
 
 
 class RunsOwnModule(WithoutFacts, Recorded, ShowsProgress, TakesTurns, PartOfRun, SendsBundle):

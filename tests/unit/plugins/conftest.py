@@ -17,4 +17,4 @@ class DirectCalls(TimedCalls):
 @pytest.fixture(autouse=True)
 def pmxcfs_calls(monkeypatch: pytest.MonkeyPatch) -> None:
     """A directory cannot hang, and a fork of pytest takes longer than most tests. test_machine.py keeps the fork."""
-    monkeypatch.setattr(machine, "shared_calls", DirectCalls)
+    monkeypatch.setattr(machine, "SharedCalls", DirectCalls)

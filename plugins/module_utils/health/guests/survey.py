@@ -25,9 +25,10 @@ class Survey:
 
     def __init__(self, probe: Probe) -> None:
         self.probe, self.machine, self.node = probe, probe.machine, probe.name
-        self.rows: dict[str, Data] = {str(row["vmid"]): row for row in probe.resources if row["type"] in KINDS}
+        rows = probe.list_guests_and_offline_nodes()
+        self.rows: dict[str, Data] = {str(row["vmid"]): row for row in rows if row["type"] in KINDS}
         self.guests = {vmid: Guest.from_row(self.rows[vmid]) for vmid in sorted(self.rows, key=int)}
-        self.offline = capacity.offline(probe.resources)
+        self.offline = capacity.offline(rows)
         self._texts: dict[str, str] = {}
         self._settings: dict[str, Section] = {}
 

@@ -102,12 +102,13 @@ class Probe:
 
     @cached_property
     def resources(self) -> list[capacity.Row]:
-        """The last status of an offline node's guests is still in them.
+        """The last status of an offline node's guests is still in them."""
+        return list(self.client.get("/cluster/resources"))
 
-        Only the watch needs the rows of storages, and those of nodes only matter if one is offline.
-        """
+    def list_guests_and_offline_nodes(self) -> list[capacity.Row]:
+        """Return at least these rows of C(resources). The watch needs all of them anyway."""
         if self.is_watch or self.may_have_offline_nodes:
-            return list(self.client.get("/cluster/resources"))
+            return self.resources
         return list(self.client.get("/cluster/resources", type="vm"))
 
     @cached_property

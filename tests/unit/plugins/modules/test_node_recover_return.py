@@ -167,6 +167,22 @@ def test_a_node_with_a_new_boot_disk_keeps_what_has_survived(site):
     assert site.record() == State() and resource(site, 104)["state"] == "started"
 
 
+def test_a_vm_that_does_not_fit_stays_off_when_its_node_is_back(site):
+    total = min(row["maxmem"] for row in site.send("GET", "/nodes", {}, 10))
+    site.add_vm(102, "files", "local", memory=total // 2**20 - 1)
+    site.back_up(102)
+    site.kill("pve3")
+    for file in (site.base / "pve3/var/lib/vz/images").glob("*/*"):
+        file.unlink()
+    for record in records.of_storage("local", node="pve3"):
+        records.drop(record.volid, "pve3")
+    site.answering = {"192.0.2.3"}
+    site.recover(state="rejoining", surviving_storages=["tank"], running=["102"])
+    site.set_offline()
+    (guest,) = site.recover()["guests"]
+    assert "has too little free memory" in guest["text"] and not site.runs(102)
+
+
 def test_a_node_that_never_returns_is_removed(site):
     with_failed_over_guest(site)
     site.write("nodes/pve3/qemu-server/104.conf", "name: notes\nscsi0: own:vm-104-disk-0\n", volumes=False)

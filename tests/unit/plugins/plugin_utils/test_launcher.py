@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.ceph import connection
 from ansible_collections.baremetal.proxmox.plugins.module_utils.core import prepared
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.plan import tasks
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import bundle, launcher, subjects
@@ -46,6 +47,7 @@ class Host:
             preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (largest_file, largest_file)),
             capture_output=True,
             text=True,
+            timeout=60,
             check=False,
         )
         assert (done.stderr, list(self.temporary.iterdir())) == ("", [])
@@ -82,6 +84,15 @@ def test_every_module_that_gets_a_bundle_takes_it_out_of_its_options():
     # Their own actions send them whole
     assert plain == {"prepared", "firewall_confirm", "node_network_confirm", "node_probe"}
     assert not [name for name in plain - {"prepared"} if "Bundle" in (PLUGINS / f"action/{name}.py").read_text()]
+
+
+def test_module_without_rados_leaves_its_restart_to_the_action(host):
+    """Ansible's own restart would block, because the options do not fit into a pipe."""
+    files = subjects.code("node_info", {})
+    files["modules.restart"] = (
+        "from ..module_utils.ceph import connection\nconnection.PYTHON = '/bin/true'\nconnection._respawn(None)"
+    )
+    assert host.run("restart", files)[connection.OTHER_PYTHON]
 
 
 def test_host_without_space_says_so_and_keeps_nothing(host):

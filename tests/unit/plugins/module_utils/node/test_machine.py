@@ -254,7 +254,7 @@ def test_a_cluster_file_system_that_died(machine: Machine, monkeypatch: pytest.M
 
 def test_a_cluster_file_system_that_hangs(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     """As with pmxcfs stopped by a signal: nobody writes to this FIFO."""
-    monkeypatch.setattr(node_machine, "PMXCFS_SECONDS", 0.2)
+    monkeypatch.setattr(machine._pmxcfs, "seconds", 0.2)
     machine.path("/etc/pve").mkdir(parents=True)
     os.mkfifo(machine.path("/etc/pve/.members"))
     with pytest.raises(
@@ -269,12 +269,20 @@ def child_of_call(_path):
     return os.getpid()
 
 
-def test_machines_share_a_child_but_threads_do_not(tmp_path):
+def test_machines_share_a_child_unless_it_is_busy(tmp_path):
     def child():
         return Machine(tmp_path)._call(child_of_call, "/etc/pve/.members")
 
+    (tmp_path / "etc/pve").mkdir(parents=True)
+    os.mkfifo(tmp_path / "etc/pve/slow")
     with ThreadPoolExecutor() as threads:
-        assert os.getpid() != child() == child() != threads.submit(child).result()
+        first = child()
+        assert os.getpid() != first == child() == threads.submit(child).result()
+        reading = threads.submit(Machine(tmp_path).read, "/etc/pve/slow")
+        with open(tmp_path / "etc/pve/slow", "w") as slow:
+            assert child() != first
+            slow.write("text")
+        assert reading.result() == "text"
 
 
 def test_a_child_that_has_died_is_replaced(machine):
