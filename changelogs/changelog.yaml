@@ -1140,57 +1140,57 @@ releases:
   0.5.0:
     changes:
       breaking_changes:
+      - Ceph - Warnings that do not affect redundancy, such as ``BLUESTORE_SLOW_OP_ALERT``,
+        ``RECENT_CRASH`` and overdue scrubs, no longer block maintenance or fail ``verify.yml``.
+        They are reported as warnings.
+      - Concurrent runs that configure resources take turns. The second run shows
+        who started the first, waits for its turn, and then checks its approved plan
+        again.
       - Guests are created, cloned, started, stopped and removed two at a time on
         each node. Migrations and drains follow the datacenter's ``max_workers``.
         ``pve_guest_workers`` overrides both limits, and a value of 1 restores sequential
         processing. Images are downloaded two at a time. Long operations show their
         progress.
-      - Ceph - Warnings that do not affect redundancy, such as ``BLUESTORE_SLOW_OP_ALERT``,
-        ``RECENT_CRASH`` and overdue scrubs, no longer block maintenance or fail ``verify.yml``.
-        They are reported as warnings.
+      - The preflight checks report a CD or DVD that is still a package source (``apt_cdrom``),
+        and a ``grub-pc`` whose boot disk is not set or is missing (``grub_devices``).
+        An installation or upgrade that would fail because of this GRUB setting stops
+        before it changes any package.
+      - guest_migrate, node_maintenance - detect a failing replication job before
+        the first guest stops. ``ha_resource`` warns about such a job.
+      - pve_ceph - A run stops before it creates a cluster with Ceph 19.2.6, 20.2.4
+        or later on a kernel older than 7.0, which cannot use the new keys for CephFS
+        or containers. Validation warns if ``pve_host_kernel`` pins such a kernel.
+      - pve_firewall - refuses a change that would drop the SDN or Ceph traffic of
+        running guests. To allow it, set ``pve_firewall_allow_disconnect``, or ``allow_disconnect``
+        in the firewall modules.
+      - pve_guest - If a pool, a replication job or an HA list still names a guest
+        that the run removes, the run stops before the removal instead of failing
+        after it. The run also reports backup jobs and ACL entries that refer to the
+        guest.
       - pve_guest - ``address``, ``address6`` and ``ssh_keys`` of an entry now apply
         to a VM with the ``windows-11`` or ``appliance`` preset if it has a cloud-init
         drive. The plan shows this change for existing VMs.
       - pve_guest - new clones and imported VMs get ``memory`` and ``disk`` from ``pve_guest_defaults``,
         and a new VM with options for ``scsi0`` gets the default ``disk``. Existing
         guests stay as they are.
-      - pve_firewall - refuses a change that would drop the SDN or Ceph traffic of
-        running guests. To allow it, set ``pve_firewall_allow_disconnect``, or ``allow_disconnect``
-        in the firewall modules.
+      - pve_install - validates ``pve_install_address``, ``pve_install_port`` and
+        ``pve_install_boot_port``.
+      - pve_sdn - checks the bridges, tunnels, DHCP servers and BGP sessions of every
+        node after a change, and fails if one is missing. ``verify.yml`` and the alerts
+        have the same checks, with the IDs ``vnet``, ``tunnel``, ``dhcp``, ``frr``
+        and ``bgp``.
       - sdn - names each guest that loses its VNet, uplink, tunnel, gateway, NAT or
         DHCP. If a running guest would lose one of them only because an option is
         omitted, the change is refused.
       - sdn - refuses to apply while a node has pending changes to its host network,
         instead of activating them.
-      - pve_sdn - checks the bridges, tunnels, DHCP servers and BGP sessions of every
-        node after a change, and fails if one is missing. ``verify.yml`` and the alerts
-        have the same checks, with the IDs ``vnet``, ``tunnel``, ``dhcp``, ``frr``
-        and ``bgp``.
-      - pve_guest - If a pool, a replication job or an HA list still names a guest
-        that the run removes, the run stops before the removal instead of failing
-        after it. The run also reports backup jobs and ACL entries that refer to the
-        guest.
       - vm, container, guest_restore - refuse to remove or replace a guest if another
         guest uses one of its volumes, because Proxmox would delete that volume. The
         check does not run with ``api_host``.
-      - Concurrent runs that configure resources take turns. The second run shows
-        who started the first, waits for its turn, and then checks its approved plan
-        again.
       - vm, container, guest_restore, replication_job - refuse operations that a storage
         does not support before making any change, even in check mode. Examples are
         the removal of a template with linked clones, a volume that cannot be replicated,
         and an unlimited volume on LVM.
-      - guest_migrate, node_maintenance - detect a failing replication job before
-        the first guest stops. ``ha_resource`` warns about such a job.
-      - pve_ceph - A run stops before it creates a cluster with Ceph 19.2.6, 20.2.4
-        or later on a kernel older than 7.0, which cannot use the new keys for CephFS
-        or containers. Validation warns if ``pve_host_kernel`` pins such a kernel.
-      - The preflight checks report a CD or DVD that is still a package source (``apt_cdrom``),
-        and a ``grub-pc`` whose boot disk is not set or is missing (``grub_devices``).
-        An installation or upgrade that would fail because of this GRUB setting stops
-        before it changes any package.
-      - pve_install - validates ``pve_install_address``, ``pve_install_port`` and
-        ``pve_install_boot_port``.
       bugfixes:
       - All checks, phases and reports accept the aliases that the modules accept,
         which are ``name`` for the identifier of an item and Proxmox's spelling with
@@ -1307,10 +1307,10 @@ releases:
         ``history.yml`` prints the records, and the report shows the latest runs.
         To get the ``history`` template in AWX, add ``playbooks/history.yml`` to an
         existing project, with an import of ``baremetal.proxmox.history``.'
-      - '``state: absent`` removes a single item of any resource list, in modules
-        and in the inventory. See ``docs/removing.md``.'
       - The new ``patch.yml`` playbook generates a patch that brings your inventory
         in line with manual changes to the cluster.
+      - '``state: absent`` removes a single item of any resource list, in modules
+        and in the inventory. See ``docs/removing.md``.'
       - vm, container, pve_guest - ``rebuild`` replaces a guest with a new one from
         its image or template in one run. The guest keeps its VMID, node, MAC addresses,
         pool, permissions, firewall, HA resource and jobs. Confirm it in ``pve_guest_rebuild``
@@ -1434,3 +1434,298 @@ releases:
         name: awx_template
         namespace: null
     release_date: '2027-01-03'
+  0.6.0:
+    changes:
+      breaking_changes:
+      - A host that has not joined the cluster is left out of the steps for the whole
+        cluster, with a warning. A run stops if no member takes part, for example
+        with ``--limit``. In your own playbook, a role stops if such a host is the
+        first of the play. Join the host with ``site.yml``, or run on a member.
+      - A node that was installed anew while the cluster still lists it stops ``plan.yml``,
+        ``preflight.yml`` and ``site.yml`` before anything changes. Take it back with
+        ``recover.yml``.
+      - An inventory that gets a ``pve_inventory_name`` only keeps its record if it
+        declares the same objects as in its last run. A second inventory at the same
+        path used to take that record over. Add the name in a run without other changes.
+      - 'Health checks - ``verify.yml`` and ``accept.yml`` fail for a guest''s missing
+        volume, a VM that is paused after an error, a directory storage on a missing
+        mount, a node''s changed SSH host key, and a guest with ``running: true``
+        that has crashed or failed to start. ``site.yml`` and ``upgrade.yml`` only
+        fail if a guest with ``running: true`` is paused or off for such a reason.
+        The health monitor sends alerts for the new checks. Follow the message, or
+        list its ID in ``pve_verify_known``.'
+      - Health checks - ``verify.yml`` fails, and the health monitor alerts, if the
+        last garbage collection of a backup server has found that backups lack chunks.
+        Verify the datastore, replace the damaged backups, and collect garbage again.
+        ``site.yml`` and ``upgrade.yml`` are not affected.
+      - If the checkout of the inventory lacks a commit that was applied, the plan
+        and the run say so. The plan then offers no removal, and ``overridden`` keeps
+        the objects that the checkout lacks, except for firewall rules and SDN objects.
+        Update the checkout. To roll back, use ``git revert`` instead of checking
+        out an old commit.
+      - 'Secret parts of URLs and HTTP headers are masked in ``before`` and ``after``
+        of a module''s result. If a task needs the real value, use ``state: gathered``.
+        ``gather.yml`` and ``patch.yml`` leave out such values, and a webhook with
+        such a URL as a whole. Add them to the inventory yourself, with the secret
+        in the vault.'
+      - guest_restore, restore.yml - refuse a named guest whose node is offline, instead
+        of reporting that it exists. Bring it back with ``recover.yml``, or set ``new_vmid``.
+      - node_remove - refuses to recover guests while an address of the node or of
+        these guests answers, or while a client has their RBD images open. Turn the
+        node off first.
+      - node_upgrade - with ``release``, the result ``packages`` also lists the updates
+        within the old release. The new result ``versions`` has a separate entry for
+        each release.
+      - plan.yml - reports a problem for a new ``zfspool`` storage whose dataset is
+        missing on a node, and for a new bind mount whose path is missing on ZFS.
+        Declare the dataset in ``pve_storage_datasets``, or restrict the storage with
+        ``nodes``.
+      - pool, user, backup_job, ha_rule, firewall_ipset, hardware_mapping - ``merged``
+        no longer removes what somebody else has added to the members of a pool or
+        IP set, the groups of a user, the guests of a backup job or HA rule, or the
+        nodes of a mapping. To remove all unlisted members, use ``replaced``. A member
+        that you delete from a list still leaves if an earlier run has recorded it,
+        so run the unchanged inventory once first. With ``api_host``, these lists
+        are still set as a whole.
+      - pve_firewall - refuses a change after which nodes with nftables could not
+        reach each other, or running guests would lose their NAT. Add the rules from
+        the message. With nftables and a ``policy_out`` other than ``ACCEPT``, ``pve_firewall_feature_rules``
+        now adds the outgoing rules for corosync, SSH and the API. Unless the state
+        is ``merged``, validation fails without them.
+      - pve_guest - adds the IDs that ``lxc.idmap`` lines need to ``/etc/subuid``
+        and ``/etc/subgid`` on every node. The first plan may show this change for
+        existing containers.
+      - pve_preflight - stops the run before a node joins, instead of after it, if
+        ``pve_storage`` would refuse its disks (``storage_device_usable``), or if
+        a disk of ``pve_ceph_osds`` holds a purged OSD (``osd_device_empty``). Follow
+        the message, which may ask you to allow an import or a wipe.
+      - replication_job - keeps the replica of a removed job if the guest's node is
+        offline or lacks one of its volumes, or if the job has never succeeded. Delete
+        it with ``pvesm free`` when you no longer need it.
+      - replication_job - refuses to create or enable a job if its target has a volume
+        that the guest's node lacks, because the job may delete the last copy. Rescue
+        the guest with ``recover.yml``, or delete that volume.
+      - token - removing a token also deletes its ``secret_file``, if the file still
+        holds the secret of that token. For a token that an earlier release has created,
+        this only happens if the item names the file.
+      - upgrade.yml - fixes and downloads the versions on all hosts before it drains
+        the first node. A hook before ``upgrade_node`` can therefore no longer add
+        updates by changing repositories, holds or pins. Make such changes before
+        the run.
+      - upgrade.yml - no longer ignores ``pve_plan_approved``, ``pve_plan_file`` and
+        ``pve_plan_fail`` as extra variables. It refuses a plan of ``site.yml``. With
+        ``--check``, it overwrites ``pve_plan_file``, and ``pve_plan_fail`` fails
+        for pending updates. Do not pass it the values that are meant for ``site.yml``.
+        These can stay in the inventory.
+      - upgrade.yml - stops before the nodes, instead of after them, if a backup server
+        or an object gateway answers but cannot get its updates. Fix the repositories
+        of that host, or leave it out with ``--limit``.
+      - vm - a removal frees the volumes that Proxmox leaves behind, and fails if
+        it cannot. Fix the cause, and run the ``pvesm free`` command from the message.
+      - vm, container, pve_guest - refuse to create a guest on a storage that has
+        volumes with its VMID on any node, because they may be all that is left of
+        a guest. Put that guest's configuration back, delete the volumes, or list
+        the new guest in ``pve_guest_ignore_volumes`` or ``ignore_volumes``.
+      bugfixes:
+      - Migrations, drains, ``node_remove`` and the checks of firewalls and SDN find
+        the storage of a disk that is written as ``file=STORAGE:VOLUME``.
+      - Modules repeat a call that Proxmox answers with ``got no worker upid``, which
+        can happen while several tasks run at once.
+      - Playbooks no longer take a host that has not joined for the cluster. If such
+        a host was listed first, they created users and guests on it, and ``patch.yml``
+        emptied the inventory.
+      - The history lists a rebuild once instead of three times, and an ad hoc command
+        no longer stays ``unfinished``.
+      - The plan and ``site.yml`` no longer warn that a node does not exist if the
+        same run adds it. The plan has a ``?`` line for the images and snippets that
+        this node gets after it has joined.
+      - The plan and check mode no longer hang on a guest that HA is moving.
+      - "The plan shows a replaced password or snippet as ``(set) \u2192 (secret)``.
+        It used to call the old value ``unset``."
+      - ceph_mon - resets a failed unit before it creates the monitor, because systemd
+        refused to start it again.
+      - ceph_osd - activates the volume groups and links ``ceph.conf`` before it starts
+        an existing OSD on a new installation.
+      - container - a removal that has failed after freeing some volumes can be completed.
+      - node_remove - moves a recovered guest to a node that has its shared storages,
+        and removes its stale lock. It keeps the quorum of a cluster whose expected
+        votes were lowered.
+      - pve_guest - accepts bind mounts that are written with ``volume`` or as a string,
+        and no longer warns about a container's gateway outside its subnet.
+      - pve_patch - finds manual changes to settings that a guest only gets at its
+        creation, such as the CPU type or the boot order, and to a memory or disk
+        size from ``pve_guest_defaults``. It also finds new objects on a backup server
+        of a kind that the inventory does not list. It names the differences that
+        it cannot write, and only says "The patch is empty" if there are none.
+      - pve_patch - no longer takes values that Proxmox adds itself, such as ``ms-cert``
+        of an EFI disk, for manual changes. Removing the last entry of ``networks``
+        no longer removes ``net0``, too.
+      - 'pve_validate - the error for ``rebuild: true`` shows a time that you can
+        copy, and that for lae.proxmox''s ``pve_zfs_create_volumes`` points to ``pve_storage_datasets``.'
+      - pve_verify - accepts HA resources that have ``name`` in place of ``sid``.
+      - restore.yml - single guests can be restored while a node is off.
+      - role - names the privileges that replace ``VM.Monitor``, and proposes no unrelated
+        ones.
+      - site.yml - a new replication job whose guest has failed over to its target
+        is created in the reverse direction.
+      - vm - ``before`` and ``after`` keep the ``format`` of a disk that the item
+        does not list.
+      - vm - after a lock timeout, the settings that Proxmox has left pending are
+        applied without a restart.
+      - vm, container - a rebuild keeps the ``firewall`` flag of each network interface.
+      - vm, container - if ``allow_remove`` or ``allow_rebuild`` names a guest whose
+        VMID another guest has taken, the error no longer offers the line that would
+        destroy the other guest.
+      major_changes:
+      - The new playbook ``recover.yml`` recovers from the loss of a node. It brings
+        the guests back from their newest copies under their own VMIDs, takes back
+        a node with a new boot disk together with its storages and OSDs, or removes
+        nodes that never return, even without quorum. See ``docs/recovery.md``.
+      - '``pve_task_hooks`` with ``plan: true`` take part in the plan. Each of their
+        tasks that would change something is a line with its diff, which the approval,
+        ``pve_plan_fail`` and the history include. See ``docs/hooks.md``.'
+      - '``upgrade.yml`` can install exactly the versions that you have approved,
+        or tried on a test cluster. Save them with ``--check -e pve_plan_file=FILE``,
+        and install them with ``-e pve_plan_approved=FILE``. See ``docs/upgrade.md``.'
+      - '``verify.yml``, the report and the health monitor check all guests. They
+        name a guest that has lost a volume, lacks a storage, bridge or mapping, is
+        down with its node, is off although it should run, is paused after an I/O
+        error, has a stale lock, or cannot be started or moved by HA. See ``docs/health.md``.'
+      - pve_storage - ``pve_storage_datasets`` manages ZFS datasets and their properties,
+        and ``pve_storage_iscsi_logins`` logs the nodes in to iSCSI targets with CHAP.
+        See ``docs/datasets.md`` and ``docs/iscsi.md``.
+      minor_changes:
+      - Health checks - find unconfigured packages, nodes with different versions,
+        and volumes that no guest owns. They say why a storage is inactive, and ``verify.yml``
+        also shows its warnings when it fails.
+      - Health checks - warn about a backup server's job or garbage collection that
+        has ended with warnings, hangs, or has not started an hour after it was due.
+        ``pbs_info`` returns these details in ``health``.
+      - If a run refuses an approved plan, it names the values that differ from the
+        approved ones.
+      - Modules pass on the warnings of Proxmox's tasks.
+      - Runs need less CPU time on the controller and the hosts. ``site.yml`` keeps
+        compiled code in ``/run/baremetal-proxmox-bytecode`` on each host. ``plan.yml``
+        uses it, but does not write it.
+      - The output of a run and the history show old and new values, and the members
+        that were added to a list or removed from it. ``pve_history_object`` finds
+        these members. Secrets, URLs and free text are left out.
+      - The output of a run, the plan and the history name objects in Proxmox's terms,
+        such as ``Ceph setting`` instead of ``ceph_config``. The watch is now called
+        the health monitor everywhere. Variables, plan files and results keep their
+        names.
+      - awx.yml - adds the workflow ``preview, approve, upgrade`` and the template
+        ``recover a node``. To get that template in an existing project, add ``playbooks/recover.yml``
+        with an import of ``baremetal.proxmox.recover``.
+      - ceph_mon - ``recreate`` creates a monitor anew if it does not start while
+        the others have quorum.
+      - ceph_osd, node_storage - ``take_back_from`` brings back the OSDs and the local
+        storages of a reinstalled node with their data.
+      - cluster - ``rejoin`` lets a newly installed machine take the place of the
+        offline node with its name.
+      - guest_backup, guest_drill, guest_migrate, guest_restore, guest_rollback -
+        ``guests`` accepts plain VMIDs, such as ``[110, 120]``. For these, ``guest_migrate``
+        has the new option ``node``, and ``guest_rollback`` has ``snapshot``.
+      - host_connection - ``host_keys`` replaces a changed SSH host key with one whose
+        fingerprint you have checked.
+      - node_facts - returns the host that has last used a ZFS pool or a volume group.
+      - node_info - ``gather`` accepts ``health``, which adds the data for the new
+        health checks.
+      - node_upgrade - ``versions`` installs the versions that an earlier call has
+        returned. ``unlisted``, ``only`` and ``finish_only`` control which other packages
+        change.
+      - pool - the plan marks a change that takes a member out of a pool, and names
+        the backup jobs and permissions that the member loses.
+      - pve_firewall - with nftables, warns about the closed ports of an insecure
+        migration, a ``blacklist`` or rules that have no effect, and guests that need
+        a restart.
+      - pve_gather - ``gather.yml`` reads ZFS datasets into ``pve_storage_datasets``.
+      - pve_gather - ``pve_gather_project_from`` takes the URL of the collection,
+        and is enough to generate a project with ``new.yml`` or ``gather.yml``. With
+        it, ``pve_gather_directory`` defaults to ``rack``.
+      - pve_guest - ``pve_guest_exclude_tags`` and ``pve_guest_exclude_pools`` leave
+        guests to another tool, such as Terraform. ``gather.yml`` and ``patch.yml``
+        leave these guests out, and ``site.yml`` neither changes nor removes them,
+        even with ``overridden``. ``inventory_info``, ``resources`` and ``resources_info``
+        take ``excluded_guests``. See ``docs/terraform.md``.
+      - pve_guest - warns if ``pve_guest_defaults`` gives a new clone or imported
+        VM less memory than its source has. It no longer warns that the default ``memory``
+        and ``disk`` have no effect on existing ones.
+      - pve_guest, vm, container - ``pool`` puts a guest into a resource pool, which
+        the same run may create.
+      - pve_validate - warns about an entry of ``pve_untracked`` without a known kind.
+      - rack - the command ``reinstall`` gives a machine a new boot disk.
+      - storage - warns that new mount options only take effect when the nodes mount
+        the storage again.
+      - upgrade.yml - ``pve_upgrade_remove_kernels`` removes old kernels from nodes
+        and backup servers.
+      - vm, container - warn if a guest that is to be changed is locked.
+      release_summary: 'This release is about losing a node, and about noticing a
+        broken guest before you need it. One playbook recovers from the loss
+
+        of a node, and the health checks look at every guest. You can now approve
+        the versions of an upgrade and the tasks of your own
+
+        hooks, and manage ZFS datasets and iSCSI logins.
+
+
+        Read Breaking Changes or ``docs/porting.md``, and run ``validate.yml`` and
+        ``plan.yml`` before ``site.yml``. In particular:
+
+
+        - Earlier releases could show secrets in URLs and HTTP headers. Check your
+        logs, plan files and gathered inventories.
+
+        - With ``merged``, pools, a user''s groups, IP sets and similar lists now
+        keep the members that somebody else has added.
+
+        - ``verify.yml`` and the alerts may report problems that your guests and backups
+        already have.
+
+        - If you use alerts, the first run updates the health monitor, so an approved
+        plan has to be created and approved again.
+
+        '
+      security_fixes:
+      - Errors, plans, diffs and the results of modules mask the login and the query
+        of every URL, the path of a webhook's URL, and the values of HTTP headers.
+        **If earlier logs or plan files contain such secrets, replace the secrets.**
+      - '``gather.yml`` and ``patch.yml`` no longer write URLs and headers that may
+        contain a secret. **Check inventories that an earlier release has gathered
+        or patched** for the tokens of webhooks and the passwords of mirrors.'
+    fragments:
+    - breaking-changes.yml
+    - fixes.yml
+    - minor-changes.yml
+    - release-summary.yml
+    modules:
+    - description: Restore the quorum of Ceph's monitors after most of them are lost
+        for good
+      name: ceph_quorum
+      namespace: ''
+    - description: Manage ZFS datasets and their properties
+      name: node_datasets
+      namespace: ''
+    - description: Grant the ID ranges that containers map
+      name: node_id_ranges
+      namespace: ''
+    - description: Manage iSCSI logins with CHAP
+      name: node_iscsi
+      namespace: ''
+    - description: Bring back the guests of lost nodes
+      name: node_recover
+      namespace: ''
+    - description: Remove old Proxmox kernels
+      name: old_kernels
+      namespace: ''
+    objects:
+      role:
+      - description: Recover from the loss of a node
+        name: pve_recover
+        namespace: null
+    plugins:
+      callback:
+      - description: Pass the results of hooks to the plan and the history
+        name: hooks
+        namespace: null
+    release_date: '2027-01-04'
