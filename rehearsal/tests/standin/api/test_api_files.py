@@ -79,3 +79,8 @@ def test_datacenter_options_survive(node: Any) -> None:
     assert (node.pve / "datacenter.cfg").read_text() == text.replace("note: one", "note%3A one")
     with pytest.raises(Failure, match="boundary rule broken"):
         datacenter.write({"next-id": "lower=9,upper=3"})
+
+
+def test_a_list_of_guests_that_grows_while_it_is_read(monkeypatch):
+    monkeypatch.setattr(pvefiles, "read", lambda _name: '{"ids": {"100": {"node": "pve1"}}}\n"pve2"}}}\n')
+    assert pvefiles.guests() == {"100": {"node": "pve1"}}

@@ -76,7 +76,8 @@ def guests() -> dict[str, dict[str, Any]]:
     """VMID → {node, type, version} from /etc/pve/.vmlist; a plain directory in its place has none, and is looked through."""
     text = read(".vmlist")
     if text.strip():
-        return json.loads(text).get("ids", {})
+        # if the list grows between two reads, its new end follows the old text
+        return json.JSONDecoder().raw_decode(text)[0].get("ids", {})
     kinds = {"qemu-server": "qemu", "lxc": "lxc"}
     found = sorted(paths.pve("nodes").glob("*/*/*.conf"))
     return {
