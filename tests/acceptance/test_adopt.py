@@ -29,6 +29,8 @@ printf '[OPTIONS]\nenable: 1\n' > /etc/pve/firewall/cluster.fw
 printf '[OPTIONS]\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) -log nolog\n' > /etc/pve/firewall/300.fw
 """
 WATCHED = ("/etc/pve", "/etc/network", "/etc/apt", "/etc/sysctl.d", "/etc/chrony", "/etc/proxmox-backup")
+# What a run with a change writes about itself
+RECORDS = tuple(f"/etc/pve/priv/baremetal-proxmox-{name}" for name in ("declared", "history", "members", "turn"))
 
 
 def test_page(tmp_path):
@@ -45,7 +47,7 @@ def test_page(tmp_path):
 
         run(ROOT / "tests/baseline.sh")
         site.run("pve1", ["sh", "-ec", BY_HAND])
-        hosts, _gather, _check, group, _change = documentation.blocks(PAGE)
+        hosts, _gather, _check, group, _change, _patch = documentation.blocks(PAGE)
         inventory = yaml.safe_load(hosts.replace("192.0.2.", "10.99.0."))
         connection = json.loads(run(ROOT / "inventories/rack/hosts.sh"))["all"]["vars"]
         inventory["all"]["vars"] |= {name: one for name, one in connection.items() if name.startswith("ansible_")}
@@ -54,7 +56,7 @@ def test_page(tmp_path):
         # the autoscaler warns about the pool that has Proxmox's defaults
         inventory["all"]["vars"]["pve_ceph_health_accept"] = ["POOL_TOO_MANY_PGS", "POOL_TOO_FEW_PGS"]
         (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
-        gather, validate, plan, *change = map(shlex.split, documentation.commands(PAGE, "ansible-playbook"))
+        gather, validate, plan, *change, patch = map(shlex.split, documentation.commands(PAGE, "ansible-playbook"))
 
         def work():
             """The lines of the plan, without the notes, which give a run nothing to do."""
@@ -74,6 +76,8 @@ def test_page(tmp_path):
             run(*command)
         for node in site.nodes:
             changed = difference(before[node], site.snapshot(node, *WATCHED))
-            assert list(changed) == ([] if node == "pbs1" else ["/etc/pve/user.cfg"]), node
+            settings = [path for path in changed if not path.startswith(RECORDS)]
+            assert settings == ([] if node == "pbs1" else ["/etc/pve/user.cfg"]), node
         assert "group:auditors:" in site.run("pve1", ["cat", "/etc/pve/user.cfg"])
         assert work() == []
+        run(*patch)
