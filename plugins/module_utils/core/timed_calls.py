@@ -68,7 +68,7 @@ class TimedCalls:
 
 
 class SharedCalls:
-    """Uses the child of an earlier one that is idle, because a fork takes as long as a hundred calls."""
+    """Uses the child of an earlier one that is idle, because a fork takes much longer than a call."""
 
     # By process: a fork must not use the children of its parent
     _idle: ClassVar[dict[int, list[TimedCalls]]] = {}

@@ -19,7 +19,7 @@ from pathlib import Path
 LAUNCHER = "baremetal_proxmox_launcher"
 # Ansible names a module's ZIP file after this part of its path
 _LIBRARY = "ansible_collections/baremetal/proxmox/plugins/modules"
-# Twice as fast as the default, and a tenth larger
+# Faster than the default, because each call packs its own bundle
 _COMPRESSION = 3
 
 
