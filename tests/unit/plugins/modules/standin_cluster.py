@@ -15,7 +15,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.node.machine imp
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests import node_files, records
 from ansible_collections.baremetal.proxmox.plugins.module_utils.resources.guests.reading import cluster
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.modules.standin_api import StandIn
-from pvestandin import dispatch, faults, guests, ha, peers, proxy, pvefiles, tasks
+from pvestandin import dispatch, faults, guest_processes, guests, ha, peers, proxy, pvefiles, tasks
 
 
 class Killed(BaseException):
@@ -73,6 +73,7 @@ class Cluster(StandIn):
         if node not in self.offline:
             with self.on(node):
                 ha.turn(node)
+                guest_processes.stop_all()
             shutil.rmtree(self.base / node / guests.RUNNING.lstrip("/"), ignore_errors=True)
             self.set_offline(*self.offline, node)
         status = {**ha.lrm_status(node), "timestamp": int(time.time()) - seconds}

@@ -11,7 +11,7 @@ import re
 import time
 from dataclasses import dataclass, field
 
-from . import containers, devices, identities, paths, pvefiles
+from . import containers, devices, guest_processes, identities, paths, pvefiles
 from .devices import Config, mac_address
 from .errors import Failure
 from .text import decode_text, digest, encode_text
@@ -203,10 +203,15 @@ def switch(vmid: int | str, on: bool) -> None:
     """A guest that runs is started again."""
     if containers.home(vmid).exists():
         containers.switch(vmid, on)
-        return
-    marker = paths.at(RUNNING) / str(vmid)
-    marker.parent.mkdir(parents=True, exist_ok=True)
-    marker.write_text("") if on else marker.unlink(missing_ok=True)
+    else:
+        marker = paths.at(RUNNING) / str(vmid)
+        marker.parent.mkdir(parents=True, exist_ok=True)
+        marker.write_text("") if on else marker.unlink(missing_ok=True)
+    if on:
+        is_container = paths.pve(file(paths.node_name(), vmid, "lxc")).exists()
+        guest_processes.start(str(vmid), "lxc" if is_container else "qemu")
+    else:
+        guest_processes.stop(str(vmid))
 
 
 def summary(vmid: str, kind: str, values: Config) -> Config:

@@ -43,6 +43,13 @@ def run(command: Sequence[Any], **options: Any) -> subprocess.CompletedProcess[A
     return subprocess.run(command, check=options.pop("check"), **options)
 
 
+def spawn(command: Sequence[str], **options: Any) -> int:
+    """Start a program that outlives this process, and return its PID."""
+    if executable := _executable(command):
+        options["executable"] = executable
+    return subprocess.Popen(command, start_new_session=True, **options).pid
+
+
 def become(command: Sequence[str], environment: Mapping[str, str] | None = None) -> NoReturn:
     """Replace this process."""
     os.execvpe(_executable(command) or command[0], list(command), os.environ if environment is None else environment)
