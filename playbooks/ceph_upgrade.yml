@@ -17,8 +17,12 @@
     - name: Leave out hosts that have not joined the cluster
       ansible.builtin.include_role:
         name: baremetal.proxmox.pve_validate
-        tasks_from: members
+        tasks_from: joined
       when: lookup('baremetal.proxmox.due', 'members.unknown')
+
+    - name: Name the nodes that are cut off
+      baremetal.proxmox.step: {name: members.kept_cuts}
+      run_once: true
 
     - name: Upgrade Ceph to another release
       ansible.builtin.include_role:

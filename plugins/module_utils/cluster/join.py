@@ -26,7 +26,7 @@ from ..node.certificates import TrustError, presented_fingerprint
 from ..node.files import write
 from ..node.machine import Machine
 from .database import retire_database
-from .membership import AUTHKEY, LOCAL_CONF, Membership, clear_mark, read_membership, set_mark
+from .membership import AUTHKEY, LOCAL_CONF, MAYBE_CUT_OFF, Membership, clear_mark, read_membership, set_mark
 from .peer import Connections, Peer
 from .plan import REINSTALL, Action, ClusterSettings, check_identity, next_action, with_latest_conf
 from .ssh_keys import copy_keys, remove_copy
@@ -353,8 +353,8 @@ class Enrollment:
         )
         if local.connected and not local.quorate and missing:
             raise ProxmoxError(
-                f"{local.hostname}: no quorum in the cluster '{self.wanted.name}': {', '.join(missing)} offline.",
-                hint="Start these nodes, or repair their corosync links (corosync-cfgtool -s).",
+                f"{local.hostname}: no quorum in the cluster '{self.wanted.name}': it cannot reach {', '.join(missing)}.",
+                hint=f"{MAYBE_CUT_OFF} (corosync-cfgtool -s). Otherwise, start them.",
                 node=local.hostname,
                 missing=missing,
             ) from error

@@ -37,6 +37,8 @@ DATABASE = "/var/lib/pve-cluster/config.db"
 MARK = "/var/lib/baremetal-proxmox/cluster.json"
 # seconds that pmxcfs needs to start or stop
 PATIENCE = 10.0
+# A node without quorum cannot tell whether the others are dead
+MAYBE_CUT_OFF = "If 'pvecm status' shows quorum on the other nodes, this one is cut off: repair its corosync links"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..api.connection import Api
 from ..cluster.corosync import parse_qdevice_states
-from ..cluster.membership import corosync_status, read_membership
+from ..cluster.membership import MAYBE_CUT_OFF, corosync_status, read_membership
 from ..core.errors import Timeout
 from ..core.findings import Finding
 from ..core.options import Options
@@ -48,6 +48,11 @@ def until_idle(api: Api, node: str, deadline: Deadline) -> None:
     deadline.until(f"the tasks on {node} to end", running, interval=2)
 
 
+def advise_without_quorum(hint: str) -> str:
+    """C(hint): what helps if the other nodes really are down."""
+    return f"{MAYBE_CUT_OFF}. Otherwise, {hint[:1].lower()}{hint[1:]}"
+
+
 def quorum(machine: Machine, away: Mapping[str, str], hint: str, *, strict: bool = True) -> Iterator[Finding]:
     """Whether the others keep it, without those that are C(away). Unless C(strict), a complete cluster may be too small."""
     local, votes = read_membership(machine), corosync_status(machine)[1]
@@ -64,7 +69,9 @@ def quorum(machine: Machine, away: Mapping[str, str], hint: str, *, strict: bool
     if others >= needed or (not strict and not away and votes["total"] + difference == votes["expected"]):
         return
     problem = f"without {machine.hostname}, the cluster has {others} votes, and needs {needed} for quorum"
-    if away:
+    if votes["total"] < needed:
+        hint = advise_without_quorum(hint)
+    elif away:
         problem += "".join(f". {name} is in maintenance ({why})" for name, why in sorted(away.items()))
         hint = "End that first: with node_maintenance and state: absent, or with upgrade.yml if that was interrupted"
     elif difference < 0:

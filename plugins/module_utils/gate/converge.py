@@ -151,8 +151,8 @@ class Gate:
         local = read_membership(self.machine)
         if local.listed and not local.online:
             offline = [name for name, member in local.members.items() if not member.online]
-            problem = f"{self.node} has no quorum" + (f" (offline: {listed(offline)})" if offline else "")
-            yield Finding("", problem, self._hint())
+            problem = f"{self.node} has no quorum" + (f" (it cannot reach {listed(offline)})" if offline else "")
+            yield Finding("", problem, checks.advise_without_quorum(self._hint()))
 
     def _hint(self) -> str:
         if self.params["step"] == "network":

@@ -31,6 +31,7 @@ from ..core.findings import Finding, listed
 from ..core.history import recording
 from ..core.lost_node import advice
 from ..core.wait import Deadline
+from ..gate.checks import advise_without_quorum
 from ..lease.lock import held
 from ..lease.record import Record
 from ..node.files import write
@@ -142,7 +143,7 @@ class Removal:
         quorum = corosync_status(self.machine)[1] or {}
         if quorum and not quorum["quorate"]:
             hint = f"Bring the other nodes back first. If they are dead, run 'pvecm expected {quorum['total']}' on this one"
-            yield Finding("", "the cluster has no quorum", hint)
+            yield Finding("", "the cluster has no quorum", advise_without_quorum(hint))
         if self.local.conf and self.local.conf.qdevice:
             # Proxmox VE only changes it while all nodes are online
             hint = "Run site.yml afterwards, which adapts it to the number of nodes"

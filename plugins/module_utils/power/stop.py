@@ -44,7 +44,8 @@ class Stop(Cluster):
             if record and record.stopped:
                 # an interrupted run has turned the other nodes off
                 return self.result(monitors=[])
-            raise ProxmoxError(f"{self.machine.hostname} has no quorum.", hint="Bring the other nodes back first.")
+            hint = checks.advise_without_quorum("Bring the other nodes back first.")
+            raise ProxmoxError(f"{self.machine.hostname} has no quorum.", hint=hint)
         with self.locked("shutdown"):
             record = Shutdown.read(self.machine)
             # an interrupted run has turned nodes off, which explains an unhealthy Ceph

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ...module_utils.node.answer import CephInfo, DaemonInfo, DaemonKind, NodeInfo
+from ..cluster.members import lacks_quorum
 
 # As node_info names incomplete ones
 _SINGULAR = {"mons": "mon", "mgrs": "mgr", "mds": "mds", "rgw": "rgw"}
@@ -27,6 +28,8 @@ class Members:
         self.names = {host: name for host, name in read.items() if host not in self.unmounted}
         self.ceph = {host: ceph[host] for host in self.names}
         self.silent = [host for host in nodes if host not in read]
+        # their /etc/pve is read-only, whatever the quorum of their monitors
+        self.read_only = [host for host, node in nodes.items() if node and lacks_quorum(node)]
         self.initialized = [host for host, one in self.ceph.items() if one["initialized"]]
         self.incomplete = self._incomplete("mons")
 

@@ -64,7 +64,9 @@ def plan_ceph(members: Members, layout: Layout, hosts: Sequence[str], *, early: 
 def _first(members: Members, mons: Sequence[str], present: Sequence[str]) -> str | None:
     """A host whose monitor is in quorum; else one with a complete or incomplete monitor; else that of the first monitor."""
     for candidates in (members.in_quorum(), members.with_daemon("mons"), members.incomplete):
-        ordered = sorted(candidates, key=lambda host: (host not in present, host not in mons))
+        ordered = sorted(
+            candidates, key=lambda host: (host not in present, host in members.read_only, host not in mons)
+        )
         if ordered:
             return ordered[0]
     known = [host for host in mons if host in members.initialized]

@@ -68,7 +68,10 @@ class RecordsSteps(Delivers):
 
 
 def _speaks_for_cluster(run: Run, host: str) -> bool:
-    return host in run.nodes and host not in membership(run.host(host)).outsiders
+    if host not in run.nodes:
+        return False
+    found = membership(run.host(host))
+    return host not in (*found.outsiders, *found.cut_off)
 
 
 def has_rescue(task: Task) -> bool:

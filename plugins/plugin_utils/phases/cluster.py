@@ -10,7 +10,7 @@ from typing import Any
 
 from ...module_utils.core.effects import Change
 from ..cluster.plan import ClusterPlan, plan_cluster
-from . import gate, rejoining
+from . import gate, members, rejoining
 from .context import READ, Host, cached
 from .model import Call, Phase, Problem, Unknown, Work
 
@@ -82,6 +82,31 @@ def password(host: Host) -> Work:
         )
 
 
+@PHASE.decision
+def has_cut(host: Host) -> bool:
+    return not host.run.check_mode and any(name in host.run.play for name in members.membership(host).cut_off)
+
+
+@PHASE.step("cluster", part_of="cluster.member")
+def reconnect(host: Host) -> Work:
+    """The module starts the services of a node that is cut off, and waits for its quorum."""
+    if host.name in members.membership(host).cut_off:
+        yield from (call for call in member(host) if isinstance(call, Call))
+
+
+@PHASE.step(reads=True)
+def postpone(host: Host) -> Work:
+    """Only a whole run of site.yml ends with an error about what it has left undone."""
+    staying = [name for name in host.run.play if host.run.host(name).answer("cluster.reconnect").get("missing")]
+    result: dict[str, Any] = {"hosts": [*host.run.postponed, *staying]}
+    reasons = {name: f"{members.describe_absence(host, name)}. {members.RECONNECT}" for name in staying}
+    if not (host.seen and host.run.reaches("verify")):
+        yield from map(Problem, reasons.values())
+    elif host.name in staying:
+        result |= {"unreachable": True, "msg": f"{reasons[host.name]} All that concerns it is postponed."}
+    yield Call(returns=result)
+
+
 @PHASE.step("cluster")
 def member(host: Host) -> Work:
     if "pve_cluster_name" in host.values and host.name not in joiners(host):
@@ -93,7 +118,9 @@ def member(host: Host) -> Work:
 @PHASE.step("cluster_links", reads=True)
 def link_survey(host: Host) -> Work:
     """In check mode, on one member."""
-    if [host.name] == [name for name in _plan(host).members if name in host.run.play][:1]:
+    present = [name for name in _plan(host).members if name in host.run.play]
+    present.sort(key=lambda name: name in members.list_absent(host))
+    if [host.name] == present[:1]:
         yield Call({"nodes": _plan(host).links, "variable": "pve_cluster_links"})
 
 

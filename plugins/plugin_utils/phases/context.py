@@ -54,11 +54,16 @@ class Run:
 
     @cached_property
     def postponed(self) -> list[str]:
-        """The hosts that are off, and that site.yml goes on without (plan/postponement.py). Guests have to ask a node."""
-        if "guest_system" not in self.variables.get("group_names", ()):
-            return list(self.own.result(POSTPONED).get("hosts", ()))
-        answers = (self.host(name).result(POSTPONED).get("hosts") for name in self.nodes)
-        return list(next(filter(None, answers), ()))
+        """The hosts that site.yml goes on without: those that are off (plan/postponement.py), and nodes that stay cut off.
+
+        Guests and backup servers have to ask the nodes, which learn of the latter in a play of their own.
+        """
+        own = self.own.result(POSTPONED)
+        is_guest = "guest_system" in self.variables.get("group_names", ())
+        answers = [own]
+        if is_guest or (own and self.own.name not in self.nodes):
+            answers += [self.host(name).result(POSTPONED) for name in self.nodes]
+        return list(max((answer.get("hosts", ()) for answer in answers), key=len))
 
     @property
     def limited(self) -> bool:

@@ -38,5 +38,6 @@ def reach(_host: Host) -> Work:
 def parts(host: Host) -> list[str]:
     """One node is enough to read the cluster-wide configuration."""
     nodes = [name for name in options(host)["groups"].get("pve", ()) if name in host.run.play]
-    nodes.sort(key=lambda name: name in members.membership(host).outsiders)
+    found = members.membership(host)
+    nodes.sort(key=lambda name: (name in found.outsiders, name in found.cut_off))
     return ["host", "backup_server", *(["cluster"] if [host.name] == nodes[:1] else [])]

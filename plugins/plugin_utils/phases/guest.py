@@ -20,7 +20,7 @@ from ..guests.limit import VARIABLE as LIMIT
 from ..guests.limit import Limit
 from ..guests.site import Site, image_volume, used_files
 from ..guests.stages import Stages, Wanted, stages
-from . import exclusion, selection
+from . import exclusion, members, selection
 from .context import Data, Host, cached
 from .model import Call, Phase, Problem, Work
 
@@ -133,7 +133,7 @@ def _offline(host: Host) -> dict[str, str]:
     run = host.run
     tags, skipped = (run.variables.get(f"ansible_{kind}_tags", ()) for kind in ("run", "skip"))
     verified = run.variables.get("__pve_site") and "all" in tags and "verify" not in skipped
-    return {"offline": "skip"} if run.postponed or (run.limited and verified) else {}
+    return {"offline": "skip"} if members.list_absent(host) or (run.limited and verified) else {}
 
 
 def _skipping(host: Host) -> dict[str, str]:

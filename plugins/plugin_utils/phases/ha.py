@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ..cluster.fencing import watchdog_finding
-from . import exclusion, guest
+from . import exclusion, guest, members
 from .context import Data, Host
 from .model import Call, Note, Phase, Problem, Work
 
@@ -62,7 +62,7 @@ def resources(host: Host) -> Work:
         lists = host.values.pick(guests="pve_ha_guests", placement="pve_ha_placement", state="pve_ha_state")
         for option in absent.keys() & lists.keys():
             lists[option] = [*lists[option], *absent[option]]
-        if host.run.postponed:
+        if members.list_absent(host):
             lists["missing"] = "skip"
         config = {"datacenter_options": {"config": policy} if policy else {}, "ha": lists}
         yield Call({"config": exclusion.added(host, config)})

@@ -72,6 +72,7 @@ REGISTERED = {
     "__pve_cluster_invitation",
     "__pve_cluster_link_survey",
     "__pve_cluster_qdevice_survey",
+    "__pve_cluster_reconnect",
     "__pve_compared",
     "__pve_drill_done",
     "__pve_drill_usage",

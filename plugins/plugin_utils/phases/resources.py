@@ -125,7 +125,8 @@ def _owner(host: Host) -> str:
 
 
 def _is_owner_away(host: Host) -> bool:
-    return _owner(host) in (*host.run.postponed, *members.membership(host).outsiders)
+    found, owner = members.membership(host), _owner(host)
+    return owner in (*host.run.postponed, *found.outsiders) or (owner != host.name and owner in found.cut_off)
 
 
 @CLUSTER.decision
@@ -148,6 +149,9 @@ def _without_tokens(host: Host) -> Work:
     """A new token's secret would end up on another node, and a token that should go would stay in a run that succeeds."""
     if host.run.check_mode:
         yield Unknown(f"the API tokens, whose files are on {_owner(host)}")
+    elif _owner(host) in members.membership(host).cut_off:
+        reason = members.describe_absence(host, _owner(host))
+        yield Problem(f"pve_access_tokens: {reason}. It keeps the files of the tokens. {members.RECONNECT}")
     else:
         yield Problem(
             f"{_owner(host)}: pve_access_tokens: this host keeps the files of the tokens, but is not a member of the cluster."
@@ -159,7 +163,7 @@ def _without_tokens(host: Host) -> Work:
 def cluster(host: Host) -> Work:
     only_records_differ = host.run.keeps_readings and not host.run.planning
     # a pool waits for a new guest only if the same call has postponed that guest
-    may_postpone = host.run.postponed or host.run.limited
+    may_postpone = members.list_absent(host) or host.run.limited
     parts = _OF_RECORDS if only_records_differ and not may_postpone else OF_CLUSTER
     if selection.active(host):
         if host.run.variables.get("__pve_before_guests") or "guest" not in (host.run.only or ["guest"]):
@@ -168,6 +172,9 @@ def cluster(host: Host) -> Work:
     config = dict(_selected(host, parts))
     yield from removed_guests.still_named(host, config)
     yield from list_unknown_files(host, config)
+    if host.run.planning and "vm" in config:
+        # if such a node gets its quorum back, the run has to look at them
+        yield from (Unknown(f"the guests on {name}, which is cut off") for name in members.membership(host).cut_off)
     if "token" in config and _is_owner_away(host):
         tokens = config.pop("token")
         if tokens.get("config") and _owner(host) not in host.run.postponed:

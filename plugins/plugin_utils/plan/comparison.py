@@ -15,7 +15,7 @@ from ansible.errors import AnsibleError
 from ...module_utils.core.effects import DESTROYS, INTERRUPTS, Change
 from ...module_utils.core.errors import ProxmoxError
 from ...module_utils.node import shutdown_record
-from ..cluster.members import select_speakers
+from ..cluster.members import is_isolated, select_speakers
 from ..common import awx, repeats
 from ..phases import (
     debian,
@@ -42,6 +42,7 @@ PHASE = Phase("compare")
 COMPARED = "__pve_compared"
 POSTPONE = "postpone"
 _OF_CLUSTER = "the settings of the whole cluster, because no member is part of this run"
+_WITHOUT_QUORUM = "the settings of the whole cluster, because no member with quorum is part of this run"
 _API = {"nodes": ("pve-cluster", "pvedaemon", "pveproxy"), "servers": ("proxmox-backup", "proxmox-backup-proxy")}
 _TAGS = {tag for step in registry.STEPS.values() for tag in step.phase.tags or [step.phase.name]}
 
@@ -199,6 +200,9 @@ def describe(host: Host, *, only_hooks: bool = False) -> tuple[list[Line], list[
         if own and step.once and step.module and _is_outside(host):
             lines.append(remark(step, host.name, _OF_CLUSTER, "unknown"))
             continue
+        if own and step.once and step.module and host.name in members.membership(host).cut_off:
+            lines.append(remark(step, host.name, _WITHOUT_QUORUM, "unknown"))
+            continue
         for one in _work(step, source) if source else ():
             if isinstance(one, Call) and one.changes is None and own and one.on and one.on not in run.play:
                 if step.anywhere and host.node["ceph"]["answers"]:
@@ -255,6 +259,7 @@ def collect(run: Run) -> list[Line]:
         change = Change(approval.SET_UP, "the backup server", new=server_guest.summary(run, name, entry))
         lines.append(line(registry.STEPS[approval.SERVER_GUEST], name, change))
     lines += [remark(start, name, f"{name} {postponement.REASON}", "unknown", POSTPONE) for name in run.postponed]
+    lines += _of_cuts(run, list(lines))
     if guests(run.own) and (first := _first(run)):
         created = {one["subject"] for one in lines if one["action"] == "create"}
         step = registry.STEPS["resources.cluster"]
@@ -266,9 +271,21 @@ def collect(run: Run) -> list[Line]:
     return list(_with_conversions(sorted(lines, key=lambda one: registry.POSITION[one["id"]])))
 
 
+def _of_cuts(run: Run, lines: list[Line]) -> Iterator[Line]:
+    """Name the nodes that are cut off. The run postpones such a node, unless it may repair its network or its services."""
+    found = members.membership(run.own)
+    repaired = {one["host"] for one in lines if one["kind"] == "change" and one["step"] in ("network", "cluster")}
+    for name in found.cut_off:
+        if name not in run.play:
+            continue
+        stays = is_isolated(run.host(name).seen) and name not in repaired
+        text = f"{found.describe_cut(name)}. {members.RECONNECT}"
+        yield remark(registry.STEPS["cluster.member"], name, text, "unknown", POSTPONE if stays else "note")
+
+
 def _is_advice(one: Line) -> bool:
-    """Whether it is a remark on a guest, on Ceph's health or on a host that is off, which gives no step anything to do."""
-    on_state = one["id"] in ("resources.cluster", "ceph_end.health") and one["action"] == "note"
+    """Whether it is a remark on a guest, on Ceph's health or on a host that is away, which gives no step anything to do."""
+    on_state = one["id"] in ("resources.cluster", "ceph_end.health", "cluster.member") and one["action"] == "note"
     return on_state or one["action"] == POSTPONE
 
 

@@ -19,6 +19,10 @@
 - name: Require the root password of the members
   baremetal.proxmox.step: {name: cluster.password}
 
+- name: Handle the nodes that are cut off
+  ansible.builtin.include_tasks: reconnect.yml
+  when: lookup('baremetal.proxmox.due', 'cluster.has_cut')
+
 - name: Create the cluster or complete the membership
   baremetal.proxmox.step: {name: cluster.member}
 

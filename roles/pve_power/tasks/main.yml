@@ -6,8 +6,12 @@
 - name: Leave out hosts that have not joined the cluster
   ansible.builtin.include_role:
     name: baremetal.proxmox.pve_validate
-    tasks_from: members
+    tasks_from: joined
   when: lookup('baremetal.proxmox.due', 'members.unknown')
+
+- name: Name the nodes that are cut off
+  baremetal.proxmox.step: {name: members.kept_cuts}
+  run_once: true
 
 - name: Find the hosts that are on
   baremetal.proxmox.step: {name: shutdown.survey}

@@ -22,7 +22,7 @@
 - name: Leave out hosts that have not joined the cluster
   ansible.builtin.include_role:
     name: baremetal.proxmox.pve_validate
-    tasks_from: members
+    tasks_from: joined
   when: lookup('baremetal.proxmox.due', 'members.unknown')
 
 - name: Wait for services and OSDs

@@ -1,12 +1,12 @@
 ---
-# For the plays of the collection. Afterwards, the first host is a member if any node is one.
-- name: Find the members of the cluster
-  ansible.builtin.import_tasks: membership.yml
+# For the plays of the collection. Afterwards, the first host is a member if any node is one, and has quorum if any has.
+- name: Leave out hosts that have not joined the cluster
+  ansible.builtin.import_tasks: joined.yml
 
-- name: Require a member of the cluster
-  baremetal.proxmox.step: {name: members.check}
+- name: Name the nodes that are cut off
+  baremetal.proxmox.step: {name: members.cuts}
   run_once: true
 
-- name: Continue without the hosts that have not joined
+- name: Continue without a first host that is cut off
   ansible.builtin.meta: end_host
   when: lookup('baremetal.proxmox.due', 'members.leaves')

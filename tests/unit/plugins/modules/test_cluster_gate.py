@@ -239,7 +239,7 @@ def test_open_step_of_another_node_is_refused_or_waited_for(cluster, monkeypatch
     ("online", "size", "resources", "step", "error"),
     [
         (2, 3, "", "network", "the cluster has 1 votes, and needs 2"),
-        (1, 3, "", "restart", "pve1 has no quorum (offline: pve2, pve3)"),
+        (1, 3, "", "restart", "pve1 has no quorum (it cannot reach pve2, pve3). If"),
         (1, 3, "", "network", "If this change repairs that, set pve_network_wait_for_cluster: false"),
         (2, 2, "vm: 110\n", "reboot", "need a QDevice"),
         (2, 2, "vm: 110\n", "network", None),

@@ -64,7 +64,7 @@ NEW = {name: alone(number) for number, name in enumerate(NODES, 1)}
         (REINSTALLED | {"pve2": OFF}, ["pve1"]),
         (WELL | {"pve3": alone(3)}, ["pve3"]),
         (WELL | {"pve1": node(1, name="lab")}, ["pve1"]),
-        (WELL | {"pve1": node(1, quorate=False)}, []),
+        ({name: node(1, quorate=False) for name in NODES}, []),
         (WELL | {"pve3": OFF}, []),
         (NEW, []),
     ],

@@ -534,7 +534,7 @@ def test_a_member_without_quorum_names_who_is_missing_and_does_not_wait_as_a_joi
     world.connect("prod", quorate=False, online="2")
     world.writable = False
     started = world.now
-    with pytest.raises(ProxmoxError, match=r"^pve2: no quorum in the cluster 'prod': pve1 offline\. "):
+    with pytest.raises(ProxmoxError, match=r"^pve2: no quorum in the cluster 'prod': it cannot reach pve1\. "):
         world.cluster(seconds=300).run()
     assert world.now - started < 65
 
