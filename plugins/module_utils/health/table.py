@@ -12,7 +12,7 @@ from contextlib import suppress
 
 from .check import Check, Consumer, Context, Fault, Policy, Unknown, key_from
 from .problem import Problem, reason_for
-from .rows import backups, ceph, cluster, disks, guests, ha, machine, outlook, sdn, servers, storages, volumes
+from .rows import backups, ceph, cluster, disks, guests, ha, machine, outlook, replicas, sdn, servers, storages, volumes
 
 TABLE: tuple[Check, ...] = (
     *cluster.ROWS,
@@ -20,6 +20,7 @@ TABLE: tuple[Check, ...] = (
     *sdn.ROWS,
     *disks.ROWS,
     *storages.ROWS,
+    *replicas.ROWS,
     *volumes.ROWS,
     *guests.ROWS,
     *ha.ROWS,

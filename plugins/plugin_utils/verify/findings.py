@@ -7,12 +7,15 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 
+from ...module_utils.guests.volume_id import VolumeId
 from ...module_utils.health.check import Data
 from ...module_utils.health.rows import ha
 from ...module_utils.health.rows.cluster import Corosync, Installation, Members, Quorum, Releases, Shutdown, Versions
-from ...module_utils.health.rows.guests import Down
+from ...module_utils.health.rows.guests import Down, Stray
 from ...module_utils.health.rows.machine import Bond, Unreachable, Unread
+from ...module_utils.health.rows.volumes import Orphans
 from ...module_utils.health.sources import declared
 from ...module_utils.health.sources.source import Machines
 from ...module_utils.health.table import Examination
@@ -32,12 +35,13 @@ def examine_cluster(
     answered = {host: node for host, node in nodes.items() if node}
     expected = [node["hostname"] for node in answered.values()]
     examination.judge(Shutdown(any(node.get("shutdown") for node in answered.values())))
+    readings = {host: list(_of_node(node, cluster_name, expected)) for host, node in answered.items()}
     releases, versions = {}, {}
     for host, node in nodes.items():
         if not node:
             examination.judge(Unreachable(_why_unread(results.get(host) or {})), host, names.get(host, host))
             continue
-        for reading in _of_node(node, cluster_name, expected):
+        for reading in _without_volumes_of_strays(host, readings):
             examination.judge(reading, host, node["hostname"])
         if node["proxmox"]["installed"]:
             releases[host] = node["proxmox"]["release"]
@@ -79,6 +83,25 @@ def _of_node(node: NodeInfo, cluster_name: str, expected: Sequence[str]) -> Iter
         yield Members.of(cluster, expected)
         yield Corosync.of(cluster)
     yield from of_machine(node, Machines.NODES)
+
+
+def _without_volumes_of_strays(host: str, readings: Mapping[str, Sequence[object]]) -> Iterator[object]:
+    """Yield the readings of a host. A stray guest still uses its volumes, although no configuration names them."""
+    strays = set()
+    for name, found in readings.items():
+        strays |= {(name, reading.vmid) for reading in found if isinstance(reading, Stray)}
+    for reading in readings[host]:
+        if not isinstance(reading, Orphans):
+            yield reading
+            continue
+        vmids = {vmid for name, vmid in strays if reading.shared or name == host}
+        if volumes := [volume for volume in reading.volumes if _find_owner(volume) not in vmids]:
+            yield replace(reading, volumes=volumes)
+
+
+def _find_owner(volume: str) -> str | None:
+    parsed = VolumeId.parse(volume)
+    return parsed.owner if parsed else None
 
 
 def _examine_common(examination: Examination, speakers: Mapping[str, NodeInfo], alive: Collection[str]) -> None:

@@ -11,8 +11,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...core.errors import ProxmoxError
 from ...guests.guest import Guest
 from ...guests.values import get_switch
+from ...lease import losses
 from ..rows.guests import Down
 from .states import STARTS, last_power_task
 from .survey import Survey
@@ -21,16 +23,42 @@ from .survey import Survey
 def read(survey: Survey) -> Iterator[Down]:
     for node in sorted(survey.offline):
         running, uncertain = [], []
-        for guest in survey.guests.values():
-            if guest.node != node or not survey.text(guest):
-                continue
-            has_run = was_running(survey, guest)
+        for title, has_run in _list_guests(survey, node):
             if has_run:
-                running.append(survey.title(guest))
+                running.append(title)
             elif has_run is None:
-                uncertain.append(survey.title(guest))
+                uncertain.append(title)
         if running or uncertain:
             yield Down(node, running, uncertain)
+
+
+def _list_guests(survey: Survey, node: str) -> Iterator[tuple[str, bool | None]]:
+    """Yield titles, each with whether the guest was running.
+
+    The node of a failed restore reports its guest as stopped, so the record of the recovery comes first.
+    """
+    waiting = _read_waiting_guests(survey, node)
+    for guest in survey.guests.values():
+        affected = waiting.pop(guest.vmid, None)
+        if affected and survey.ha_state(guest) in ("stopped", "disabled"):
+            continue
+        if guest.node == node and survey.text(guest):
+            has_run = was_running(survey, guest)
+            yield survey.title(guest), affected.start if affected and not has_run else has_run
+        elif affected and affected.start and survey.rows[guest.vmid].get("status") == "stopped":
+            yield survey.title(guest), True
+    for vmid, affected in waiting.items():
+        if affected.parked:
+            yield f"guest {vmid}", affected.start
+
+
+def _read_waiting_guests(survey: Survey, node: str) -> dict[str, losses.Affected]:
+    """Return the guests of a node that a recovery may have yet to start. A damaged record is reported by its own check."""
+    try:
+        recorded = losses.read(survey.machine).guests
+    except ProxmoxError:
+        return {}
+    return {vmid: guest for vmid, guest in recorded.items() if guest.origin == node and guest.start is not False}
 
 
 def was_running(survey: Survey, guest: Guest) -> bool | None:

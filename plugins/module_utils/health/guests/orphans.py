@@ -19,6 +19,8 @@ from .volumes import Contents, split_volume
 
 # Two storages that agree in these settings show the same volumes
 _PLACE = ("type", "path", "pool", "namespace", "monhost", "vgname", "thinpool")
+# In a volume chain, such a file is the base of a live disk (parse_name_dir in PVE/Storage/Plugin.pm)
+_SNAPSHOT_FILE = re.compile(r"\d+/snap-.*\.qcow2")
 _MENTION = re.compile(r"([A-Za-z][\w.-]*):([^\s,:=]+)")
 
 
@@ -28,7 +30,8 @@ def read(survey: Survey, contents: Contents) -> Iterator[Orphans]:
         storage = Storage(name, definition)
         if not (storage.takes(VM) or storage.takes(CONTAINER)) or not storage.is_enabled_on(survey.node):
             continue
-        volumes = (VolumeId.parse(f"{name}:{volume}") for volume in sorted(contents.find(name) or ()))
+        listed = sorted(contents.find(name) or ())
+        volumes = (VolumeId.parse(f"{name}:{volume}") for volume in listed if not _SNAPSHOT_FILE.fullmatch(volume))
         if left := [volume.text for volume in volumes if volume and not users.need(volume, storage)]:
             yield Orphans(name, storage.is_shared, left)
 
@@ -59,9 +62,9 @@ class _Users:
         survey = self._survey
         if owner and (survey.has_changed(owner) or not survey.text(owner)):
             return True
-        lock = survey.lock(owner) if owner else "create"
+        lock, kind = (survey.lock(owner), owner.kind) if owner else ("create", None)
         working = (*(task for task in survey.tasks if task.is_working), *survey.working_elsewhere)
-        return any(vmid in task.vmids or task.may_hold(lock) for task in working)
+        return any(vmid in task.vmids or task.may_hold(lock, kind) for task in working)
 
     def _mentioned_by(self, guest: Guest) -> set[tuple[object, str]]:
         """In any section, which includes snapshots and pending changes."""

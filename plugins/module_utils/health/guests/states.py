@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Guests of this node that are locked, paused or stopped, or that HA cannot start or move."""
+"""Guests of this node that are locked, paused, stopped or full, or that HA cannot start or move."""
 
 from __future__ import annotations
 
@@ -10,9 +10,10 @@ import time
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from ...guests.guest import KINDS, VM, Guest
+from ...guests.guest import CONTAINER, KINDS, VM, Guest
 from ...guests.values import get_switch
-from ..rows.guests import HALTS, Failing, Lack, Locked, Paused, Stop, Stopped
+from ..rows.guests import FULL_ROOT_PERCENT, HALTS, Failing, FullRoot, Lack, Locked, Paused, Stop, Stopped
+from ..rows.storages import RELIEF_PERCENT
 from . import refused_moves
 from .survey import Survey
 from .tasks import Task
@@ -33,6 +34,7 @@ def read(survey: Survey, lacks: Sequence[Lack]) -> Iterator[object]:
     yield from _paused(survey, statuses)
     yield from _stopped(survey, [guest for guest in survey.own if statuses.get(guest.vmid) == "stopped"], lacks)
     yield from _failing(survey, lacks)
+    yield from _full_roots(survey)
 
 
 def last_power_task(tasks: Iterable[Task]) -> Task | None:
@@ -90,6 +92,17 @@ def _paused(survey: Survey, statuses: dict[str, str]) -> Iterator[Paused]:
             groups[statuses[guest.vmid], tuple(storages)][guest.vmid] = survey.title(guest)
     for (status, names), guests in groups.items():
         yield Paused(guests, status, list(names))
+
+
+def _full_roots(survey: Survey) -> Iterator[FullRoot]:
+    """Proxmox only knows the usage of a running container (vmstatus in PVE/LXC.pm)."""
+    for guest in survey.own:
+        row = survey.rows[guest.vmid]
+        if guest.kind is not CONTAINER or not row.get("maxdisk"):
+            continue
+        percent = 100 * int(row.get("disk") or 0) / int(row["maxdisk"])
+        if percent > FULL_ROOT_PERCENT - RELIEF_PERCENT:
+            yield FullRoot(guest.vmid, survey.title(guest), percent)
 
 
 def _first_needs(lacks: Sequence[Lack]) -> dict[str, str]:

@@ -105,4 +105,4 @@ class Survey:
         return self.lock(guest) == "migrate" and any(guest.vmid in task.vmids for task in self.working_elsewhere)
 
     def may_be_busy(self, guest: Guest) -> bool:
-        return self.is_busy(guest) or any(task.may_hold(self.lock(guest)) for task in self._working)
+        return self.is_busy(guest) or any(task.may_hold(self.lock(guest), guest.kind) for task in self._working)

@@ -10,6 +10,7 @@ import re
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from ...guests.guest import CONTAINER, GuestKind
 from ..check import Data
 
 # They last as long as somebody looks at a guest, and hold no lock
@@ -43,11 +44,13 @@ class Task:
     def has_failed(self) -> bool:
         return self.ended is not None and self.status != "OK" and not self.status.startswith("WARNINGS")
 
-    def may_hold(self, lock: str) -> bool:
+    def may_hold(self, lock: str, kind: GuestKind | None) -> bool:
         """Return whether it can have this lock on a guest that it does not name.
 
-        A backup of several guests names none of them, and a clone only its source.
+        A backup of several guests names none of them, and a clone only its source. The backup of a container
+        takes and removes a snapshot (PVE/VZDump/LXC.pm).
         """
         if self.action == "dump":
-            return lock == "backup" and not self.vmids
+            is_for_snapshot = kind is CONTAINER and lock in ("snapshot", "snapshot-delete")
+            return (lock == "backup" or is_for_snapshot) and not self.vmids
         return self.action == "clone" and lock in ("clone", "create")

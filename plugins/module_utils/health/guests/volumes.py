@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
@@ -27,6 +28,8 @@ LISTING_SECONDS = 15.0
 # The storages that keep the volumes of guests as files below images/VMID
 _DIRECTORIES = ("dir", "nfs", "cifs", "glusterfs")
 _SUFFIXES = (".raw", ".qcow2", ".vmdk", ".subvol")
+# Channel, ID and LUN. They may differ between nodes, and Proxmox ignores them (filesystem_path in ISCSIPlugin.pm).
+_SCSI_ADDRESS = re.compile(r"^\d+\.\d+\.\d+\.")
 
 
 def split_volume(volume: str) -> list[str]:
@@ -53,6 +56,7 @@ class Contents:
     def __init__(self, survey: Survey) -> None:
         self._survey = survey
         self._names: dict[str, set[str] | None] = {}
+        self._without_base: set[str] = set()
         self.failures: list[Unread] = []
 
     def find(self, storage: str, expected: Collection[str] = ()) -> set[str] | None:
@@ -67,6 +71,17 @@ class Contents:
                 self.failures.append(Unread(f"volumes {self._survey.node} {storage}", text, {"storage": storage}))
         return self._names[storage]
 
+    def has(self, location: str) -> bool:
+        """Return whether a volume and its base exist. C(find) must have listed their storage."""
+        storage = location.partition(":")[0]
+        names, needed = self._names[storage] or set(), split_volume(location)
+        if self._survey.probe.definitions[storage]["type"] == "iscsi":
+            device = _SCSI_ADDRESS.sub("", needed[-1])
+            is_listed = any(_SCSI_ADDRESS.sub("", name) == device for name in names)
+            return is_listed or self._survey.machine.lstat(f"/dev/disk/by-id/{device}") is not None
+        # a configuration still names the base of a clone that has been flattened
+        return names.issuperset(needed) or f"{storage}:{needed[-1]}" in self._without_base
+
     def _list(self, storage: str, expected: Collection[str]) -> set[str]:
         survey, definition = self._survey, self._survey.probe.definitions[storage]
         names: set[str] = set()
@@ -77,6 +92,10 @@ class Contents:
                 return names
         with survey.probe.client.limited_to(LISTING_SECONDS):
             rows = survey.probe.client.get(f"/nodes/{survey.node}/storage/{storage}/content")
+        for row in rows:
+            # the parent of a file may be a snapshot, which in turn needs the base
+            if definition["type"] not in _DIRECTORIES or not row.get("parent"):
+                self._without_base.add(row["volid"])
         return names | {split_volume(row["volid"])[-1] for row in rows if row.get("content") != "backup"}
 
 
@@ -100,7 +119,7 @@ def read(survey: Survey, contents: Contents) -> Iterator[object]:
                 continue
             if disk.location.startswith("/"):
                 paths.append(_Use(guest, disk))
-            elif _would_be_listed(survey, disk):
+            elif would_be_listed(survey, disk):
                 uses[disk.needed_storage].append(_Use(guest, disk))
     missing = []
     for storage, own in uses.items():
@@ -109,9 +128,8 @@ def read(survey: Survey, contents: Contents) -> Iterator[object]:
             yield from _unjudged(survey, own)
             continue
         for use in own:
-            needed = split_volume(use.disk.location)
-            if not names.issuperset(needed):
-                missing.append(replace(use, has_own_volume=needed[-1] in names))
+            if not contents.has(use.disk.location):
+                missing.append(replace(use, has_own_volume=split_volume(use.disk.location)[-1] in names))
     yield from _losses(survey, [*missing, *_missing_paths(survey, paths)])
 
 
@@ -122,7 +140,7 @@ def _unjudged(survey: Survey, uses: list[_Use]) -> list[Lost]:
     return [Lost(vmid) for vmid in sorted({use.guest.vmid for use in uses})]
 
 
-def _would_be_listed(survey: Survey, disk: Disk) -> bool:
+def would_be_listed(survey: Survey, disk: Disk) -> bool:
     """A storage only lists its own types of content, and the owner of a volume decides which one that has."""
     definition = survey.probe.definitions.get(disk.needed_storage)
     if definition is None or int(definition.get("tagged_only") or 0):
@@ -155,7 +173,7 @@ def _losses(survey: Survey, missing: list[_Use]) -> Iterator[object]:
     media: dict[str, dict[str, str]] = defaultdict(dict)
     for use in missing:
         guest = use.guest
-        if _is_being_changed(survey, guest):
+        if is_being_changed(survey, guest):
             yield from _unjudged(survey, [use])
         elif use.disk.volume:
             volumes[guest].append(use)
@@ -177,7 +195,7 @@ def _describe_loss(survey: Survey, guest: Guest, uses: list[_Use]) -> Lost:
     return Lost(guest.vmid, survey.title(guest), volumes, is_running=is_running)
 
 
-def _is_being_changed(survey: Survey, guest: Guest) -> bool:
+def is_being_changed(survey: Survey, guest: Guest) -> bool:
     """A task may free a volume before it takes it out of the file. Starts and backups free none."""
     if survey.has_changed(guest):
         return True

@@ -11,11 +11,15 @@ from dataclasses import dataclass
 from enum import Enum
 
 from ...core.lost_node import advice
+from ...guests.guest import CONTAINER, KINDS
 from ..check import OFTEN, Context, Fault, Faults, Quiet, Rows, Severity, Unknown
 from .backups import first_of
+from .storages import RELIEF_PERCENT
 
 ROWS = Rows()
 MOST_GUESTS = 30
+# ext4 reserves up to 8 percent, which an unprivileged container cannot use
+FULL_ROOT_PERCENT = 90
 # The states in which QEMU has stopped a VM by itself (RunState in qapi/run-state.json)
 HALTS = {"io-error": "an I/O error", "internal-error": "an internal error", "guest-panicked": "a panic of the system"}
 _NEED_ADVICE = {
@@ -110,6 +114,23 @@ class Returned:
     node: str
 
 
+@dataclass(frozen=True)
+class Stray:
+    """A guest that runs without its configuration. C(owner): the node that has the configuration, if any."""
+
+    kind: str
+    vmid: str
+    pid: int | None
+    owner: str | None
+
+
+@dataclass(frozen=True)
+class FullRoot:
+    vmid: str
+    title: str
+    percent: float
+
+
 def _command(words: str, vmids: Collection[str]) -> str:
     if len(vmids) == 1 or len(vmids) > MOST_GUESTS:
         return f"'{words} {next(iter(vmids)) if len(vmids) == 1 else 'VMID'}'"
@@ -148,6 +169,45 @@ def down(reading: Down, _context: Context) -> Faults:
 def returned(reading: Returned, _context: Context) -> Faults:
     text = "it is back, but its recovery has not ended, so replication and failback to it may be paused"
     yield Fault(text, {"node": reading.node}, advice(reading.node), host=reading.node)
+
+
+@ROWS.add(
+    "stray/{node}/{vmid}",
+    Stray,
+    title="A guest runs on a node that does not have its configuration, so it may run twice",
+    advice="Stop it on that node with 'lxc-stop --kill -n VMID', or end the process of the VM. Then check the guest's data",
+    severity=Severity.CRITICAL,
+    lenient=True,
+)
+def stray(reading: Stray, context: Context) -> Faults:
+    kind = KINDS[reading.kind]
+    text = f"{kind.noun} {reading.vmid} runs here, although no node has its configuration"
+    if reading.owner:
+        text = (
+            f"{kind.noun} {reading.vmid} runs here, although {reading.owner} has its configuration, so it may run twice"
+        )
+    # 'pct stop' and 'qm stop' need the configuration
+    command = f"lxc-stop --kill -n {reading.vmid}" if kind is CONTAINER else f"kill {reading.pid}"
+    hint = f"Stop it with '{command}' on {context.node}. Check its data before you remove any of its volumes"
+    yield Fault(text, {"vmid": reading.vmid}, hint)
+
+
+@ROWS.add(
+    "root-volume/{vmid}",
+    FullRoot,
+    title="The root volume of a running container is more than {limit}% full",
+    advice="Free some space in the container, or extend the volume with 'pct resize'",
+    severity=Severity.WARNING,
+    limit=FULL_ROOT_PERCENT,
+    rounds=OFTEN,
+)
+def full_root(reading: FullRoot, context: Context) -> Faults:
+    names = {"vmid": reading.vmid}
+    relief = RELIEF_PERCENT if context.is_open(names) else 0
+    if reading.percent > context.check.limit - relief:
+        yield Fault(
+            f"the root volume of {reading.title} is {round(reading.percent)}% full", names, context.check.advice
+        )
 
 
 @ROWS.add(
@@ -232,7 +292,7 @@ def _describe_stop(reading: Stopped) -> str:
     severity=Severity.WARNING,
     rounds=OFTEN,
     quiet=Quiet.RUN,
-    explained_by=["volume/{vmid}", "lock/{vmid}", "guest-needs/{node}/{need}"],
+    explained_by=["volume/{vmid}", "snippet/{vmid}", "lock/{vmid}", "guest-needs/{node}/{need}"],
     names_guests=True,
 )
 def stopped(reading: Stopped, context: Context) -> Faults:
@@ -258,7 +318,7 @@ def stopped(reading: Stopped, context: Context) -> Faults:
     advice="Read the log of its last task. Check the storages of the node that its rule prefers",
     severity=Severity.WARNING,
     rounds=OFTEN,
-    explained_by=["volume/{vmid}", "lock/{vmid}", "guest-needs/{node}/{need}"],
+    explained_by=["volume/{vmid}", "snippet/{vmid}", "lock/{vmid}", "guest-needs/{node}/{need}"],
     names_guests=True,
 )
 def failing(reading: Failing, context: Context) -> Faults:

@@ -39,6 +39,16 @@ class LostMedium:
 
 
 @dataclass
+class LostSnippet:
+    """A hook script or a file in C(cicustom). C(state): what is wrong with it, or None if that cannot be judged now."""
+
+    vmid: str
+    title: str
+    volume: str
+    state: str | None
+
+
+@dataclass
 class Orphans:
     storage: str
     shared: bool
@@ -87,6 +97,23 @@ def medium(reading: LostMedium, context: Context) -> Faults:
     for vmid, title in reading.guests.items():
         text = f"{reading.location} does not exist, which prevents the start of"
         yield Fault(text, {"vmid": vmid}, context.check.advice, item=title)
+
+
+@ROWS.add(
+    "snippet/{vmid}",
+    LostSnippet,
+    title="A hook script or a cloud-init snippet does not exist, or the script is not executable, so that a guest cannot start",
+    advice="Provide the file on the guest's node, or remove it from the guest's configuration",
+    severity=Severity.WARNING,
+    rounds=HOURLY,
+    quiet=Quiet.RUN,
+)
+def snippet(reading: LostSnippet, context: Context) -> Faults:
+    if reading.state is None:
+        yield Unknown({"vmid": reading.vmid})
+        return
+    text = f"{reading.volume} {reading.state}, which prevents the start of"
+    yield Fault(text, {"vmid": reading.vmid}, context.check.advice, item=reading.title)
 
 
 @ROWS.add(

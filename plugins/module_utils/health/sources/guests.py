@@ -9,11 +9,14 @@ from __future__ import annotations
 from functools import lru_cache
 
 from ...lease import losses
-from ..guests import down, needs, orphans, states, volumes
+from ...node.machine import NotMounted
+from ...node.running_guests import list_stray_guests
+from ..guests import down, needs, orphans, replicas, snippets, states, volumes
 from ..guests.survey import Survey
-from ..rows.guests import Down, Failing, Lack, Locked, Paused, Returned, Stopped
-from ..rows.volumes import Lost, LostMedium, Orphans
-from .probe import Probe
+from ..rows.guests import Down, Failing, FullRoot, Lack, Locked, Paused, Returned, Stopped, Stray
+from ..rows.replicas import MissingReplica, StaleReplica
+from ..rows.volumes import Lost, LostMedium, LostSnippet, Orphans
+from .probe import Blocked, Probe
 from .source import Machines, Readings, Sources
 
 SOURCES = Sources()
@@ -34,7 +37,16 @@ def unfinished_recovery(probe: Probe) -> Readings:
         yield Returned(probe.name)
 
 
-@SOURCES.add("guests", Lack, Locked, Paused, Stopped, Failing, on=Machines.NODES)
+@SOURCES.add("strays", Stray, on=Machines.NODES)
+def stray_guests(probe: Probe) -> Readings:
+    try:
+        for guest in list_stray_guests(probe.machine):
+            yield Stray(guest.kind, guest.vmid, guest.pid, guest.node)
+    except NotMounted as error:
+        raise Blocked(str(error), api=probe.name) from error
+
+
+@SOURCES.add("guests", Lack, Locked, Paused, Stopped, Failing, FullRoot, on=Machines.NODES)
 def own_guests(probe: Probe) -> Readings:
     survey = _survey(probe)
     lacks = needs.read(survey)
@@ -42,11 +54,18 @@ def own_guests(probe: Probe) -> Readings:
     yield from states.read(survey, lacks)
 
 
-@SOURCES.add("volumes", Lost, LostMedium, Orphans, on=Machines.NODES)
+@SOURCES.add("replicas", MissingReplica, StaleReplica, on=Machines.NODES)
+def own_replicas(probe: Probe) -> Readings:
+    if (probe.machine.read(replicas.CONFIG) or "").strip():
+        yield from replicas.read(_survey(probe))
+
+
+@SOURCES.add("volumes", Lost, LostMedium, LostSnippet, Orphans, on=Machines.NODES)
 def own_volumes(probe: Probe) -> Readings:
     survey = _survey(probe)
     contents = volumes.Contents(survey)
     yield from volumes.read(survey, contents)
+    yield from snippets.read(survey)
     # the watch leaves the disks asleep that no guest uses
     if not probe.is_watch:
         yield from orphans.read(survey, contents)

@@ -65,6 +65,27 @@ def failing_moves(rack):
     rack.add_task("vzmigrate", 200, None, age=0)
 
 
+def stray(rack, owner="pve1"):
+    """Container 200 runs on pve2."""
+    rack.pve2.files["/proc/net/unix"] = "0000: 00000002 00000000 00010000 0001 01 31337 @/var/lib/lxc/200/command\n"
+    rack.pve2.path("/etc/pve/nodes/pve1").mkdir(parents=True, exist_ok=True)
+    if owner:
+        rack.add_guest(200, node=owner)
+
+
+def replicated(rack, config="rootfs: tank:subvol-200-disk-0", *, is_there=True, **state):
+    """Container 200 on pve2 has a job to pve3, as PVE/API2/Replication.pm lists it."""
+    rack.add_guest(200, config)
+    job = {"id": "200-0", "guest": 200, "type": "local", "source": "pve2", "target": "pve3"}
+    times = {"last_try": int(rack.now) - 60, "last_sync": int(rack.now) - 60, "next_sync": int(rack.now) + DAY}
+    rack.files["/etc/pve/replication.cfg"] = "local: 200-0\n\ttarget pve3\n"
+    rack.api["/cluster/replication"] = [job]
+    rack.pve2.api["replication"] = [{**job, "vmtype": "lxc", "fail_count": 0, **times, **state}]
+    volumes = [{"volid": "tank:subvol-200-disk-0"}]
+    rack.api["/nodes/pve2/storage/tank/content"] = volumes
+    rack.api["/nodes/pve3/storage/tank/content"] = volumes if is_there else []
+
+
 def new_host_key(rack):
     rack.files["/etc/pve/nodes/pve2/ssh_known_hosts"] = "pve2 ssh-rsa AAAAold"
     rack.pve2.put("etc/ssh/ssh_host_rsa_key.pub", "")
@@ -112,6 +133,11 @@ FAULTS = {
     "unmounted/usb/pve2": ("/mnt/usb is not mounted", missing_mount),
     "volume/200": ("g200 has lost tank:subvol-200-disk-0 (rootfs)", guest("rootfs: tank:subvol-200-disk-0,size=1G")),
     "medium/200": ("/srv/media does not exist", guest("mp0: /srv/media,mp=/media")),
+    "snippet/200": ("gone:snippets/hook.sh does not exist", guest("hookscript: gone:snippets/hook.sh")),
+    "stray/pve2/200": ("container 200 runs here, although pve1 has its configuration", stray),
+    "root-volume/200": ("root volume of container 200 g200 is 100% full", guest(disk=1024, maxdisk=1024)),
+    "replica/200-0": ("pve3 has no replica of tank:subvol-200", lambda rack: replicated(rack, is_there=False)),
+    "stale-replica/200-0": ("job 200-0 is disabled", lambda rack: replicated(rack, disable=1)),
     "orphans/tank/pve2": (
         "no guest owns tank:vm-300-disk-0",
         sets("pve2.api", {"storage/tank/content": [{"volid": "tank:vm-300-disk-0"}]}),

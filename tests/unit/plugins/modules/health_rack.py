@@ -234,7 +234,7 @@ class Rack:
             **self.api,
             **self.current.api,
         }
-        return answer(answers[re.sub(r"^/nodes/\w+/", "", path)])
+        return answer(answers[path if path in answers else re.sub(r"^/nodes/\w+/", "", path)])
 
     def _ceph(self, prefix):
         up = [name for name in NODES if name not in self.off]

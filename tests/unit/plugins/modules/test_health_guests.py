@@ -18,11 +18,12 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.health import ta
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.check import Fault, Rows, Severity
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources import declared
 from ansible_collections.baremetal.proxmox.plugins.module_utils.health.sources.source import Machines, Sources
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.plugins.modules import node_info
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import verify
 
-from .health_faults import FAULTS
-from .health_rack import NODES, Rack, verdict
+from .health_faults import FAULTS, replicated, stray
+from .health_rack import DAY, NODES, Rack, verdict
 
 SITE = {"__pve_site": True}
 DISK = "scsi0: tank:vm-200-disk-0,size=1G"
@@ -53,7 +54,7 @@ def test_the_verification_asks_for_all_that_node_info_has(rack):
     assert verify.PHASE.asks(rack.host())["gather"] == [*node_info.PARTS, "health"]
 
 
-@pytest.mark.parametrize("name", ["volume/200", "paused/200", "host-key/pve2", "unmounted/usb/pve2"])
+@pytest.mark.parametrize("name", ["volume/200", "paused/200", "host-key/pve2", "unmounted/usb/pve2", "stray/pve2/200"])
 @pytest.mark.parametrize("run", [SITE, {"__pve_upgraded": True}])
 def test_a_failure_of_verify_only_warns_after_a_deployment(rack, name, run):
     words, plant = FAULTS[name]
@@ -209,7 +210,10 @@ def test_which_volumes_a_guest_needs(rack, config, volumes, lost):
 @pytest.mark.parametrize(
     ("volumes", "words"),
     [
-        (["vm-200-disk-0"], "is a linked clone of 9000, and lacks its base tank:base-9000-disk-0 (scsi0)"),
+        (
+            ["base-9000-disk-0/vm-200-disk-0"],
+            "is a linked clone of 9000, and lacks its base tank:base-9000-disk-0 (scsi0)",
+        ),
         (["base-9000-disk-0"], "has lost tank:base-9000-disk-0/vm-200-disk-0 (scsi0)"),
         ([], "has lost tank:base-9000-disk-0/vm-200-disk-0 (scsi0)"),
     ],
@@ -514,6 +518,216 @@ def test_packages_are_not_unfinished_while_apt_works(rack):
         holder.stdout.readline()
         assert said(rack) == []
     assert len(said(rack)) == 1
+
+
+def test_a_vm_without_any_configuration_fails_with_its_process(rack):
+    rack.pve2.put("var/run/qemu-server/200.pid", "700\n")
+    rack.pve2.put("proc/700/cmdline", "/usr/bin/kvm\0-pidfile\0/var/run/qemu-server/200.pid\0")
+    rack.pve2.put("etc/pve/nodes/pve2/config", "")
+    (line,) = verdict(rack.host())["findings"]
+    assert line.startswith("pve2: VM 200 runs here, although no node has its configuration. Stop it with 'kill 700'")
+
+
+@pytest.mark.parametrize("owner", ["pve1", None])
+@pytest.mark.parametrize("shared", [0, 1])
+def test_the_volumes_of_a_stray_guest_are_not_called_unowned(rack, shared, owner):
+    stray(rack, owner)
+    rack.storages[0]["shared"] = shared
+    for box in rack.boxes.values() if shared else [rack.pve2]:
+        has_volumes(box, "subvol-200-disk-0", "subvol-300-disk-0")
+    (note,) = [line for line in said(rack) if line.startswith("Note")]
+    assert "no guest owns tank:subvol-300-disk-0. " in note
+
+
+@pytest.mark.parametrize(
+    ("state", "words"),
+    [
+        ({}, ""),
+        ({"disable": 1}, "is disabled, and the replica of container 200 g200 on pve3 is from 2027-01-15 07:59 UTC"),
+        ({"disable": 1, "last_sync": 0}, "is disabled, and it has never copied container 200 g200 to pve3"),
+        ({"disable": 1, "remove_job": "full", "next_sync": 1}, ""),
+        ({"next_sync": 0}, "has a schedule without a next run"),
+        ({"next_sync": 1.8e9 - 600}, ""),
+        ({"next_sync": 1.8e9 - 7200}, "is overdue"),
+        ({"next_sync": 1.8e9 - 7200, "pid": 700}, ""),
+        ({"next_sync": 1.8e9 - 2 * DAY, "pid": 700}, "is overdue"),
+        ({"next_sync": 900, "last_try": 0, "last_sync": 0}, ""),
+        ({"next_sync": 900, "last_try": 0}, ""),
+        ({"last_try": 1.8e9 - 6 * DAY, "last_sync": 1.8e9 - 6 * DAY, "schedule": "sun 01:00"}, ""),
+    ],
+)
+def test_which_replicas_are_stale(rack, state, words):
+    replicated(rack, **state)
+    assert [line.startswith("Warning: pve2: ") and words in line for line in said(rack)] == [True] * bool(words)
+
+
+def test_a_new_job_that_has_not_run_for_hours_is_overdue(rack):
+    replicated(rack, is_there=False, next_sync=900, last_try=0, last_sync=0)
+    rack.pve2.put("etc/pve/replication.cfg", rack.files.pop("/etc/pve/replication.cfg"))
+    os.utime(rack.pve2.path("/etc/pve/replication.cfg"), (rack.now - 7200, rack.now - 7200))
+    (line,) = said(rack)
+    assert "200-0 is overdue, and it has never copied" in line
+
+
+def record(rack, origin, **affected):
+    guests = {"200": {"origin": origin, "parked": None, **affected}}
+    rack.files[losses.PATH] = json.dumps({"format": 1, "rejoining": {origin: False}, "guests": guests, "pins": []})
+
+
+def test_a_job_that_a_recovery_has_paused_is_only_reported_as_that_recovery(rack):
+    replicated(rack, is_there=False, disable=1)
+    record(rack, "pve3", jobs=["200-0"], outdated=["pve3"])
+    (line,) = said(rack)
+    assert "its recovery has not ended" in line
+
+
+@pytest.mark.parametrize(
+    ("config", "state", "is_missing"),
+    [
+        ("rootfs: tank:subvol-200-disk-0", {}, True),
+        ("rootfs: tank:basevol-9000-disk-0/subvol-200-disk-0", {}, True),
+        ("mp0: tank:subvol-200-disk-0,mp=/a", {}, True),
+        ("mp0: tank:subvol-200-disk-0,mp=/a,replicate=0", {}, False),
+        ("unused0: tank:subvol-200-disk-0", {}, False),
+        ("rootfs: tank:subvol-200-disk-0", {"pid": 700}, False),
+        ("rootfs: tank:subvol-200-disk-0", {"last_sync": 0}, False),
+    ],
+)
+def test_which_volumes_a_replica_needs(rack, config, state, is_missing):
+    replicated(rack, config, is_there=False, **state)
+    assert ["cannot fail over to it" in line for line in said(rack)] == [True] * is_missing
+
+
+def test_a_replica_is_not_missing_while_its_node_cannot_be_asked(rack):
+    replicated(rack, is_there=False)
+    rack.api["/nodes/pve3/storage/tank/content"] = ApiError(500, "GET", "/content", "zfs error")
+    (line,) = said(rack)
+    assert "pve3: cannot list the volumes" in line
+    rack.off = {"pve3"}
+    rack.requests.clear()
+    assert "replica" not in str(said(rack))
+    assert ("pve2", "/nodes/pve3/storage/tank/content") not in rack.requests
+
+
+def test_without_jobs_replicas_cost_no_call(rack):
+    rack.host()
+    assert rack.requests.count(("pve2", "/nodes/pve2/replication")) == 1
+
+
+@pytest.mark.parametrize(
+    ("kind", "disk", "faults"), [("lxc", 1000, 1), ("lxc", 930, 1), ("lxc", 890, 0), ("lxc", 0, 0), ("qemu", 1000, 0)]
+)
+def test_which_root_volumes_are_full(rack, kind, disk, faults):
+    rack.add_guest(200, kind=kind, disk=disk, maxdisk=1000)
+    assert [line.startswith("Warning: pve2: the root volume") for line in said(rack)] == [True] * faults
+
+
+CLOUD_INIT = "ide2: tank:vm-200-cloudinit,media=cdrom\ncicustom: user=files:snippets/plain"
+
+
+@pytest.mark.parametrize(
+    ("config", "words"),
+    [
+        ("hookscript: files:snippets/script", ""),
+        ("hookscript: files:snippets/gone", "files:snippets/gone does not exist"),
+        ("hookscript: files:snippets/plain", "files:snippets/plain is not executable"),
+        ("hookscript: moved:snippets/script", "moved:snippets/script does not exist"),
+        ("hookscript: moved:snippets/other", ""),
+        ("template: 1\nhookscript: files:snippets/gone", ""),
+        ("[old]\nhookscript: files:snippets/gone", ""),
+        (CLOUD_INIT, ""),
+        (f"{CLOUD_INIT},vendor=files:snippets/gone", "files:snippets/gone does not exist"),
+        ("cicustom: user=files:snippets/gone", ""),
+    ],
+)
+def test_which_snippets_a_start_needs(rack, config, words):
+    rack.storages.append({"storage": "files", "type": "dir", "path": "/files", "content": "snippets"})
+    rack.storages.append({**rack.storages[-1], "storage": "moved", "content-dirs": "iso=a,snippets=hooks"})
+    for name, mode in (("snippets/script", 0o755), ("snippets/plain", 0o644), ("hooks/other", 0o700)):
+        rack.pve2.put(f"files/{name}", "")
+        rack.pve2.path(f"/files/{name}").chmod(mode)
+    rack.add_guest(200, config, kind="qemu")
+    assert [line.startswith(f"Warning: pve2: {words}") for line in said(rack)] == [True] * bool(words)
+
+
+def test_a_snippet_on_a_mount_that_hangs_is_not_missing(rack):
+    rack.add_guest(200, "hookscript: nas:snippets/hook.sh")
+    assert "hook.sh does not exist" in str(said(rack))
+    rack.pve2.hanging = {"/mnt/pve/nas"}
+    assert "hook.sh" not in str(said(rack))
+
+
+@pytest.mark.parametrize(
+    ("guest", "affected", "words"),
+    [
+        ({"status": "stopped"}, {"start": True}, "these guests are down: container 200 g200"),
+        ({"status": "stopped"}, {"start": None}, "may have been off before: container 200 g200"),
+        ({"status": "stopped"}, {"start": False}, ""),
+        ({"status": "stopped", "hastate": "stopped"}, {"start": True}, ""),
+        ({"status": "stopped", "node": "pve1"}, {"start": True}, "these guests are down: container 200 g200"),
+        ({"status": "running", "node": "pve1"}, {"start": True}, ""),
+        (None, {"start": True, "parked": {"file": "/etc/pve/nodes/pve2/lxc/200.conf"}}, "are down: guest 200"),
+        (None, {"start": True}, ""),
+    ],
+)
+def test_a_guest_is_down_until_its_recovery_has_started_it(rack, guest, affected, words):
+    if guest:
+        rack.add_guest(200, **guest)
+    record(rack, "pve2", **affected)
+    rack.off = {"pve2"}
+    (line,) = said(rack)
+    assert words in line and ("these guests" in line) is bool(words)
+
+
+def test_a_damaged_record_of_losses_hides_no_guest_that_is_down(rack):
+    dead_node(rack, "running")
+    rack.files[losses.PATH] = "{"
+    assert "these guests are down: container 200 g200" in said(rack)[0]
+
+
+@pytest.mark.parametrize("kind", ["rbd", "zfspool", "zfs"])
+def test_a_flattened_clone_needs_no_base(rack, kind):
+    rack.storages[0]["type"] = kind
+    rack.add_guest(200, "scsi0: tank:base-9000-disk-0/vm-200-disk-0", kind="qemu")
+    has_volumes(rack.pve2, "vm-200-disk-0")
+    assert said(rack) == []
+
+
+@pytest.mark.parametrize(("row", "fails"), [({}, False), ({"parent": "snap-a-vm-200-disk-0.qcow2"}, True)])
+def test_a_file_without_a_backing_file_needs_no_base(rack, row, fails):
+    directory(rack)
+    rack.add_guest(200, "scsi0: files:9000/base-9000-disk-0.qcow2/200/vm-200-disk-0.qcow2", kind="qemu")
+    rack.pve2.api["storage/files/content"] = [{"volid": "files:200/vm-200-disk-0.qcow2", **row}]
+    assert verdict(rack.host())["passed"] is not fails
+
+
+@pytest.mark.parametrize(
+    ("name", "fails"), [("scsi-36001405aa", False), ("wwn-0x6001405aa", False), ("scsi-36001405bb", True)]
+)
+def test_a_lun_is_found_by_its_name_whatever_its_numbers(rack, name, fails):
+    rack.storages.append({"storage": "san", "type": "iscsi", "content": "images"})
+    for box in rack.boxes.values():
+        has_volumes(box, "0.0.2.scsi-36001405aa", storage="san")
+    rack.pve2.put("dev/disk/by-id/wwn-0x6001405aa", "")
+    rack.add_guest(200, f"scsi0: san:0.0.1.{name}", kind="qemu")
+    assert verdict(rack.host())["ids"] == ["volume/200"] * fails
+
+
+def test_the_files_of_a_volume_chain_have_an_owner(rack):
+    directory(rack)
+    rack.add_guest(200, "scsi0: files:200/vm-200-disk-0.qcow2", kind="qemu")
+    for name in ("vm-200-disk-0", "snap-before-vm-200-disk-0", "vm-200-disk-1"):
+        rack.pve2.put(f"files/images/200/{name}.qcow2", "")
+    (note,) = said(rack)
+    assert "no guest owns files:200/vm-200-disk-1.qcow2. " in note
+
+
+@pytest.mark.parametrize("lock", ["snapshot", "snapshot-delete"])
+@pytest.mark.parametrize(("kind", "vmid", "faults"), [("lxc", "", 0), ("lxc", 201, 1), ("qemu", "", 1)])
+def test_a_backup_job_explains_the_snapshot_locks_of_a_container(rack, lock, kind, vmid, faults):
+    rack.add_guest(200, f"lock: {lock}", kind=kind)
+    rack.add_task("vzdump", vmid, None)
+    assert len(said(rack)) == faults
 
 
 @dataclass

@@ -73,3 +73,21 @@ def test_the_guests_of_the_examples_raise_no_alarm(tmp_path, monkeypatch, invent
                 (tmp_path / node / "sys/class/net" / bridge).mkdir(parents=True, exist_ok=True)
     site.rounds(3)
     assert problems(site) == {}
+
+
+def test_a_guest_whose_configuration_has_moved_runs_twice(cluster):
+    cluster.task("POST", "/nodes/pve3/qemu", vmid=100, scsi0="nas:1", start=1)
+    assert problems(cluster) == {}
+    (cluster.pve / "nodes/pve2/qemu-server").mkdir(exist_ok=True)
+    (cluster.pve / "nodes/pve3/qemu-server/100.conf").rename(cluster.pve / "nodes/pve2/qemu-server/100.conf")
+    assert problems(cluster).keys() == {"stray/pve3/100"}
+
+
+def test_a_replica_is_fine_until_it_is_destroyed_or_disabled(cluster):
+    cluster.task("POST", "/nodes/pve1/qemu", vmid=100, scsi0="tank:1", scsi1="nas:1", ide2="tank:cloudinit")
+    cluster.call("POST", "/cluster/replication", id="100-0", type="local", target="pve2")
+    assert problems(cluster) == problems(cluster) == {}
+    cluster.task("DELETE", "/nodes/pve2/storage/tank/content/tank:vm-100-disk-0")
+    assert problems(cluster).keys() == {"replica/100-0"}
+    cluster.call("PUT", "/cluster/replication/100-0", disable=1)
+    assert problems(cluster).keys() == {"replica/100-0", "stale-replica/100-0"}
