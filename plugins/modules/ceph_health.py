@@ -40,6 +40,15 @@ options:
     elements: str
     choices: [mons_quorum, mgr_active, osds_up, pgs_clean, mds_active]
     default: []
+  until:
+    description:
+      - V(healthy) waits for all health checks that O(accept) does not list.
+      - V(available) only waits until all placement groups are active, and the file systems are up. Other health checks cause a
+        warning, for example while Ceph recovers. O(accept) still applies, so V(PG_AVAILABILITY) skips the placement groups.
+    type: str
+    choices: [healthy, available]
+    default: healthy
+    version_added: 0.7.0
   timeout:
     description: Time limit in seconds. With V(0), the module checks once.
     type: int
@@ -74,6 +83,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.ceph import connection
+from ..module_utils.ceph.availability import await_data
 from ..module_utils.ceph.connection import Ceph
 from ..module_utils.ceph.health import REQUIREMENTS, CephWait, checks, key_advice
 from ..module_utils.core.errors import Timeout
@@ -90,7 +100,10 @@ def wait(module: AnsibleModule, ceph: Ceph | None) -> dict[str, Any]:
     try:
         for name in params["require"]:
             waits.require(name)
-        waits.health(params["accept"], module.warn)
+        if params["until"] == "available":
+            await_data(waits, params["accept"], module.warn)
+        else:
+            waits.health(params["accept"], module.warn)
     except Timeout as error:
         if not module.check_mode:
             raise
@@ -107,6 +120,7 @@ def run(connect: Callable[[AnsibleModule], Ceph | None] = Ceph.from_module) -> N
         argument_spec={
             "accept": names,
             "require": {**names, "choices": list(REQUIREMENTS)},
+            "until": {"type": "str", "choices": ["healthy", "available"], "default": "healthy"},
             "timeout": {"type": "int", "default": 300},
         },
         supports_check_mode=True,

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from ..api.client import Client
@@ -22,6 +22,8 @@ from ..ceph.osd.disks import Disks
 from ..core.changes import refuse
 from ..core.errors import ApiError, NotInstalled, ProxmoxError, TaskError, Timeout
 from ..core.findings import Finding, listed
+from ..core.lost_node import advice
+from ..lease import losses
 from ..node.machine import Machine
 from . import btrfs, luns, mount_unit, takeover, zpool, zpool_import
 from .file_systems import CONSENTS, DATASTORE_SPEC, STORAGE_SPEC, FileSystem, check, unusable
@@ -99,12 +101,30 @@ def plan(
         elif api and one.kind == "zfs" and not wrong:
             for found in zpool.compare(api.get(f"{_API}/zfs/{one.name}"), disks, one):
                 (findings if isinstance(found, Finding) else steps).append(found)
+    if not reinstalled:
+        findings = [_name_recovery(disks, wanted, finding) for finding in findings]
     findings = [one.inside("config") for one in [*findings, *_other_type(wanted, known or {})]]
     refuse([one for one in findings if not one.warning])
     if api and reinstalled:
         for other in _unlisted_pools(api, disks, wanted, reinstalled, pools):
             (findings if isinstance(other, Finding) else steps).append(other)
     return DiskPlan(missing, steps, findings)
+
+
+def _name_recovery(disks: Disks, wanted: Sequence[FileSystem], finding: Finding) -> Finding:
+    """A refused disk must not seem foreign while the recovery of this node has yet to take it back."""
+    item = next((one for one in wanted if finding.path == f"[{one.name}].devices"), None)
+    if item is None or finding.warning:
+        return finding
+    present = [disk for disk in map(disks.find, item.devices) if disk]
+    signatures = [entry.get("type") for disk in present for entry in disk.contents]
+    if not (item.kind in signatures or any(map(item.on, present))):
+        return finding
+    node = disks.machine.hostname
+    if node not in losses.list_rejoining(disks.machine):
+        return finding
+    hint = f"The disk holds the data of {node}, whose recovery is not finished. Do not wipe it. {advice(node)}"
+    return replace(finding, hint=hint)
 
 
 def _survivors(

@@ -14,7 +14,7 @@ from ...module_utils.health import ceph as ceph_health
 from ...module_utils.node.answer import CephInfo, DaemonKind
 from ..ceph import checks as ceph_checks
 from ..ceph.layout import KINDS
-from . import ceph_cluster, hooks, removals, storage
+from . import ceph_cluster, hooks, rejoining, removals, storage
 from .ceph_cluster import PACKAGES, administered, described, nodes, plan
 from .context import Data, Host, node_of
 from .model import Call, Note, Phase, Problem, Unknown, Work
@@ -246,6 +246,9 @@ def health(host: Host) -> Work:
         accept = [*options["accept"], *ceph_health.own(before, flags, host.node.get("maintenance", ()))]
         names = [] if host.run.postponed else ceph_checks.reported(before, accept)
         yield from [Note(f"Ceph reports {', '.join(names)}")] if names else []
+    elif rejoining.is_under_way(host):
+        # its guests are down, and its OSDs may take hours to catch up
+        yield Call({**options, "until": "available"}, ())
     elif not plan(host).silent:
         declared = ["OSDMAP_FLAGS"] if any(flags.values()) else []
         accept = [*options["accept"], *declared, *ceph_checks.unrelated(before, _changed(host))]

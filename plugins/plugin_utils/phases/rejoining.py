@@ -8,15 +8,26 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...module_utils.ceph.availability import RECOVERING
 from ...module_utils.core.lost_node import advice
 from . import members
 from .context import Host
 from .model import Problem
 
 
+def is_under_way(host: Host) -> bool:
+    """Return whether this run takes any node back."""
+    return bool(host.answer("recover.situation").get("rejoining"))
+
+
 def is_rejoining(host: Host) -> bool:
     """Return whether the user has confirmed that this host takes its old place, with the data on its disks."""
     return host.name in host.answer("recover.situation").get("rejoining", ())
+
+
+def list_tolerated_checks(host: Host) -> list[str]:
+    """Return the health checks of Ceph that do not fail the return of a node, because they pass by themselves."""
+    return list(RECOVERING) if is_under_way(host) else []
 
 
 def list_unconfirmed(host: Host) -> Iterator[Problem]:

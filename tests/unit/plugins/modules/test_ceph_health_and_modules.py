@@ -61,6 +61,27 @@ def test_an_unhealthy_ceph(monkeypatch: Any) -> None:
     ]
 
 
+def test_available_data_is_enough_while_ceph_recovers(monkeypatch: Any) -> None:
+    states = status(("active+recovery_wait+degraded", 8))
+    ceph = FakeCeph({"health detail=detail": health("PG_DEGRADED", "OSDMAP_FLAGS"), "status": states})
+    (warning,) = run(monkeypatch, ceph_health, ceph, {"until": "available", "timeout": 0})["warnings"]
+    assert warning.startswith("Ceph is still recovering") and "OSDMAP_FLAGS" in warning
+
+
+@pytest.mark.parametrize(
+    ("state", "check", "accept", "seen"),
+    [
+        ("undersized+peered", "PG_DEGRADED", [], "8 undersized+peered"),
+        ("undersized+peered", "PG_DEGRADED", ["PG_AVAILABILITY"], ""),
+        ("active+clean", "MDS_ALL_DOWN", [], "MDS_ALL_DOWN: about MDS_ALL_DOWN"),
+    ],
+)
+def test_unavailable_data_is_awaited(monkeypatch: Any, state: str, check: str, accept: list[str], seen: str) -> None:
+    ceph = FakeCeph({"health detail=detail": health(check), "status": status((state, 8))})
+    result = run(monkeypatch, ceph_health, ceph, {"until": "available", "timeout": 0, "accept": accept})
+    assert result.get("msg", "").partition("last seen: ")[2] == seen
+
+
 def test_no_ceph_to_look_at(monkeypatch: Any) -> None:
     assert run(monkeypatch, ceph_health, None)["failed"] is True
     result = run(monkeypatch, ceph_health, None, check=True)

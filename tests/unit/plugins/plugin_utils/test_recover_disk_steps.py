@@ -6,7 +6,13 @@
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import preflight, recover, recover_ceph, storage
+from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases import (
+    ceph,
+    preflight,
+    recover,
+    recover_ceph,
+    storage,
+)
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.phases.context import Run
 from ansible_collections.baremetal.proxmox.plugins.plugin_utils.shipping import subjects
 
@@ -110,3 +116,8 @@ def test_only_the_monitor_of_the_named_node_is_recreated(name, situation, mons, 
 def test_comparison_gets_the_code_for_its_option(module, file, options):
     files = subjects.code("planned_changes", {"steps": [{"modules": {module: options}}]})
     assert (f"module_utils.{file}" in files) is bool(options)
+
+
+def test_the_guests_of_a_rejoining_node_do_not_wait_for_a_healthy_ceph():
+    (options,) = arguments(ceph.health, "pve1", pve_ceph_members=NODES, pve_ceph_mons=NODES, **REJOINING)
+    assert options["until"] == "available"

@@ -4,6 +4,7 @@
 
 """A reinstalled node takes back the storage on its own disks, and no other."""
 
+import json
 from types import SimpleNamespace
 
 import pytest
@@ -11,6 +12,7 @@ from ansible_collections.baremetal.proxmox.plugins.module_utils.core.errors impo
 from ansible_collections.baremetal.proxmox.plugins.module_utils.disks import converge
 from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.file_systems import FileSystem
 from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.take_back import LIST
+from ansible_collections.baremetal.proxmox.plugins.module_utils.lease import losses
 from ansible_collections.baremetal.proxmox.tests.unit.plugins.module_utils.plan_lines import changes
 
 from .fake_disks import FOREIGN, A, B, FakeApi, Shelf, listing, one, wanted
@@ -264,3 +266,24 @@ def test_label_tells_of_the_need_for_force_before_zfs_is_installed(disks, export
     else:
         with pytest.raises(InputError, match="pve_storage_force_import"):
             converge.plan(None, disks, [pool])
+
+
+@pytest.mark.parametrize(
+    "contents, item, taken_back, is_named",
+    [
+        (EXT4, DIRECTORY, "pve3", True),
+        (ZFS, POOL, "pve3", True),
+        (EXT4, DIRECTORY, "pve2", False),
+        (EXT4, POOL, "pve3", False),
+    ],
+)
+def test_other_runs_name_the_unfinished_recovery(api, disks, monkeypatch, contents, item, taken_back, is_named):
+    monkeypatch.setattr(type(disks.machine), "hostname", "pve3")
+    record = disks.machine.path(losses.PATH)
+    record.parent.mkdir(parents=True)
+    record.write_text(json.dumps({"format": 1, "rejoining": {taken_back: True}, "guests": {}, "pins": []}))
+    disks.put("A", contents)
+    with pytest.raises(InputError) as error:
+        converge.plan(api, disks, wanted(item))
+    for text in ("holds the data of pve3", "recover.yml -e pve_recover_node=pve3"):
+        assert (text in str(error.value)) is is_named
