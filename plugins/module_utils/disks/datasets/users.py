@@ -12,6 +12,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 
+from ...guests.config import GuestConfig
 from ...node.machine import Machine
 from .. import storage_file
 from .declared import GUEST_VOLUME, belongs_to_guest, is_within
@@ -20,12 +21,8 @@ from .tree import Dataset
 DATASTORES = "/etc/proxmox-backup/datastore.cfg"
 DIRECTORY_MAPPINGS = "/etc/pve/mapping/directory.cfg"
 GUESTS = {"container": "/etc/pve/local/lxc", "VM": "/etc/pve/local/qemu-server"}
-# A disk, a mount point or a raw LXC line whose source is a path of the host
-_HOST_PATH = re.compile(
-    r"^(?:(?:rootfs|mp\d+|dev\d+|unused\d+|(?:ide|sata|scsi|virtio)\d+):\s*(?:.*,)??(?:volume=|file=|path=)?(/[^,\n]*)"
-    r"|lxc\.mount\.entry\s*[:=]\s*(/\S*))",
-    re.MULTILINE,
-)
+# GuestConfig only keeps the last of several raw LXC lines with the same key
+_RAW_MOUNT = re.compile(r"^lxc\.mount\.entry\s*[:=]\s*(/\S*)", re.MULTILINE)
 # Where a directory storage keeps volumes, if the dataset is one of its directories or holds it (PVE/Storage/Plugin.pm)
 _VOLUME_FILES = ("*-*-*", "[0-9]*/*", "images/[0-9]*/*", "*/images/[0-9]*/*")
 _CONTENT_DIRECTORIES = ("images", "private", "template", "dump", "snippets", "import")
@@ -46,8 +43,15 @@ class Use:
 
 
 def list_host_paths(config: str) -> list[str]:
-    """Return the paths of the host that the configuration of a guest names."""
-    return [os.path.normpath(disk or raw) for disk, raw in _HOST_PATH.findall(config)]
+    """Return the paths of the host that the configuration of a guest names, also in snapshots and pending changes."""
+    parsed = GuestConfig.from_file(config)
+    locations = []
+    for section in (parsed.current, parsed.pending, *parsed.snapshots.values()):
+        disks = {**section.disks_with_unused, **section.disks_with_memory_state}
+        locations += [disk.location for disk in disks.values()]
+        locations += [device.path for device in section.passthrough.values()]
+    locations += _RAW_MOUNT.findall(config)
+    return [os.path.normpath(location) for location in locations if location.startswith("/")]
 
 
 def _list_content_directories(options: Mapping[str, str]) -> list[str]:

@@ -224,11 +224,19 @@ def test_dataset_that_may_mount_again_is_mounted(host):
     assert host.converge(item(canmount=True)) == ["zfs set canmount=on tank/a", "zfs mount tank/a"]
 
 
+VM = "/etc/pve/local/qemu-server/100.conf"
 USERS = [
     (CONTAINER, "mp0: /tank/a/media,mp=/media\n", "the container 140 uses /tank/a/media"),
     (CONTAINER, "[pve:pending]\nmp0: mp=/media,volume=/tank/a\n", "the container 140"),
     (CONTAINER, "lxc.mount.entry: /tank/a media none bind 0 0\n", "the container 140"),
     ("/etc/pve/local/qemu-server/100.conf", "scsi0: /tank/a/disk.raw,size=1G\n", "the VM 100"),
+    (VM, "tpmstate0: /tank/a/state.raw,size=4M\n", "the VM 100 uses /tank/a/state.raw"),
+    (VM, "efidisk0: efitype=4m,file=/tank/a/state.raw\n", "the VM 100 uses /tank/a/state.raw"),
+    (VM, "[PENDING]\nefidisk0: /tank/a/state.raw\n", "the VM 100 uses /tank/a/state.raw"),
+    (VM, "[before]\nvmstate: /tank/a/state.raw\n", "the VM 100 uses /tank/a/state.raw"),
+    (VM, "ide2: /tank/a/debian.iso,media=cdrom\n", "the VM 100 uses /tank/a/debian.iso"),
+    (CONTAINER, "dev0: mode=0660,path=/tank/a/device\n", "the container 140 uses /tank/a/device"),
+    (CONTAINER, "lxc.mount.entry: /tank/a a none bind\nlxc.mount.entry: /srv b none bind\n", "the container 140"),
     (STORAGES, "dir: files\n\tpath /tank/a/files\n\tnodes pve2,pve1\n", "the storage files"),
     (STORAGES, "zfspool: guests\n\tpool tank/a\n", "the storage guests"),
     ("/etc/proxmox-backup/datastore.cfg", "datastore: store\n\tpath /tank/a\n", "the datastore store"),

@@ -12,6 +12,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.datasets.users import list_host_paths
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests import devices, volume_users
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.cluster_view import ClusterView
 from ansible_collections.baremetal.proxmox.plugins.module_utils.guests.config import GuestConfig, Section
@@ -88,6 +89,7 @@ def list_blind_readers(slot, text):
         "rollback": rollback._volumes(settings) == {VOLUME},
         "backup gaps": [one.storage for one in gaps.left_out(left_out)] == ["bulk"],
         "restore": Layout.of(backup, {}).storages == ["bulk"],
+        "datasets": list_host_paths(file.replace(VOLUME, "/bulk/disk.raw")) == ["/bulk/disk.raw"],
         "node recovery": "has disks on bulk" in str(list(recovery.place(ROW))),
     }
     return [reader for reader, has_seen in sees.items() if not has_seen]
@@ -99,7 +101,7 @@ def test_every_reader_finds_the_storage(text):
 
 
 def test_no_reader_knows_another_bus():
-    assert len(list_blind_readers("quantum0", VOLUME)) == 10
+    assert len(list_blind_readers("quantum0", VOLUME)) == 11
 
 
 @pytest.mark.slow
