@@ -53,9 +53,13 @@ def _plan_login(machine: Machine, plan: Plan, login: Login, old: Stored | None, 
     for portal in login.portals:
         own = [one for one in sessions if one.portal == portal]
         is_outdated = credentials is not None and any(one.credentials != credentials for one in own)
-        if own and not is_outdated:
+        if any(one.is_logged_in for one in own) and not is_outdated:
             continue
-        if use := _find_use(machine, own):
+        use = _find_use(machine, own)
+        if use and not is_outdated:
+            problem = f"the session with {portal} is not logged in, and is left to reconnect by itself, because {use}"
+            plan.findings.append(login.finding("portals", problem, "Check the network and the target", warning=True))
+        elif use:
             problem = f"the session with {portal} keeps its former credentials, because {use}"
             hint = "It cannot reconnect once the target refuses them. Reboot the node before that"
             plan.findings.append(login.finding("", problem, hint, warning=True))
@@ -68,7 +72,7 @@ def _plan_login(machine: Machine, plan: Plan, login: Login, old: Stored | None, 
     if silent:
         plan.has_gaps = True
         finding = login.finding("portals", f"no answer from {listed(silent)}", "Check the network and the target")
-        is_connected = bool(connects) or any(one.portal in login.portals for one in sessions)
+        is_connected = bool(connects) or any(one.is_logged_in and one.portal in login.portals for one in sessions)
         # an earlier step may set up the network. A login that has worked must not block the rest of the run.
         is_untested = old != new and not is_connected
         plan.findings.append(replace(finding, pending=is_untested, warning=not is_untested))

@@ -18,6 +18,7 @@ import os
 import socket
 import subprocess
 import tempfile
+import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -31,6 +32,8 @@ CREDENTIALS = ("username", "password", "username_in", "password_in")
 # include/iscsi_err.h
 SESSION_EXISTS, NOT_FOUND, NOT_AUTHORIZED = 15, 21, 24
 _ATTEMPTS = 3
+# For another program's login to succeed or fail
+_PAUSE_SECONDS = 2
 
 # Runs iscsiadm with these arguments, and returns its exit code and its error output
 Iscsiadm = Callable[[Sequence[str]], tuple[int, str]]
@@ -42,10 +45,13 @@ class LoginError(Exception):
 
 @dataclass(frozen=True)
 class Session:
+    """A session is in sysfs before its login has ended (usr/initiator.c), and stays there while it has no connection."""
+
     number: str
     target: str
     portal: str
     credentials: Mapping[str, str]
+    is_logged_in: bool
 
 
 def format_portal(address: str, port: object) -> str:
@@ -85,8 +91,13 @@ def list_sessions(root: Path) -> list[Session]:
             if value not in ("", "(null)"):
                 credentials[name] = value
         target = _read(directory / "targetname").strip()
-        sessions.append(Session(number, target, format_portal(address, port), credentials))
+        is_logged_in = _read(directory / "state").strip() == "LOGGED_IN"
+        sessions.append(Session(number, target, format_portal(address, port), credentials, is_logged_in))
     return sessions
+
+
+def has_login(root: Path, target: str, portal: str) -> bool:
+    return any(one.is_logged_in and (one.target, one.portal) == (target, portal) for one in list_sessions(root))
 
 
 def read_record(path: Path) -> dict[str, str]:
@@ -159,11 +170,16 @@ def log_in(root: Path, iscsiadm: Iscsiadm, target: str, portal: str, credentials
     prepare(root, iscsiadm, target, portal, credentials)
     for _attempt in range(_ATTEMPTS):
         code, said = iscsiadm([*select(target, portal), "--login"])
-        if code in (0, SESSION_EXISTS):
+        has_session = code in (0, SESSION_EXISTS)
+        if has_session and not has_login(root, target, portal):
+            time.sleep(_PAUSE_SECONDS)
+        if has_session and has_login(root, target, portal):
             return
         # a discovery may have come in between
-        if not write_records(root, target, portal, credentials):
+        if not (write_records(root, target, portal, credentials) or has_session):
             break
+    if has_session:
+        raise LoginError(f"{portal}: a session exists, but it is not logged in")
     if code == NOT_AUTHORIZED:
         raise LoginError(f"{portal}: the target has refused the credentials or the initiator name")
     raise LoginError(f"{portal}: {' '.join(said.split())}")
@@ -175,10 +191,10 @@ def _iscsiadm(arguments: Sequence[str]) -> tuple[int, str]:
 
 
 def log_in_to_all(root: Path, iscsiadm: Iscsiadm) -> Iterator[str]:
-    """Yield a message for each portal that stays without a session."""
+    """Yield a message for each portal that stays without a login."""
     for target, login in json.loads((root / CONFIG).read_bytes()).items():
         for portal in login["portals"]:
-            if any((one.target, one.portal) == (target, portal) for one in list_sessions(root)):
+            if has_login(root, target, portal):
                 continue
             if not is_reachable(portal):
                 yield f"{target}: {portal} does not answer"

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import errno
 import os
+import time
 
 import pytest
 from ansible_collections.baremetal.proxmox.plugins.module_utils.disks.iscsi import runner, service
@@ -278,3 +279,43 @@ def test_gathered_login_changes_nothing_without_its_secret(host):
     assert found.variables == {"pve_storage_iscsi_logins": [{"target": TARGET, "portals": [A], "username": "pve1"}]}
     assert ([one["option"] for one in found.secrets], len(found.notes)) == (["password"], 1)
     assert host.converge(*found.variables["pve_storage_iscsi_logins"]) == []
+
+
+def fail_session(host, state="FAILED"):
+    host.converge(LOGIN)
+    host.write("/sys/class/iscsi_session/session1/state", f"{state}\n")
+
+
+def run_unit(host):
+    return list(runner.log_in_to_all(host.machine.root, lambda words: (host._iscsiadm(words), "")))
+
+
+@pytest.mark.parametrize("state", ["FAILED", "FREE"])
+def test_unit_fails_while_a_session_is_not_logged_in(host, monkeypatch, state):
+    fail_session(host, state)
+    monkeypatch.setattr(time, "sleep", lambda _seconds: None)
+    assert run_unit(host) == [f"{TARGET}: {A}: a session exists, but it is not logged in"]
+
+
+def test_unit_logs_in_after_the_target_has_refused_proxmox(host, monkeypatch):
+    fail_session(host, "FREE")
+    host.discover(TARGET, A)
+    monkeypatch.setattr(time, "sleep", lambda _seconds: host.end_session(1))
+    assert (run_unit(host), list(host.sessions), host.passwords()) == ([], [2], [OLD])
+
+
+def test_idle_session_that_has_failed_is_replaced(host):
+    fail_session(host)
+    assert host.converge(LOGIN) == ["iscsiadm --mode session --sid 1 --logout", f"{NODE} --portal {A} --login", SETTLE]
+
+
+@pytest.mark.parametrize(("is_used", "words"), [(True, "is not logged in"), (False, "no answer from")])
+def test_failed_session_stays_with_a_warning_if_it_is_in_use_or_its_portal_is_silent(host, is_used, words):
+    fail_session(host)
+    if is_used:
+        host.write(f"{DISK}/holders/dm-3")
+    else:
+        host.silent = {A}
+    result = host.module(LOGIN)
+    assert (result["failed"], host.changes, result["reboot_required"]) == (False, [], [])
+    assert words in str(result["warnings"])

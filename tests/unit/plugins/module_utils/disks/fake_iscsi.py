@@ -101,6 +101,7 @@ class Initiator:
         self.sessions[self.count] = (target, portal)
         session, disk = f"/sys/class/iscsi_session/session{self.count}", f"sd{chr(ord('a') + self.count)}"
         self.write(f"{session}/targetname", f"{target}\n")
+        self.write(f"{session}/state", "LOGGED_IN\n")
         self.write(f"{session}/device/target2:0:0/2:0:0:1/block/{disk}/size")
         self.write(f"/dev/{disk}")
         for name in CREDENTIALS:
