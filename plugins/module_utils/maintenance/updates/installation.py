@@ -16,7 +16,7 @@ from ...node import ceph_record, dpkg_state, nic_pins
 from ...node.commands import Command
 from ...node.packages import FIX, RENAMES_NICS, Apt
 from ..release import RELEASES, Switch, begun, running_release
-from . import offers, stock
+from . import headers, offers, stock
 from .simulation import Base, PackageChanges
 from .versions import Versions
 
@@ -108,13 +108,22 @@ class Installation:
             return offers.Offer(PackageChanges([], []))
         offer = self.fixed.offer(self._current_release(switch), base) if self.fixed else offers.latest(self.apt, base)
         ceph_record.require_same_release(self.machine, offer.changes.packages)
+        self._require_headers(base, offer)
         return offer
 
     def _offer_release(self, switch: Switch, base: Base) -> offers.Offer:
         with switch.trial():
             if self.fixed:
-                return self.fixed.offer(switch.release.name, base, trial=True)
-            return offers.latest(self.apt, base, trial=True)
+                offer = self.fixed.offer(switch.release.name, base, trial=True)
+            else:
+                offer = offers.latest(self.apt, base, trial=True)
+        self._require_headers(base, offer)
+        return offer
+
+    def _require_headers(self, base: Base, offer: offers.Offer) -> None:
+        """Whoever names single packages gets only those."""
+        found = headers.check_new_kernels(base.packages, offer.changes, refuse=not self.module.params["only"])
+        judge(self.module, list(found))
 
     def _predict(self, base: Base, offer: offers.Offer) -> Base:
         return base.after(self.machine, offer.changes, offer.lists, self.scratch / "status")

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
@@ -26,6 +25,7 @@ from ...node import debian_versions, kernel_pin
 from ...node.commands import Command
 from ...node.machine import Machine, require_root
 from ...node.packages import UPGRADE, Apt
+from .headers import PACKAGE
 from .installed import Package, read_installed
 from .simulation import EXACT_NAMES, simulate
 from .versions import OPTIONS, Versions
@@ -41,10 +41,6 @@ ARGUMENTS: dict[str, Any] = {
 }
 
 _CHOICES = (kernel_pin.PIN, "/etc/kernel/next-boot-pin", "/etc/kernel/proxmox-boot-manual-kernels")
-# A kernel or its headers, or the meta package that depends on the latest one of a series such as 6.17
-_PACKAGE = re.compile(
-    r"(?:proxmox|pve)-(?P<kind>kernel|headers)-(?P<version>(?P<series>\d+\.\d+)(?P<build>\.\d[\w.-]*-pve)?)(?:-signed)?"
-)
 _SIMULATE = ("apt-get", "--simulate", *EXACT_NAMES, "purge")
 _PURGE = (*UPGRADE.words[:-1], *EXACT_NAMES, "purge")
 
@@ -92,7 +88,7 @@ def list_removable(packages: Mapping[str, Package], needed: Collection[str], onl
     by_series: dict[str, list[str]] = {}
     metas = set()
     for name in packages:
-        if not (match := _PACKAGE.fullmatch(name)):
+        if not (match := PACKAGE.fullmatch(name)):
             continue
         version_of[name] = match["version"]
         if match["kind"] == "kernel" and match["build"]:

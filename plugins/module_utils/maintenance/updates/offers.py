@@ -17,6 +17,7 @@ from ...node.commands import Command
 from ...node.packages import FIX, UPDATE, UPGRADE, Apt
 from ..release import TRIAL, TRY
 from . import selection
+from .headers import with_headers
 from .simulation import SIMULATE, Base, PackageChanges, require_harmless, simulate, with_options
 from .stock import Stock
 from .versions import Versions
@@ -105,7 +106,8 @@ class Fixed:
         return self._download(request, stock)
 
     def _request(self, release: str, base: Base) -> selection.Request:
-        return selection.Request(self.require(release), base, self.unlisted or self.versions is None, self.only)
+        wanted = with_headers(self.require(release), base.packages)
+        return selection.Request(wanted, base, self.unlisted or self.versions is None, self.only)
 
     def _select(self, request: selection.Request, lists: Sequence[str]) -> selection.Selection:
         chosen = selection.select(self.apt, request, lists, self.scratch / "preferences")

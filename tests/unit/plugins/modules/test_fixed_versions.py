@@ -409,3 +409,62 @@ def test_versions_are_ordered_as_dpkg_orders_them():
     for first, second in itertools.permutations(versions, 2):
         is_newer = subprocess.run(["dpkg", "--compare-versions", first, "gt", second], check=False).returncode == 0
         assert debian_versions.is_newer(first, second) is is_newer, (first, second)
+
+
+def publish_kernel(mirror, version, *, default="", kinds=("kernel", "headers")):
+    """With the names and dependencies of debian/control.in in pve-kernel. C(default): the version of the default packages."""
+    series = version.rpartition(".")[0]
+    for kind in kinds:
+        build = f"proxmox-{kind}-{version}-pve{'-signed' * (kind == 'kernel')}"
+        mirror.publish(build, version)
+        mirror.publish(f"proxmox-{kind}-{series}", version, depends=build)
+        if default:
+            mirror.publish(f"proxmox-default-{kind}", default, depends=f"proxmox-{kind}-{series}")
+
+
+def list_builds(machine, kind):
+    return sorted(version for name, version in machine.versions().items() if f"-{kind}-{version}-pve" in name)
+
+
+@pytest.mark.parametrize("unlisted", [{}, {"unlisted": "upgrade"}])
+@pytest.mark.parametrize(
+    ("headers", "new"), [("proxmox-headers-6.17", "6.17.4-1"), ("proxmox-default-headers", "7.0.2-1")]
+)
+def test_unlisted_headers_get_the_version_of_their_kernel(mirror, node, call, headers, new, unlisted):
+    publish_kernel(mirror, "6.17.2-1", default="2.0")
+    test, production = node("proxmox-default-kernel"), node("proxmox-default-kernel", headers)
+    publish_kernel(mirror, new, default="2.1")
+    versions = call(test, **CHECK)["versions"]
+    publish_kernel(mirror, f"{new}0", default="2.2")
+    preview = call(production, versions=versions, **unlisted, **CHECK)
+    assert not preview.get("warnings")
+    call(production, versions=preview["versions"])
+    assert list_builds(production, "headers") == list_builds(production, "kernel") == ["6.17.2-1", new]
+    call(test, versions=versions)
+    assert (list_builds(test, "headers"), list_builds(test, "kernel")) == ([], ["6.17.2-1", new])
+
+
+@pytest.mark.parametrize("obstacle", ["hold", "pin", "mirror"])
+@pytest.mark.parametrize(
+    ("headers", "new"), [("proxmox-headers-6.17", "6.17.4-1"), ("proxmox-default-headers", "7.0.2-1")]
+)
+def test_kernel_whose_headers_cannot_follow_is_refused(mirror, node, call, headers, new, obstacle):
+    publish_kernel(mirror, "6.17.2-1", default="2.0")
+    test, production = node("proxmox-default-kernel"), node("proxmox-default-kernel", headers)
+    publish_kernel(mirror, new, default="2.1", kinds=["kernel"] if obstacle == "mirror" else ["kernel", "headers"])
+    if obstacle == "hold":
+        production.command("apt-mark", "hold", headers)
+    if obstacle == "pin":
+        pin = f"Package: {headers}\nPin: version {production.versions()[headers]}\nPin-Priority: 1001\n"
+        production.write("/etc/apt/preferences.d/headers", pin)
+    assert headers in refusal(call, production, versions=call(test, **CHECK)["versions"])
+    assert headers in call(production, fails=True, **CHECK)["msg"]
+
+
+@pytest.mark.parametrize("has_dkms", [False, True])
+def test_headers_of_a_single_kernel_only_cause_a_warning_with_dkms(mirror, node, call, has_dkms):
+    mirror.publish("dkms", "3")
+    publish_kernel(mirror, "6.17.2-1")
+    machine = node("proxmox-kernel-6.17", "proxmox-headers-6.17.2-1-pve", *["dkms"] * has_dkms)
+    publish_kernel(mirror, "6.17.4-1")
+    assert ("Install proxmox-headers-6.17" in str(call(machine, **CHECK).get("warnings"))) is has_dkms
