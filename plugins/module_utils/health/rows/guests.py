@@ -181,14 +181,15 @@ def returned(reading: Returned, _context: Context) -> Faults:
 )
 def stray(reading: Stray, context: Context) -> Faults:
     kind = KINDS[reading.kind]
-    text = f"{kind.noun} {reading.vmid} runs here, although no node has its configuration"
-    if reading.owner:
-        text = (
-            f"{kind.noun} {reading.vmid} runs here, although {reading.owner} has its configuration, so it may run twice"
-        )
     # 'pct stop' and 'qm stop' need the configuration
     command = f"lxc-stop --kill -n {reading.vmid}" if kind is CONTAINER else f"kill {reading.pid}"
-    hint = f"Stop it with '{command}' on {context.node}. Check its data before you remove any of its volumes"
+    text = f"{kind.noun} {reading.vmid} runs here, although"
+    if reading.owner:
+        text += f" {reading.owner} has its configuration, so it may run twice"
+        hint = f"Stop it with '{command}' on {context.node}. Check its data before you remove any of its volumes"
+    else:
+        text += " no node has its configuration"
+        hint = f"Put its configuration back, or stop it with '{command}' on {context.node}"
     yield Fault(text, {"vmid": reading.vmid}, hint)
 
 

@@ -525,7 +525,8 @@ def test_a_vm_without_any_configuration_fails_with_its_process(rack):
     rack.pve2.put("proc/700/cmdline", "/usr/bin/kvm\0-pidfile\0/var/run/qemu-server/200.pid\0")
     rack.pve2.put("etc/pve/nodes/pve2/config", "")
     (line,) = verdict(rack.host())["findings"]
-    assert line.startswith("pve2: VM 200 runs here, although no node has its configuration. Stop it with 'kill 700'")
+    assert line.startswith("pve2: VM 200 runs here, although no node has its configuration. Put its configuration back")
+    assert "'kill 700' on pve2" in line
 
 
 @pytest.mark.parametrize("owner", ["pve1", None])
