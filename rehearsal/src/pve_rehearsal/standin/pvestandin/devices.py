@@ -165,13 +165,17 @@ def _size_of_file(name: str, what: str) -> dict[str, str]:
 
 def allocated(kind: str, name: str, vmid: str, taken: set[str], *, form: str | None = None) -> str:
     """The name of a guest's next volume on a storage."""
+    return first_free(kind, name, vmid, taken | volumes.taken(name, vmid), form=form)
+
+
+def first_free(kind: str, name: str, vmid: str, taken: set[str], *, form: str | None = None) -> str:
+    """The same without looking at this node's volumes."""
     section = storage.read().ids.get(name, {})
     if on_blocks(name):
         subvolume, suffix, directory = kind == "lxc" and section.get("type") == "zfspool", "", ""
     else:
         form = form or (kind == "qemu" and section.get("format")) or "raw"
         subvolume, suffix, directory = form == "subvol", f".{form}", f"{vmid}/"
-    taken = taken | volumes.taken(name, vmid)
     used = {match[1] for one in taken if (match := re.match(rf"{re.escape(name)}:.*-{vmid}-disk-(\d+)(?!.*/)", one))}
     number = next(number for number in range(256) if str(number) not in used)
     return f"{name}:{directory}{'subvol' if subvolume else 'vm'}-{vmid}-disk-{number}{suffix}"

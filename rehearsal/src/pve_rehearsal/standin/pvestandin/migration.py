@@ -176,7 +176,8 @@ def migrate(of: str, node: str, vmid: str, target: str, running: bool, with_disk
     if error := replication.run_to(vmid, target):
         _log(f"ERROR: {error}")
         raise Failure("migration aborted")
-    left = _send_volumes(of, vmid, guest, target, storages or "1", replicating.replicatable(vmid) if job else [])
+    replicated = replicating.replicatable(vmid) if job else []
+    left = _send_volumes(of, vmid, guest, target, storages or "1", replicated, live=running and of == "qemu")
     if running and of == "qemu":
         _note_formats(guest)
     guests.switch(vmid, False)
@@ -210,7 +211,9 @@ def _mapped(old: str, storages: str) -> str:
     return old if new == "1" else new
 
 
-def _send_volumes(of: str, vmid: str, guest: Guest, target: str, storages: str, replicated: list[str]) -> list[str]:
+def _send_volumes(
+    of: str, vmid: str, guest: Guest, target: str, storages: str, replicated: list[str], *, live: bool
+) -> list[str]:
     """Allocate the local volumes on the target, and give the guest their names. Return those that the source has to free."""
     local = [one for one in local_disks(guest, of) if volumes.owner(one) and not records.is_shared(one)]
     sent = sorted(set(local) - set(replicated))
@@ -220,23 +223,37 @@ def _send_volumes(of: str, vmid: str, guest: Guest, target: str, storages: str, 
         except Failure as error:
             _log(f"ERROR: {error.message}")
             raise Failure("migration aborted") from error
-    for volid in sent:
-        new = _name_on_target(of, vmid, volid, _mapped(volid.partition(":")[0], storages), target)
-        volumes.provide(new, volumes.size_of(volid), target)
-        for part in (guest.current, guest.pending, *guest.snapshots.values()):
-            for key in [key for key, value in part.items() if str(value).partition(",")[0] == volid]:
-                part[key] = new + str(part[key]).removeprefix(volid)
+    mirrored = [volid for volid in _list_mirrored(guest) if live and volid in sent]
+    names = {}
+    for volid in [*(volid for volid in sent if volid not in mirrored), *mirrored]:
+        name = _mapped(volid.partition(":")[0], storages)
+        names[volid] = _name_on_target(of, vmid, volid, name, target, is_mirrored=volid in mirrored)
+        volumes.provide(names[volid], volumes.size_of(volid), target)
+    for part in (guest.current, guest.pending, *guest.snapshots.values()):
+        for key, value in list(part.items()):
+            if (volid := str(value).partition(",")[0]) in names:
+                part[key] = names[volid] + str(value).removeprefix(volid)
     return sent
 
 
-def _name_on_target(of: str, vmid: str, volid: str, name: str, target: str) -> str:
-    """A disk gets the next free name if the target has its own (volume_import of the plugins)."""
+def _list_mirrored(guest: Guest) -> list[str]:
+    """The disks that the target of a live migration allocates, in the order of their slots (vm_migrate_alloc_nbd_disks)."""
+    rows = [
+        row for row in local_disks(guest).values() if row["is_attached"] and not (row["cdrom"] or row["is_tpmstate"])
+    ]
+    return [row["volid"] for row in sorted(rows, key=lambda row: row["drivename"])]
+
+
+def _name_on_target(of: str, vmid: str, volid: str, name: str, target: str, *, is_mirrored: bool) -> str:
+    """A disk gets the next free name if it is mirrored, or if the target has its own (volume_import of the plugins)."""
     old, _colon, rest = volid.partition(":")
     if devices.on_blocks(name) and not devices.on_blocks(old):
         rest = records.name_of(volid).rpartition(".")[0]
     elif devices.on_blocks(old) and not devices.on_blocks(name):
         rest = f"{volumes.owner(volid)}/{rest}.{features.format_of(volid)}"
     taken = {one.volid for one in records.of_storage(name, vmid, target) if not one.freed}
+    if is_mirrored:
+        return devices.first_free(of, name, vmid, taken, form=features.format_of(volid))
     if f"{name}:{rest}" in taken and "-disk-" in rest:
         return devices.allocated(of, name, vmid, taken, form=features.format_of(volid))
     return f"{name}:{rest}"
