@@ -65,7 +65,7 @@ class Departures:
                 self.findings += self._cluster.of_replication(moved)
                 self._free[target] -= _need(guest.row)
                 return
-            reasons = reasons or wrong
+            reasons = self._cluster.of_recovery(moved) or reasons or wrong
         if rule == INTERRUPT:
             self.steps.append(GuestChange(guest, "stop"))
             for target in self._free:
@@ -91,6 +91,11 @@ class Departures:
             hint = "Change or disable the rule, or stop the guest" if choice.reasons else "Stop the guest"
             self.findings.append(guest.finding("", problem, hint))
             return
+        # nobody can stop the manager once it has chosen such a node
+        for node in choice.nodes:
+            if held := self._cluster.of_recovery(self._to(guest.row, node)):
+                self.findings += held
+                return
         wrong = {node: self._ask(self._to(guest.row, node), harmless)[0] for node in choice.nodes}
         suitable, first = [node for node in choice.nodes if not wrong[node]], choice.nodes[0]
         if not suitable:

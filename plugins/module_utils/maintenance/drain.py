@@ -150,6 +150,7 @@ class Return:
         self.ha = ha and bool(self._manager.resources)
         self.away = self._manager.away(self._manager.status()) if self.ha else []
         self.steps, self.findings = self._guests.returning()
+        self.findings += self._guests.list_held(self.away)
         self._closed = self.ha and node in self._manager.closed()
         self.changed = self._closed or bool(self.steps)
         self.active = self.changed or bool(self.away)

@@ -133,6 +133,11 @@ class Guests:
             warnings.append(guest.finding("", problem, hint, warning=True))
         return warnings
 
+    def list_held(self, sids: Collection[str]) -> Iterator[Finding]:
+        """Yield why a recovery keeps these guests of the HA manager from returning."""
+        for guest in filter(None, map(self._away, sids)):
+            yield from Cluster(self.api).of_recovery(guest)
+
     def _away(self, sid: str) -> Named | None:
         """A guest of the HA manager, if it is on another node."""
         row = next((one for one in located.guests(self.api).values() if sid_of(one) == sid), None)

@@ -29,6 +29,7 @@ from ...guests.cluster_view import ClusterView
 from ...guests.storages import INACTIVE_HINT, Storage
 from .. import versions
 from ..replication import runs
+from ..replication.held_targets import HeldTargets
 from ..replication.readiness import Readiness
 from . import convoy, located, settling
 from .actions import Named, named
@@ -205,6 +206,7 @@ class Cluster:
         self.storages = {str(row["storage"]): row for row in api.get("/storage")}
         online = [node for node, status in self.nodes.items() if status == "online"]
         self._readiness = Readiness(api, online, retry=retry_jobs)
+        self._held = HeldTargets(api)
 
     @cached_property
     def drained(self) -> Mapping[str, str]:
@@ -295,10 +297,24 @@ class Cluster:
 
     def of_replication(self, guest: Named) -> list[Finding]:
         """What the state of its job to the target says about a migration."""
+        if held := self.of_recovery(guest):
+            return held
         if guest.vmid not in self.copies:
             return []
         found = self._readiness.findings(guest.row["node"], guest.vmid, guest.item["node"])
         return [one.inside(f"guests[{guest.vmid}]") for one in found]
+
+    def of_recovery(self, guest: Named) -> list[Finding]:
+        """Return why an unfinished recovery keeps the guest away from its target."""
+        found = self._held.findings(guest.title, guest.vmid, guest.row["node"], guest.item["node"])
+        return [one.inside(f"guests[{guest.vmid}]") for one in found]
+
+    def _of_companions(self, guest: Named, answer: Mapping[str, Any]) -> Iterator[Finding]:
+        """The HA manager also migrates the guests that a rule keeps with this one."""
+        for sid in answer.get("dependent-ha-resources") or ():
+            row = located.guests(self.api).get(sid.partition(":")[2])
+            if row and row["node"] != guest.item["node"]:
+                yield from self.of_recovery(Named(self.api, guest.item, row))
 
     def too_old(self, guest: Named) -> list[Finding]:
         """For a guest that has an identity, or is about to get one."""
@@ -344,7 +360,7 @@ class Cluster:
             if error.status != 501:
                 raise
             return []
-        return list(_of_rules(guest, answer, harmless))
+        return [*_of_rules(guest, answer, harmless), *self._of_companions(guest, answer)]
 
     def _transfer(self, guest: Named) -> Transfer:
         return Transfer(guest, self.storages, has_job=guest.item["node"] in self.copies.get(guest.vmid, ()))
@@ -377,6 +393,7 @@ class Cluster:
         disks = answer.get("local_disks") or []
         findings = [*self._of_node(guest, reasons), *_of_devices(guest, answer), *self._transfer(guest).of_vm(disks)]
         findings += _of_rules(guest, answer, harmless)
+        findings += self._of_companions(guest, answer)
         copied = any(not read_bool(disk.get("cdrom", 0)) for disk in disks)
         connections = guest.running and answer.get("has-dbus-vmstate") and self._takes_connections(target)
         return findings, {

@@ -199,6 +199,9 @@ class HaResource(Resource):
             kind, _colon, vmid = change.key.partition(":")
             if (other := guests.get(vmid, kind)) != kind:
                 yield change.finding("sid", f"the guest is {other}:{vmid}")
+        for change in changes:
+            if change.action == "create" or "group" in change.to_set:
+                yield from recovery_holds.check_ha_change(api, change, [change.key])
 
     def cautions(self, state: State, places: Mapping[str, str]) -> Iterable[Finding]:
         for sid, place in places.items():
@@ -304,6 +307,11 @@ class HaRule(_OnNodes):
         for change in written.values():
             if change.label == "node-affinity" and change.to_set.get("affinity") == "negative":
                 yield from versions.on_all_nodes(api, change, "affinity", "negative node affinity", _AVOIDS_SINCE)
+        for change in written.values():
+            rule = affinity.rule(outcome(self, change)[1])
+            if rule and {*change.to_set, *change.to_unset} != {"comment"}:
+                targets = None if rule.affinity or rule.avoids else rule.nodes
+                yield from recovery_holds.check_ha_change(api, change, rule.resources, targets)
         present = read_present(self, self.rows(api))
         unchanged = set(present) - {change.key for change in changes}
         items = [
