@@ -22,6 +22,7 @@ from ..core.wait import Deadline
 from ..gate import checks
 from ..gate import steps as open_steps
 from ..gate.arming import Arming
+from ..gate.ha_services import HaServices
 from ..lease import away, lock
 from ..lease.identity import Run
 from ..lease.record import Maintenance, Record, moment
@@ -66,6 +67,8 @@ def converge(module: Any, api: Api, machine: Machine, ceph: Ceph | None) -> dict
 def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> dict[str, Any]:
     params, machine, node = module.params, record.machine, record.machine.hostname
     others = {name: why for name, why in away.in_maintenance(api, machine).items() if name != node}
+    services = HaServices(api, record)
+    judge(module, services.check_drain())
     checks.patiently(module, Ha(api, machine.cli, node).until_calm)
     drain = Drain(
         api, machine, params["guests"], others, retry_jobs=not module.check_mode, convoy=convoy.Convoy(api, params)
@@ -74,7 +77,8 @@ def _enter(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
     hint = f"Bring the other nodes back. If there are only two, {hint}"
     # without quorum, HA restarts the nodes
     quorum = checks.quorum(machine, others, hint) if params["quorum"] or drain.ha or others else ()
-    judge(module, [*quorum, *drain.findings])
+    targets = {step.target for step in drain.steps if step.managed}
+    judge(module, [*quorum, *drain.findings, *services.check_targets(targets)])
     if daemons:
         checks.patiently(module, lambda deadline: daemons.can_stop(params["accept"], deadline, others))
     held = daemons is not None and daemons.flagged
@@ -112,6 +116,8 @@ def _leave(module: Any, api: Api, record: Record, daemons: Daemons | None) -> di
         for name in stays:
             module.warn(f"{node} keeps {_SETTINGS[name]}. End it with node_maintenance and state: absent.")
     back = Return(api, machine, ha="ha" not in stays, convoy=convoy.Convoy(api, params))
+    if back.ha:
+        judge(module, HaServices(api, record).check_return())
     release = daemons is not None and daemons.flagged and "noout" not in stays
     changed = back.changed or release or noted is not None
     unfinished = Finding("", f"{node} has half-installed packages", "Run upgrade.yml first", pending=True)
