@@ -39,7 +39,10 @@ STALE = 8 * units.DAY
 
 @dataclass(frozen=True)
 class Job:
-    """C(vmid): the new one. C(replaces): the guest that has it now. C(settings): what differs from the backup."""
+    """C(vmid): the new one. C(replaces): the guest that has it now. C(settings): what differs from the backup.
+
+    C(spared): volumes with that VMID that no clean-up may free, whatever their storage lists.
+    """
 
     vmid: int
     node: str
@@ -51,6 +54,7 @@ class Job:
     replaces: Saved | None = None
     interrupts: bool = False
     replicas: OldReplicas = field(default_factory=OldReplicas)
+    spared: Sequence[str] = ()
 
     @property
     def title(self) -> str:

@@ -59,11 +59,15 @@ class Restorer:
     def entry(self, vmid: int, node: str, backup: Backup, layout: Layout, **more: Any) -> Entry:
         found = Entry(vmid, backup.type, node, backup.volume, Run.current().id, layout.storages, **more)
         found.tasks = [row["upid"] for row in self._tasks(found)]
-        found.volumes = self._volumes(found)
+        listings = self._list_storages(found)
+        found.volumes = [volume for volumes in listings.values() for volume in volumes]
+        # Proxmox calls a storage inactive after one failed check, and it may be back for the clean-up
+        unlisted = set(found.storages) - listings.keys()
         if found.type == "lxc" and self.config(found) is None:
             # without a container, its volumes count as images (list_volumes in PVE/Storage/Plugin.pm)
             rows = (row for row in self.api.get("/storage") if row["storage"] in found.storages)
-            found.unlisted = [row["storage"] for row in rows if "images" not in generic(row.get("content"))]
+            unlisted |= {row["storage"] for row in rows if "images" not in generic(row.get("content"))}
+        found.unlisted = sorted(unlisted)
         found.firewall = self.machine.lstat(_firewall(found)) is not None
         return found
 
@@ -266,13 +270,21 @@ class Restorer:
                 self.api.delete(f"/nodes/{entry.node}/storage/{storage}/content/{volume}")
 
     def _volumes(self, entry: Entry, *, everywhere: bool = False) -> list[str]:
-        """With the VMID of the entry. Others than its own storages only matter to a copy, and a damaged pool may hang."""
-        found = []
+        return [volume for volumes in self._list_storages(entry, everywhere=everywhere).values() for volume in volumes]
+
+    def _list_storages(self, entry: Entry, *, everywhere: bool = False) -> dict[str, list[str]]:
+        """Return the volumes with the VMID of the entry, by active storage.
+
+        Others than its own storages only matter to a copy, and a damaged pool may hang.
+        """
+        found = {}
         for storage in read_guest_storages(self.api, entry.node).values():
             if storage.is_active and (everywhere or entry.mark or storage.name in entry.storages):
                 rows = self.api.get(f"/nodes/{entry.node}/storage/{storage.name}/content", vmid=entry.vmid)
                 own = (one for one in rows if str(one.get("vmid")) == str(entry.vmid))
-                found += [str(one["volid"]) for one in own if {"images", "rootdir"} & generic(one.get("content"))]
+                found[storage.name] = [
+                    str(one["volid"]) for one in own if {"images", "rootdir"} & generic(one.get("content"))
+                ]
         return found
 
     def _tasks(self, entry: Entry) -> list[Mapping[str, Any]]:

@@ -102,6 +102,7 @@ def carry_out(restorer: Restorer, job: Job, spare: int) -> Entry:
         stage = f"the {job.backup} could not be restored"
         more = {"moves": dict(job.layout.moves), "start": job.start, "stopped": job.interrupts}
         entry = restorer.entry(job.vmid, job.node, job.backup, job.layout, **more)
+        entry.volumes = sorted({*entry.volumes, *job.spared})
         entry.replaced = [
             one.source for one in (job.replaces.volumes if job.replaces else ()) if one.slot in job.layout.placed
         ]
